@@ -1,7 +1,8 @@
-/** Records the jobs of a virtual run. A job is a single pod, or a gang. */
+/** Records the jobs of a run. A job is a single pod, or a gang. */
 import type { PodInfo } from "../../scheduler/core/node_info.ts";
 import { demandOf } from "./input/shapes.ts";
 import { jobNameOf, type TraceRow } from "./input/workload.ts";
+import type { PodLog } from "./pod_log.ts";
 
 /** The rows are columns of numbers, in which NaN is a value that is not known, because a trace has millions. */
 export class JobLog {
@@ -15,6 +16,10 @@ export class JobLog {
   readonly recordedWaitsMs: number[] = [];
   /** The time of the first hold that a queue policy made for a job, by job. */
   readonly heldUntilMs = new Map<number, number>();
+  /** The number of pods at which each gang is whole, by job. */
+  readonly minimums = new Map<number, number>();
+  /** For each row of a pod that was submitted again, the row that it replaces. */
+  readonly replaced = new Map<number, number>();
   /** The jobs that fit on no empty cluster. */
   readonly tooLarge = new Set<number>();
   /** The other jobs for which no placement was found even on the empty cluster. */
@@ -23,6 +28,9 @@ export class JobLog {
   readonly firstRow: number;
   /** Whether the run stopped early, so that the jobs that had not ended have no outcome. */
   isInterrupted = false;
+  /** Whether any pod has a duration. If none has, the figures of jobs mean nothing. */
+  hasEnds = false;
+  readonly #durationsMs: number[] = [];
   readonly #jobOfPod: number[] = [];
   readonly #podCpus: number[] = [];
   readonly #podGpuMillis: number[] = [];
@@ -40,6 +48,14 @@ export class JobLog {
     return this.#jobOfPod[row - this.firstRow] ?? -1;
   }
 
+  jobOfGang(group: string): number | undefined {
+    return this.#gangs.get(group);
+  }
+
+  durationMsOf(row: number): number {
+    return this.#durationsMs[row - this.firstRow] ?? Infinity;
+  }
+
   cpuOfPod(row: number): number {
     return this.#podCpus[row - this.firstRow] ?? 0;
   }
@@ -49,10 +65,15 @@ export class JobLog {
   }
 
   /** Records the next pod. A gang has the facts of its first pod. */
-  addPod({ name, group, priority, pod }: PodInfo, row: TraceRow | undefined): void {
+  addPod(
+    { name, group, priority, pod }: Pick<PodInfo, "name" | "group" | "priority" | "pod">,
+    row: TraceRow | undefined,
+    { durationMs, minimum = 1 }: { readonly durationMs: number; readonly minimum: number | undefined },
+  ): void {
     const job = group === null ? this.count : this.#gangs.getOrInsert(group, this.count);
     if (job === this.count) {
       this.names.push(jobNameOf({ name, pod }, row));
+      if (group !== null) this.minimums.set(job, Math.max(1, minimum));
       this.users.push(row?.user ?? "");
       this.priorities.push(priority);
       this.estimatesMs.push(row?.estimateMs ?? NaN);
@@ -64,5 +85,17 @@ export class JobLog {
     this.#jobOfPod.push(job);
     this.#podCpus.push(cpu);
     this.#podGpuMillis.push(gpuMilli);
+    this.#durationsMs.push(durationMs);
+    this.hasEnds ||= durationMs !== Infinity;
+  }
+
+  /** Records in both logs that a victim waits again. @returns its new row */
+  submitAgain(log: PodLog, row: number, atMs: number): number {
+    for (const column of [this.#jobOfPod, this.#podCpus, this.#podGpuMillis, this.#durationsMs]) {
+      column.push(column[row - this.firstRow] ?? 0);
+    }
+    const next = log.arrive(log.names[row] ?? "", log.templates[row] ?? {}, atMs, true);
+    this.replaced.set(next, row);
+    return next;
   }
 }

@@ -3,29 +3,37 @@ import type { JobLog } from "./job_log.ts";
 import * as limits from "./limits.ts";
 import type { PodLog } from "./pod_log.ts";
 
+/** The audit's account of when jobs ran. */
+export interface JobProgress {
+  /** For each job, the time at which it last became whole. */
+  readonly startedMs: Float64Array;
+  /** For each row of the log of pods, the running time in a whole gang that no preemption has destroyed. */
+  readonly workedMs: Float64Array;
+}
+
 /** NaN is a time that never came. */
 export interface JobTable {
   readonly log: JobLog;
   readonly pods: Uint32Array;
-  /** These are the times of the job's last pod. */
+  /** A gang arrives and starts with the pod that completes its minimum, and ends with its last pod. */
   readonly arrivedMs: Float64Array;
   readonly startedMs: Float64Array;
   readonly endedMs: Float64Array;
   readonly preempted: ReadonlySet<number>;
-  /** The pods' requests times their running times. */
+  /** The pods' requests times their running times, without destroyed work and wasted room. */
   readonly cpuTime: Float64Array;
   readonly gpuTime: Float64Array;
   readonly capacity: { readonly cpu: number; readonly gpuMilli: number };
   readonly endMs: number;
 }
 
-export function jobTableOf(jobs: JobLog, log: PodLog): JobTable {
+export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: JobProgress): JobTable {
   const column = () => new Float64Array(jobs.count);
   const table = {
     log: jobs,
     pods: new Uint32Array(jobs.count),
     arrivedMs: column(),
-    startedMs: column(),
+    startedMs,
     endedMs: column(),
     preempted: new Set<number>(),
     cpuTime: column(),
@@ -35,16 +43,14 @@ export function jobTableOf(jobs: JobLog, log: PodLog): JobTable {
   };
   for (let row = jobs.firstRow; row < log.count; row++) {
     const job = jobs.jobOf(row);
-    const boundMs = log.boundMs[row] ?? NaN;
-    const endedMs = log.endedMs[row] ?? NaN;
-    table.pods[job] = (table.pods[job] ?? 0) + 1;
+    if (!jobs.replaced.has(row)) {
+      const pods = table.pods[job] = (table.pods[job] ?? 0) + 1;
+      if (pods <= (jobs.minimums.get(job) ?? 1)) table.arrivedMs[job] = log.arrivedMs[row] ?? 0;
+    }
     // Math.max() returns NaN if one of the pods never got that far.
-    table.arrivedMs[job] = Math.max(table.arrivedMs[job] ?? 0, log.arrivedMs[row] ?? 0);
-    table.startedMs[job] = Math.max(table.startedMs[job] ?? 0, boundMs);
-    table.endedMs[job] = Math.max(table.endedMs[job] ?? 0, endedMs);
+    table.endedMs[job] = Math.max(table.endedMs[job] ?? 0, log.endedMs[row] ?? NaN);
     if (log.preempted.has(row)) table.preempted.add(job);
-    if (Number.isNaN(boundMs)) continue;
-    const runMs = (Number.isNaN(endedMs) ? log.endMs : endedMs) - boundMs;
+    const runMs = workedMs[row] ?? 0;
     table.cpuTime[job] = (table.cpuTime[job] ?? 0) + runMs * jobs.cpuOfPod(row);
     table.gpuTime[job] = (table.gpuTime[job] ?? 0) + runMs * jobs.gpuMilliOfPod(row);
   }
@@ -56,7 +62,7 @@ export type JobOutcome = "finished" | "too large" | "unplaceable" | "never start
 export function outcomeOf({ log, startedMs, endedMs, preempted }: JobTable, job: number): JobOutcome {
   if (log.tooLarge.has(job)) return "too large";
   if (Number.isNaN(startedMs[job])) return log.unplaceable.has(job) ? "unplaceable" : "never started";
-  return preempted.has(job) ? "preempted" : Number.isNaN(endedMs[job]) ? "never ended" : "finished";
+  return !Number.isNaN(endedMs[job]) ? "finished" : preempted.has(job) ? "preempted" : "never ended";
 }
 
 export function boundedSlowdown(waitMs: number, runMs: number): number {

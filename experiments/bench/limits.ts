@@ -23,6 +23,11 @@ export const slowdownBoundMs = 10_000;
 /** A table of the text report shows this many users, sizes or priorities, and one of the page ten times as many. */
 export const shownGroups = 10;
 
+/** The pods of a live gang are bound one by one, so a gang counts as split only if a part waits longer than this. */
+export const splitGangMs = 1_000;
+/** A pod is no longer submitted again once it was removed this often while no other pod arrived or finished. */
+export const maxFruitlessRestarts = 20;
+
 /** The calls in flight of a closed loop, and the bound of an open one. */
 export const concurrency = 64;
 export const maxInFlight = 2_000;

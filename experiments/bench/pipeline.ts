@@ -10,6 +10,7 @@ import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import { pauses } from "../engine/common/pauses.ts";
 import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
+import { auditNotes } from "./analysis/audit_notes.ts";
 import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
@@ -116,7 +117,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     const run = finishedRun(identity, { ...recording, problems }, workload);
     if (recording.answer !== undefined) capacity.push({ ...identity, ...recording.answer });
     finished.push(run);
-    if (signal.aborted || recording.problems.length > 0) broken.add(run);
+    if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
+    notes.push(...recording.notes ?? []);
     if (out !== undefined) await appendRun(out, run, recording.log, !virtual);
     hooks.onFinished(run.result, planned.length, label, question !== null);
   }
@@ -137,6 +139,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       `${workload}: no run was complete, so its figures are of failed or interrupted runs, and are not compared.`,
     );
   }
+  notes.push(...auditNotes(shown.map(({ result }) => result), contenders));
   notes.push(...jobNotes(summaries, contenders.filter(hasQueue)));
   const { out: _out, ...flags } = options;
   const clock = virtual ? "virtual" : "live";

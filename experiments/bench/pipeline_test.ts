@@ -328,10 +328,10 @@ Deno.test("an inflated trace copies a gang as a whole, and each copy starts toge
   assert.deepEqual([report.runs[0]?.pods, report.runs[0]?.bound, Object.keys(pods).length], [6, 4, 6]);
 });
 
-Deno.test("a virtual run ends with its last pod, and not when a preempted pod would have ended", async () => {
+Deno.test("a virtual run lasts until a preempted job has run again for its whole duration", async () => {
   const trace = "name,cpu,arrival,duration,priority\nlow,4,0,1000,0\nhigh,4,100,100,10";
   const { report: { runs: [run] } } = await bench({ ...oneNode, "pods.csv": trace });
-  assert.deepEqual([run?.durationMs, run?.usage.allocated_cpu.mean], [200_000, 1]);
+  assert.deepEqual([run?.durationMs, run?.usage.allocated_cpu.mean], [1_200_000, 1]);
 });
 
 Deno.test("an interrupted run has a problem, and its unfinished jobs are not blamed on the policy", async () => {

@@ -10,8 +10,9 @@ import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
+  readonly notes?: readonly string[];
   readonly live?: LiveFigures;
-  /** A virtual run has it if its measured pods are one stream of arrivals. */
+  /** A run has it if it followed its measured pods as jobs. */
   readonly jobs?: JobLog | undefined;
   /** The answer to a question about a cluster, which alone decides whether such a run is green. */
   readonly answer?: CapacityAnswer;
@@ -28,6 +29,8 @@ const sampleSize = 64;
 /** The rows are columns of numbers, in which NaN is a time that never came, because a trace has millions. */
 export class PodLog {
   readonly names: string[] = [];
+  /** The pods as the workload has them, whatever a webhook made of them. Equal pods share an object. */
+  readonly templates: Readonly<Pod>[] = [];
   readonly arrivedMs: number[] = [];
   readonly boundMs: number[] = [];
   readonly endedMs: number[] = [];
@@ -44,14 +47,22 @@ export class PodLog {
     score: [],
     bind: [],
     extender: [],
+    admission: [],
+    podCreation: [],
+    binding: [],
   };
   /** The whole decision of a live scheduler, of which filtering and scoring are parts. It is sparse too. */
   readonly decisionsMs: number[] = [];
   readonly usage: ClusterUsage;
+  readonly nodeObjects = new Map<string, Readonly<Node>>();
+  /** Whether nodes and pods keep the sizes that the log has for them. */
+  readonly hasFixedSizes: boolean;
   /** The slow pods of a live run, by row. */
   slowPods: ReadonlyMap<number, SlowPod> = new Map();
   measuredSinceMs = Infinity;
   endMs = 0;
+  /** The row of each binding, and the complement of the row of each bound pod's end. Times alone would leave ties. */
+  readonly #changes: number[] = [];
   /** The demand of each pod that waits or runs. */
   readonly #demands = new Map<number, Demand>();
   /** Why each waiting pod has no node, as far as that is known. */
@@ -59,6 +70,7 @@ export class PodLog {
 
   constructor(workload: Workload, gpusOf?: GpusOfNode) {
     this.usage = new ClusterUsage(samplePods(workload, sampleSize).map(demandOf), gpusOf);
+    this.hasFixedSizes = workload.operations.every(({ opcode }) => opcode !== "updateAny");
   }
 
   get count(): number {
@@ -67,11 +79,13 @@ export class PodLog {
 
   addNode(node: Readonly<Node>): void {
     this.usage.addNode(node);
+    this.nodeObjects.set(node.metadata?.name ?? "", node);
   }
 
   /** @returns the pod's row */
   arrive(name: string, pod: Readonly<Pod>, atMs: number, isMeasured: boolean): number {
     const row = this.names.push(name) - 1;
+    this.templates.push(pod);
     this.arrivedMs.push(atMs);
     this.boundMs.push(NaN);
     this.endedMs.push(NaN);
@@ -121,6 +135,7 @@ export class PodLog {
     if (demand === undefined || this.nodes[row] !== "") return;
     this.boundMs[row] = atMs;
     this.nodes[row] = node;
+    this.#changes.push(row);
     this.#reasons.delete(row);
     this.usage.stopWaiting(atMs);
     this.usage.change(atMs, node, demand, 1);
@@ -133,8 +148,14 @@ export class PodLog {
     this.#demands.delete(row);
     this.endedMs[row] = atMs;
     if (isPreempted) this.preempted.add(row);
-    if (node) this.usage.change(atMs, node, demand, -1);
-    else this.usage.stopWaiting(atMs);
+    if (!node) return this.usage.stopWaiting(atMs);
+    this.#changes.push(~row);
+    this.usage.change(atMs, node, demand, -1);
+  }
+
+  /** Visits the bindings, and the ends of bound pods, in the order in which they happened. */
+  replay(visit: (row: number, isBinding: boolean) => void): void {
+    for (const change of this.#changes) visit(change < 0 ? ~change : change, change >= 0);
   }
 
   finish(atMs: number): void {

@@ -6,6 +6,7 @@ import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
 import { verdictText } from "../report/capacity_tables.ts";
 import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
+import { auditRun } from "./audit.ts";
 import { distributionOf, jobFiguresOf, jobSamplesOf } from "./job_figures.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
@@ -28,7 +29,7 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
 
 export function finishedRun(
   identity: RunIdentity,
-  { log, jobs: jobLog, problems, live, answer }: RunRecording,
+  { log, jobs: jobLog, problems: reported, live, answer }: RunRecording,
   { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
 ): FinishedRun {
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
@@ -52,7 +53,10 @@ export function finishedRun(
     ? [`${unbound.length} of ${rows.length} pods never got a node${why}`]
     : [];
   const { usage } = log;
-  const jobs = jobLog === undefined ? null : jobTableOf(jobLog, log);
+  // A question starts from a cluster as it is, whose nodes may be overfull already.
+  const { audit, progress } = auditRun(log, jobLog, answer === undefined);
+  const problems = [...new Set([...reported, ...audit.violations])];
+  const jobs = jobLog?.hasEnds && progress !== null ? jobTableOf(jobLog, log, progress) : null;
   const stride = Math.ceil(usage.rows.length / limits.plotPoints);
   return {
     result: {
@@ -74,6 +78,7 @@ export function finishedRun(
       usage: Object.fromEntries(gaugeNames.map((name) => [name, usage.summaryOf(name)])) as BenchRun["usage"],
       live: live ?? null,
       jobs: jobs && jobFiguresOf(jobs),
+      audit,
       slowPods: countSlowPods(log.slowPods.values()),
       problems: problems.length > 0 && (rows.length === 0 || jobLog?.isInterrupted) ? problems : [...problems, ...own],
     },

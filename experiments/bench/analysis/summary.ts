@@ -19,15 +19,30 @@ interface Figure {
   readonly of: (run: BenchRun) => number | null;
 }
 
-/** Returns whether the schedulers started the same jobs. If not, their times are those of different jobs. */
-function haveSameJobs(runs: readonly BenchRun[]): boolean {
+/** Returns whether runs of one workload finished the same jobs. If not, their figures are those of different work. */
+export function haveSameWork(runs: readonly BenchRun[]): boolean {
+  const workOf = ({ jobs, audit }: BenchRun) => jobs && `${jobs.unplaceable} ${audit.finishedDigest}`;
   return runs.every(({ jobs }) => !jobs?.neverStarted) &&
-    Map.groupBy(runs, ({ seed }) => seed).values()
-      .every((paired) => new Set(paired.map(({ jobs }) => jobs?.unplaceable)).size === 1);
+    Map.groupBy(runs, ({ seed }) => seed).values().every((paired) => new Set(paired.map(workOf)).size === 1);
 }
 
-/** Returns the figures that mean something for these runs, and those of them that are compared. */
-function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figure[] } {
+/** Returns the shares of the work that came to nothing, if any run has some. */
+function lossFigures(runs: readonly BenchRun[]): Figure[] {
+  const words = { destroyed: "destroyed by preemption", wasted: "wasted by split gangs" };
+  return (["cpu", "gpu"] as const).flatMap((resource) =>
+    (["destroyed", "wasted"] as const).map((loss): Figure => ({
+      name: `${resource.toUpperCase()} time ${words[loss]}`,
+      unit: "share",
+      of({ audit }) {
+        const work = audit.work?.[resource];
+        return work === undefined ? null : work[loss] / (work.finished + work.destroyed + work.wasted || 1);
+      },
+    }))
+  ).filter(({ of }) => runs.some(of));
+}
+
+/** Returns the figures that mean something for these runs, and those of them by which the paired runs are compared. */
+function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[]; compared: Figure[] } {
   const isLive = runs.some(({ live }) => live !== null);
   const hasGpus = runs.some(({ hasGpus }) => hasGpus);
   const hasEnds = runs.some(({ ended }) => ended > 0);
@@ -44,42 +59,50 @@ function figuresOf(runs: readonly BenchRun[]): { shown: Figure[]; compared: Figu
     ? [figure("pods preempted", "count", (run) => run.preempted)]
     : [];
   const counts = [figure("pods", "count", ({ pods }) => pods), unbound, ...preempted];
-  if (isLive) {
-    const speed = [
-      figure("pods bound a second", "perSecond", ({ podsPerSecond }) => podsPerSecond),
-      figure("scheduler's CPU a pod", "ms", ({ live }) => live?.schedulerCpuMs ?? null),
-    ];
-    const cluster = figure("cluster's CPU a pod", "ms", ({ live }) => live?.clusterCpuMs ?? null);
-    const latencies = (["p50", "p99"] as const).map((at) => figure(`${at} to bound`, "ms", ({ waitMs }) => waitMs[at]));
-    return {
-      shown: [...counts, ...speed, cluster, inUse, ...allocated],
-      compared: [...latencies, ...speed, unbound, inUse],
-    };
-  }
+  const hasJobs = runs.some(({ jobs }) => jobs !== null);
+  const speed = [
+    figure("pods bound a second", "perSecond", ({ podsPerSecond }) => podsPerSecond),
+    figure("scheduler's CPU a pod", "ms", ({ live }) => live?.schedulerCpuMs ?? null),
+  ];
+  const cluster = figure("cluster's CPU a pod", "ms", ({ live }) => live?.clusterCpuMs ?? null);
+  const latencies = (["p50", "p99"] as const).map((at) => figure(`${at} to bound`, "ms", ({ waitMs }) => waitMs[at]));
+  const losses = lossFigures(runs);
+  // A pod that is bound in vain improves the figures of pods and of allocation, so only those of jobs are compared then.
+  const hasVainPods = paired.some(({ audit, jobs, preempted }) =>
+    audit.splitGangs.length > 0 || jobs !== null && preempted > 0
+  );
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
   const ofJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
     figure(name, unit, ({ jobs }) => jobs && of(jobs));
-  const jobTimes = !haveSameJobs(runs) ? [] : [
+  const jobTimes = [
     ofJobs("mean wait", "ms", ({ waitMs }) => waitMs.mean),
     ofJobs("longest wait", "ms", ({ waitMs }) => waitMs.max),
     ofJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),
     ofJobs("makespan", "ms", ({ makespanMs }) => makespanMs),
   ];
-  const times = runs.some(({ jobs }) => jobs !== null)
-    ? jobTimes
-    : [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)];
+  const times = hasJobs ? jobTimes : [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)];
+  const comparable = (figures: Figure[]) => {
+    if (!haveSameWork(paired)) return hasVainPods ? preempted : [unbound];
+    return hasVainPods ? [...hasJobs ? jobTimes : [], ...preempted] : figures;
+  };
+  if (isLive) {
+    return {
+      shown: [...counts, ...speed, cluster, inUse, ...allocated, ...losses],
+      compared: comparable([...hasJobs ? jobTimes : [], ...latencies, ...speed, unbound, inUse]),
+    };
+  }
   const length = hasEnds ? [figure("length of a run", "ms", ({ durationMs }) => durationMs)] : [];
   const main = hasGpus ? 2 : 0;
   return {
-    shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded],
-    compared: [
+    shown: [...counts, waited, ...length, inUse, ...allocated, ...stranded, ...losses],
+    compared: comparable([
       ...hasEnds ? [...times, waited] : [],
       unbound,
       ...preempted,
       inUse,
       allocated[main] ?? inUse,
       stranded[main] ?? inUse,
-    ],
+    ]),
   };
 }
 
@@ -102,7 +125,7 @@ export function summarize(
       ({ result }) => result.workload,
     )
   ) {
-    const { shown, compared } = figuresOf(all.map(({ result }) => result));
+    const { shown } = figuresOf(all.map(({ result }) => result));
     const runsOf = (scheduler: string) => all.filter(({ result }) => result.scheduler === scheduler);
     for (const scheduler of schedulers.filter((each) => runsOf(each).length > 0)) {
       const runs = runsOf(scheduler);
@@ -134,6 +157,8 @@ export function summarize(
           [first, result] as const
         )
       );
+      // A third scheduler that left work undone does not keep these two from being compared.
+      const { compared } = figuresOf(all.map(({ result }) => result), pairs.flat());
       for (const { name, unit, of } of compared) {
         const values = pairs.map(([first, second]) => [of(first) ?? NaN, of(second) ?? NaN] as const);
         const difference = pairedDifference(values.filter((pair) => pair.every(Number.isFinite)), compared.length);

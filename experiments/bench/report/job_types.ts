@@ -6,7 +6,7 @@ export interface Distribution extends Percentiles {
 }
 
 export interface JobTimes {
-  /** From arrival to start, for the jobs that started. */
+  /** From arrival to the last start, for the jobs that started. */
   readonly waitMs: Distribution;
   /** From arrival to end, for the jobs that ran to their end. */
   readonly completionMs: Distribution;
@@ -22,7 +22,7 @@ export interface JobFigures extends JobTimes {
   /** These are left out likewise, because no placement was found for them even on the empty cluster. */
   readonly unplaceable: number;
   readonly neverStarted: number;
-  /** These started, but were preempted or never ended. */
+  /** These started, but did not run to their end. */
   readonly unfinished: number;
   /** These have no estimate of their own, so a queue policy sees their real duration. */
   readonly withoutEstimate: number;
@@ -52,4 +52,28 @@ export type Grouping = typeof groupings[number];
 export interface JobSummary extends JobFigures, Readonly<Record<Grouping, readonly JobGroup[]>> {
   /** The 95 % confidence interval of the mean wait, from the means of the runs. It is null for a single run. */
   readonly meanWaitIntervalMs: readonly [low: number, high: number] | null;
+}
+
+/** Amounts of work in CPU seconds or GPU seconds. Invariant: submitted = finished + destroyed + remaining. */
+export interface WorkAccount {
+  /** The pods' requests times their durations, and once more what was destroyed, since it has to be done again. */
+  readonly submitted: number;
+  readonly finished: number;
+  /** The progress that pods had made when they, or their gangs, were preempted. */
+  readonly destroyed: number;
+  /** The whole work of the pods that had not finished at the end. */
+  readonly remaining: number;
+  /** The room that pods held while their gangs were not whole. It is no work. */
+  readonly wasted: number;
+}
+
+export interface RunAudit {
+  /** A run with a violation fails, and is not compared. */
+  readonly violations: readonly string[];
+  /** It is null if no job has an end. */
+  readonly work: { readonly cpu: WorkAccount; readonly gpu: WorkAccount } | null;
+  /** The gangs of which a part held nodes without the rest, for over a second or at the end. */
+  readonly splitGangs: readonly string[];
+  /** It is equal for two runs of a workload that finished the same jobs, and null if the run followed no jobs. */
+  readonly finishedDigest: string | null;
 }

@@ -2,11 +2,24 @@
 import type { Assumption } from "../../engine/input/mod.ts";
 import type { CapacityAnswer } from "./capacity_types.ts";
 import type { TableReading } from "./reading_types.ts";
-import type { Distribution, JobFigures, JobSummary } from "./job_types.ts";
+import type { Distribution, JobFigures, JobSummary, RunAudit } from "./job_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
-/** The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. */
-export const stageNames = ["create", "queue", "filter", "extender", "score", "bind"] as const;
+/**
+ * The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. The
+ * last three divide the wait of a job's pod under any scheduler.
+ */
+export const stageNames = [
+  "create",
+  "queue",
+  "filter",
+  "extender",
+  "score",
+  "bind",
+  "admission",
+  "podCreation",
+  "binding",
+] as const;
 export type Stage = typeof stageNames[number];
 
 /** The columns of `timeline.csv` after the time. Allocated, stranded and arrived resources are shares of the cluster's. */
@@ -92,8 +105,9 @@ export interface BenchRun extends RunIdentity {
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
   readonly usage: Readonly<Record<Gauge, GaugeSummary>>;
   readonly live: LiveFigures | null;
-  /** It is null in a live run, and if no job has an end. */
+  /** It is null if no job has an end, and in a live run of single pods. */
   readonly jobs: JobFigures | null;
+  readonly audit: RunAudit;
   /** The most frequent is first. It is empty in virtual time. */
   readonly slowPods: readonly SlowPodCount[];
   readonly problems: readonly string[];

@@ -4,6 +4,7 @@ import type { InstantScheduler } from "../../../scheduler/core/instant_scheduler
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
 import { estimateMsOf, type OperationOf, type PodList, type Workload } from "../input/workload.ts";
+import { JobClock } from "../job_clock.ts";
 import { JobLog } from "../job_log.ts";
 import type { PodLog } from "../pod_log.ts";
 import { BatchQueue } from "../queue/batch_queue.ts";
@@ -40,6 +41,7 @@ export interface JobsSetup {
 
 export class Jobs {
   readonly log: JobLog;
+  readonly clock: JobClock;
   readonly queue: BatchQueue | null;
   readonly #setup: JobsSetup;
   readonly #room: Room;
@@ -50,6 +52,7 @@ export class Jobs {
     this.#setup = setup;
     this.#room = new Room(scheduler.view.snapshot, setup.devices !== null);
     this.log = new JobLog(log.count);
+    this.clock = new JobClock(log, this.log);
     this.queue = policy && new BatchQueue(policy, scheduler, this.#room, {
       deviceOf: (uid) => setup.devices?.deviceOf(uid),
       refused: (pods, reason) => pods.forEach((pod) => log.explain(rowOf(pod), reason)),
@@ -61,7 +64,9 @@ export class Jobs {
   /** Records the pod at `index` of the list, and queues it if there is a queue. */
   arrive(info: PodInfo, list: PodList, index: number, nowMs: number): void {
     const row = list.rowAt?.(index);
-    this.log.addPod(info, row);
+    const minimum = info.group === null ? 1 : this.#setup.scheduler.view.snapshot.listers.quorumOf(info.group);
+    this.log.addPod(info, row, { durationMs: list.lifetimeAt?.(index) ?? Infinity, minimum });
+    this.clock.arrived();
     this.queue?.add({ info, row, estimateMs: estimateMsOf(list, index, row) }, nowMs);
   }
 
@@ -71,17 +76,24 @@ export class Jobs {
     const { scheduler, log, rowOf } = this.#setup;
     const left = [...active].filter((pod) => rowOf(pod) >= this.log.firstRow);
     const waiting = left.filter((pod) => log.isWaiting(rowOf(pod)));
+    const waitingJobs = Map.groupBy(waiting, (pod) => this.log.jobOf(rowOf(pod)));
+    const placed = new Set<number>();
+    for (const [row, node] of log.nodes.entries()) {
+      if (node !== "" && waitingJobs.has(this.log.jobOf(row))) placed.add(this.log.jobOf(row));
+    }
     // Without a queue, the scheduler has tried each waiting job after the last one ended.
     const failedWhenEmpty = this.queue === null && !isInterrupted && waiting.length === left.length;
-    for (const [job, pods] of Map.groupBy(waiting, (pod) => this.log.jobOf(rowOf(pod)))) {
+    for (const [job, pods] of waitingJobs) {
       for (const row of pods.map(rowOf)) {
         if (log.reasonOf(row) === undefined && this.queue !== null && !isInterrupted) {
           log.explain(row, "the queue policy never started it");
         }
       }
       if (pods.some((pod) => scheduler.profileOf(pod) === undefined)) continue;
+      // A gang with pods beyond its minimum may have run without them.
+      if (placed.has(job)) continue;
       const parts = pods.map((pod) => this.#room.partOf(pod, must(scheduler.profileOf(pod), "it was checked")));
-      if (!this.#room.mayEverFit(Room.merged(parts))) this.log.tooLarge.add(job);
+      if (!this.#room.mayEverFit(Room.merged(parts.slice(0, this.log.minimums.get(job))))) this.log.tooLarge.add(job);
       else if (failedWhenEmpty) this.log.unplaceable.add(job);
     }
   }

@@ -122,8 +122,7 @@ export async function runVirtually(
     schedulerName: schedulerNameOf(contender),
   }, deps);
   const log = await run.perform();
-  const jobs = jobsEnd(workload) ? run.jobs?.log : undefined;
-  return { log, jobs, problems: [...problems, ...run.problems] };
+  return { log, jobs: run.jobs?.log, problems: [...problems, ...run.problems] };
 }
 
 interface RunSetup {
@@ -137,7 +136,7 @@ interface RunSetup {
   readonly schedulerName: string;
 }
 
-/** Ends come before arrivals of the same instant, and otherwise events keep their order. */
+/** In one instant, broken gangs are removed first, then pods end, and then pods arrive. Otherwise events keep their order. */
 interface TimedEvent {
   readonly atMs: number;
   readonly order: number;
@@ -190,7 +189,7 @@ class VirtualRun {
     this.#scheduler = new InstantScheduler(setup.evaluators, {
       attempted: (pod, failure) => this.#log.attempted(this.#activeOf(pod).row, failure),
       bound: (pod, node) => this.#onBound(this.#activeOf(pod), node),
-      preempted: (pod) => this.#onEnded(this.#activeOf(pod), true),
+      preempted: (pod) => this.#onPreempted(this.#activeOf(pod)),
     }, { listers, localPlugins, trustsShapes: !setup.hasUserPlugins, largestGrant });
     this.#log = new PodLog(workload, (name) => {
       const node = devices ? this.#scheduler.view.snapshot.node(name) : undefined;
@@ -304,13 +303,17 @@ class VirtualRun {
       const info = { ...shape, uid, name, key: `${shape.namespace}/${name}`, pod };
       this.#pods.set(uid, { row, info, lifetimeMs: lifetimeAt?.(i) ?? Infinity, step });
       jobs?.arrive(info, step.pods, i, this.#nowMs);
-      const gate = jobs?.queue ? null : this.#scheduler.add(info);
-      if (gate !== null) this.#log.explain(row, gate);
+      if (!jobs?.queue) this.#enqueue(row, info);
       next(i + 1);
     };
     const next = (i: number) => i < count && this.#at(startMs + (arrivalAt?.(i) ?? 0), 1, () => arrive(i));
     this.#outstanding.set(step, count);
     next(0);
+  }
+
+  #enqueue(row: number, info: PodInfo): void {
+    const gate = this.#scheduler.add(info);
+    if (gate !== null) this.#log.explain(row, gate);
   }
 
   #startJobs(): Jobs {
@@ -326,7 +329,17 @@ class VirtualRun {
   #onBound(pod: ActivePod, node: string): void {
     this.#log.bind(pod.row, node, this.#nowMs);
     this.#settle(pod);
-    if (pod.lifetimeMs === Infinity) return;
+    for (const row of this.jobs?.clock.bound(pod.row) ?? [pod.row]) {
+      this.#startLifetime(row === pod.row ? pod : this.#activeAt(row));
+    }
+  }
+
+  #activeAt(row: number): ActivePod | undefined {
+    return this.#pods.get(tieBreakKey(this.#setup.seed, row));
+  }
+
+  #startLifetime(pod: ActivePod | undefined): void {
+    if (pod === undefined || pod.lifetimeMs === Infinity) return;
     this.#at(this.#nowMs + pod.lifetimeMs, 0, () => this.#end(pod), () => !this.#pods.has(pod.info.uid));
   }
 
@@ -337,8 +350,41 @@ class VirtualRun {
   #end(pod: ActivePod): void {
     if (!this.#pods.has(pod.info.uid)) return;
     if (this.#log.isWaiting(pod.row)) this.#settle(pod);
+    this.jobs?.clock.finished(pod.row);
+    // The scheduler forgets a finished pod, and would wait for it before it placed the rest of its gang.
+    if (pod.info.group !== null && this.jobs?.queue === null) {
+      this.#quorums.set(pod.info.group, this.jobs.clock.neededFor(pod.row));
+    }
     this.#scheduler.remove(pod.info);
     this.#onEnded(pod, false);
+  }
+
+  /** A job's victim is submitted again. If its gang is no longer whole, so is the rest of the gang. */
+  #onPreempted(pod: ActivePod): void {
+    this.#onEnded(pod, true);
+    const { jobs } = this;
+    if (jobs === null || pod.row < jobs.log.firstRow) return;
+    // The scheduler is in the middle of a cycle, so both steps are events of the present instant.
+    for (const row of jobs.clock.preempted(pod.row)) {
+      this.#at(this.#nowMs, -1, () => {
+        const other = this.#activeAt(row);
+        if (other === undefined) return;
+        this.#scheduler.remove(other.info);
+        this.#onPreempted(other);
+      });
+    }
+    this.#at(this.#nowMs, 1, () => this.#submitAgain(pod, jobs));
+  }
+
+  #submitAgain(victim: ActivePod, { clock }: Jobs): void {
+    const row = clock.submitAgain(victim.row, this.#nowMs);
+    if (row === null) return;
+    const uid = tieBreakKey(this.#setup.seed, row);
+    const { pod } = victim.info;
+    const info = { ...victim.info, uid, pod: { ...pod, metadata: { ...pod.metadata, uid } } };
+    this.#pods.set(uid, { ...victim, row, info });
+    this.#outstanding.set(victim.step, (this.#outstanding.get(victim.step) ?? 0) + 1);
+    this.#enqueue(row, info);
   }
 
   #onEnded({ row, info }: ActivePod, isPreempted: boolean): void {
@@ -348,7 +394,7 @@ class VirtualRun {
     this.#log.end(row, this.#nowMs, isPreempted);
   }
 
-  #at(atMs: number, phase: 0 | 1, happen: () => void, isVoid?: () => boolean): void {
+  #at(atMs: number, phase: -1 | 0 | 1, happen: () => void, isVoid?: () => boolean): void {
     this.#events.push({ atMs, order: phase * 2 ** 40 + this.#eventCount++, happen, isVoid });
   }
 
@@ -378,7 +424,7 @@ class VirtualRun {
       while (this.#events.peek()?.atMs === this.#nowMs) this.#events.pop()?.happen();
       this.jobs?.queue?.admit(this.#nowMs);
       const isQuiet = this.#scheduler.run(this.#nowMs, eventsPerPause);
-      if (!isQuiet || count % eventsPerPause === 0) await pause(this.#log.count / this.#podCount);
+      if (!isQuiet || count % eventsPerPause === 0) await pause(Math.min(1, this.#log.count / this.#podCount));
       while (this.#events.peek()?.isVoid?.()) this.#events.pop();
       const atMs = this.#events.peek()?.atMs;
       if (!isQuiet || atMs === this.#nowMs) continue;
