@@ -106,9 +106,10 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     await this.#suspend(() => true);
     // The end of a hold has started processes, which another fault may pause.
     await this.#suspendNewProcesses();
-    for (const outage of outagesOf(table, "node", "off")) {
-      if (this.#isFirstTime(outage)) await (await this.#loadNodeControl()).powerOff(outage.name, outage);
-    }
+    // A volume goes on writing back until its node is off, so no node waits for another's slow kill.
+    const poweringOff = outagesOf(table, "node", "off").filter((outage) => this.#isFirstTime(outage))
+      .map(async (outage) => await (await this.#loadNodeControl()).powerOff(outage.name, outage));
+    for (const result of await Promise.allSettled(poweringOff)) if (result.status === "rejected") throw result.reason;
     for (const outage of outagesOf(table, "pod", "killed")) {
       if (this.#isFirstTime(outage)) signalAll(await this.#processesOf(outage), "SIGKILL");
     }

@@ -1,4 +1,5 @@
 /** The supervisor's means of breaking this machine's nodes and pods. It runs in a rootless cluster's namespaces. */
+import { Mutex } from "../../../platform/async/mod.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
 import type { NodeControl } from "../../host/supervisor/mod.ts";
@@ -17,6 +18,8 @@ import { createPacketControl } from "./packet_faults.ts";
 const exitTimeoutMs = 5_000;
 
 export function createNodeControl(currentSpec: () => ClusterSpec, platform: Platform): NodeControl {
+  /** The clean-ups of all nodes share one working directory. */
+  const cleanUpMutex = new Mutex();
   const directoryOf = (node: string) => `${dataDirectory(currentSpec().name)}/data/kubelet-${node}`;
   const hasProcesses = (node: string) =>
     runtimeOf(currentSpec()).images !== "none" && workersOf(currentSpec()).some((worker) => worker.node === node);
@@ -59,8 +62,10 @@ export function createNodeControl(currentSpec: () => ClusterSpec, platform: Plat
           await dropUnsyncedWrites({ clusterDirectory: dataDirectory(currentSpec().name), node }, platform);
         }
       } finally {
-        await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
-        await endProcessSandboxes(currentSpec(), node, platform);
+        await cleanUpMutex.run(async () => {
+          await removeLimitsAndMounts(currentSpec(), { node, directory: directoryOf(node) }, platform);
+          await endProcessSandboxes(currentSpec(), node, platform);
+        });
       }
     },
     ...createPacketControl(currentSpec, platform),
