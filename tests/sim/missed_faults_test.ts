@@ -73,3 +73,14 @@ Deno.test("without connections to go by, a fault counts only if the cluster has 
   assert.equal(await verdictOf(step, "primary", ["primary"]), "green");
   assert.equal(await verdictOf(step, "primary", ["primary", "other"]), "inconclusive");
 });
+
+Deno.test("a client whose first write came after the last fault had begun has shown nothing", async () => {
+  const late = { tick: (n: number) => n > 200 ? [`ok ${n}`] : [], readBack: steady.readBack };
+  const fault = { partition: "worker-1", for: "1s" };
+  async function verdictAfter(...steps: object[]): Promise<string> {
+    const fields = { traffic: [{ name: "c", pod: { image: "a" }, from: "worker-1" }], steps, expect: { failed: "1%" } };
+    return (await run(late, fields)).report.verdict;
+  }
+  assert.equal(await verdictAfter(fault, { sleep: "20s" }), "inconclusive");
+  assert.equal(await verdictAfter({ sleep: "20s" }, fault), "green");
+});

@@ -57,6 +57,7 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
     ...caveats.map((text) => ({ text, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...missedClientCaveats(recording),
+    ...lateClientCaveats(recording),
     ...steps.flatMap(({ text, missed }): Caveat[] =>
       missed === undefined ? [] : [{ text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
     ),
@@ -87,6 +88,15 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
   });
+}
+
+function lateClientCaveats({ steps, traffic }: RunRecording): Caveat[] {
+  const last = steps.findLast((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
+  if (last === undefined) return [];
+  return traffic.filter(({ firstOperationAtMs = -Infinity }) => firstOperationAtMs > last.atMs).map(({ name }) => ({
+    text: `${last.text}: ${name} had printed no operation yet, and no fault followed. Begin the steps with a sleep.`,
+    inconclusive: [name],
+  }));
 }
 
 function hitsPods({ kind, reach }: StepRow): boolean {

@@ -140,7 +140,7 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
       ...caveatsOf(recording),
       ...whyUndecided ? [{ text: `Linearizability is undecided, because ${whyUndecided}.`, inconclusive: [] }] : [],
     ],
-    notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...traffic.flatMap(latencyNote)],
+    notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...latencyNote(traffic)],
     checks,
     logs: excerptsOf(identity.run, recording.logs ?? []),
     problems,
@@ -231,11 +231,13 @@ function writerEvents({ startMs, endMs, servers }: TwoWriters, durationMs: numbe
   ];
 }
 
-function latencyNote({ name, client }: TrafficResult): string[] {
-  if (!client?.hasOperations || client.timesItself) return [];
+function latencyNote(traffic: readonly TrafficResult[]): string[] {
+  const names = traffic.filter(({ client }) => client?.hasOperations && !client.timesItself).map(({ name }) => name);
+  if (names.length === 0) return [];
+  const whose = names.length === 1 ? "its" : "their";
   return [
-    `The latencies of ${name} are the times between its lines, which are stamped every 100 ms. A line that ends with ` +
-    'its own, as in "ok 7 db-0 3.2ms", is exact.',
+    `The latencies of ${names.join(", ")} are the times between ${whose} lines, which are stamped every 100 ms. ` +
+    'A line that ends with its own, as in "ok 7 db-0 3.2ms", is exact.',
   ];
 }
 

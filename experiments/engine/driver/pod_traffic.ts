@@ -13,8 +13,8 @@ export interface PodTrafficOptions {
   /** They get the lines of the protocol, and all others. */
   readonly operations: KeptLog;
   readonly output: KeptLog;
-  /** Whether a limit on `lost` can only be meant for this client, so that the steps must wait for the first operation. */
-  readonly expectsWrites: boolean;
+  /** Whether a limit on `lost` may be meant for this client, because no other has printed an operation yet. */
+  readonly expectsWrites: () => boolean;
   readonly hasLimitOnLost: boolean;
 }
 
@@ -31,7 +31,7 @@ export async function startPodTraffic(
     context,
     (line) => (history.add(line) ? operations : output).add(line),
   );
-  const startedAtMs = clock.monotonic();
+  let silentFromMs = clock.monotonic();
   /** When the run ended, unless the client had ended before. */
   let stoppedAtMs: number | undefined;
 
@@ -39,8 +39,8 @@ export async function startPodTraffic(
     const last = history.operations.at(-1);
     if (last !== undefined) return last.word === "ok" || client.hasEnded ? null : errorOf(last);
     if (client.hasEnded) return null;
-    const mayBeSilent = !expectsWrites && traffic.check === undefined &&
-      clock.monotonic() - startedAtMs > limits.firstOperationMs;
+    if (expectsWrites()) silentFromMs = clock.monotonic();
+    const mayBeSilent = traffic.check === undefined && clock.monotonic() - silentFromMs > limits.firstOperationMs;
     if (mayBeSilent) return null;
     const tail = output.tailText();
     const example = traffic.check === undefined ? "ok 1" : "read KEY VALUE START END";
@@ -97,6 +97,7 @@ export async function startPodTraffic(
       return {
         requests: rows,
         client: recording,
+        ...history.operations[0] && { firstOperationAtMs: history.operations[0].atMs },
         ...history.registers && { registers: { lines: history.registers, mayLack } },
         caveats,
         ...finalMs > 0 && { finalSilenceMs: finalMs },

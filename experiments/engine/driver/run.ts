@@ -391,8 +391,9 @@ class Run {
           operations: this.#logs.of("operations", `${traffic.name} operations`),
           output: this.#logs.of("client", traffic.name),
           hasLimitOnLost: this.#variant.expect.lost !== undefined,
-          expectsWrites: this.#variant.expect.lost !== undefined &&
-            this.#variant.traffic.filter(({ kind }) => kind === "pod").length === 1,
+          expectsWrites: () =>
+            this.#variant.expect.lost !== undefined &&
+            !this.#sources.some(({ count }, i) => count > 0 && this.#variant.traffic[i]?.kind === "pod"),
         });
       case "lease":
         return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
@@ -529,11 +530,17 @@ class Run {
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
     const originMs = Math.min(this.#originMs, endMs);
-    return finished.map(({ requests: all, ...rest }, i) => {
+    return finished.map(({ requests: all, firstOperationAtMs, ...rest }, i) => {
       const item = must(this.#variant.traffic[i], "an item for each source");
       const { kind, name, rate } = item;
       if (isSentByPod(item)) {
-        return { ...rest, kind, name, ...figuresOfPod(item, all, { originMs, quietFromMs: sinceMs, endMs }) };
+        return {
+          ...rest,
+          kind,
+          name,
+          ...firstOperationAtMs !== undefined && { firstOperationAtMs: firstOperationAtMs - originMs },
+          ...figuresOfPod(item, all, { originMs, quietFromMs: sinceMs, endMs }),
+        };
       }
       const requests = rowsFrom(originMs, all.filter(({ dueMs }) => dueMs >= this.#originMs));
       return { ...rest, kind, name, rate, isFailing: failing[i] ?? false, requests };

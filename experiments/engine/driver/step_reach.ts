@@ -9,6 +9,7 @@ import { servicesBehind } from "./application_traffic.ts";
 import { type ClusterView, isDnsPod } from "./cluster_view.ts";
 import { nodeNamesOf, type Target } from "./step_targets.ts";
 import { objectText } from "../input/objects.ts";
+import { isClientPod } from "./client_pod.ts";
 
 interface Scene {
   readonly view: ClusterView;
@@ -80,7 +81,7 @@ function reachOfVolumeFaults(
   };
 }
 
-/** Returns the real pods with claims that these faults cut the power of, and that have no crash-test volume. */
+/** Returns the real pods with disks that these faults cut the power of, and that have no crash-test volume. */
 export async function podsWithKeptWrites(
   targets: readonly Target[],
   faults: readonly Fault[],
@@ -88,12 +89,18 @@ export async function podsWithKeptWrites(
 ): Promise<string[]> {
   if (cluster.crashTestVolumes === undefined || !faults.some(({ verb }) => verb === "kill")) return [];
   const realNodes = new Set(targets.flatMap(({ nodes }) => nodes.flatMap((node) => node.isSimulated ? [] : node.name)));
-  const withClaims = podsOfTargets(targets, view).filter((pod) =>
-    realNodes.has(pod.spec?.nodeName ?? "") && pod.metadata?.namespace !== "kube-system" && claimKeysOf(pod).length > 0
+  // An emptyDir is usually scratch space, but a database that client pods test may keep its data there.
+  const hasClients = view.pods.list().some(isClientPod);
+  const hasDisk = (pod: Readonly<Pod>) =>
+    claimKeysOf(pod).length > 0 ||
+    hasClients && !isClientPod(pod) &&
+      pod.spec?.volumes?.some(({ emptyDir, hostPath }) => hostPath || emptyDir && !emptyDir.medium);
+  const withDisks = podsOfTargets(targets, view).filter((pod) =>
+    realNodes.has(pod.spec?.nodeName ?? "") && pod.metadata?.namespace !== "kube-system" && hasDisk(pod)
   );
-  if (withClaims.length === 0) return [];
+  if (withDisks.length === 0) return [];
   const losing = new Set((await cluster.crashTestVolumes()).flatMap(({ podUids }) => podUids));
-  return withClaims.filter(({ metadata }) => !losing.has(metadata?.uid ?? ""))
+  return withDisks.filter(({ metadata }) => !losing.has(metadata?.uid ?? ""))
     .map(({ metadata }) => objectText("pod", metadata));
 }
 

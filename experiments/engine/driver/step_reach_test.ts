@@ -38,3 +38,13 @@ Deno.test("podsWithKeptWrites() names the pods with claims that a loss of power 
   assert.deepEqual(await podsWithKeptWrites([target], [{ ...fault, verb: "kill" }], scene), ["pod/plain"]);
   assert.deepEqual(await podsWithKeptWrites([target], [{ ...fault, verb: "pause" }], scene), []);
 });
+
+Deno.test("podsWithKeptWrites() names a pod with an emptyDir if client pods may have written to it", async () => {
+  const scratch = {
+    ...stateless,
+    spec: { containers: [], nodeName: node.name, volumes: [{ name: "a", emptyDir: {} }] },
+  };
+  const client = { metadata: { labels: { "sauropod.dev/client": "true" } } };
+  const scene = { view: viewOf(scratch, client), cluster: { crashTestVolumes: async () => [] } };
+  assert.deepEqual(await podsWithKeptWrites([target], [{ ...fault, verb: "kill" }], scene), ["pod/stateless"]);
+});

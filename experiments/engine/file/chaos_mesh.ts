@@ -23,8 +23,21 @@ export function chaosMeshAdvice(object: unknown): string {
   const fields = Object.entries(step).filter(([, value]) => value).map(([name, value]) =>
     `${name}: ${flowText(value)}`
   );
-  return `${lead}: the corresponding step is { ${fields.join(", ")} }`;
+  const dropped = fieldsWithoutCounterpart.filter((path) => getPath(object, "spec", ...path.split(".")) !== undefined);
+  const without = dropped.length === 0 ? "" : `but for its ${dropped.join(" and ")}, `;
+  return `${lead}: ${without}the corresponding step is { ${fields.join(", ")} }`;
 }
+
+const fieldsWithoutCounterpart = [
+  "containerNames",
+  "path",
+  "percent",
+  "methods",
+  "delay.correlation",
+  "delay.reorder",
+  "loss.correlation",
+  "stressors.memory",
+];
 
 function correspondingStep(object: unknown): Record<string, unknown> | undefined {
   const spec = asRecord(getPath(object, "spec"));

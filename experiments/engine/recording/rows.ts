@@ -193,6 +193,8 @@ export interface TrafficRecording {
   /** Why the requests are not all that the file asks for. */
   readonly problem?: string;
   readonly client?: ClientRecording;
+  /** When a client pod printed its first operation. */
+  readonly firstOperationAtMs?: number;
   readonly registers?: RegisterRecording;
   /** For a client pod, its lost writes, including those from before and after the time of the run. */
   readonly lostWrites?: readonly RequestRow[];
