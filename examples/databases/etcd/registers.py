@@ -2,7 +2,7 @@
 import base64, http.client, itertools, json, os, random, signal, threading, time
 
 members = [http.client.HTTPConnection(f"etcd-{i}.etcd", 2379, timeout=1) for i in range(3)]
-serializable, stop = os.environ["READS"] == "serializable", threading.Event()
+serializable, stop = os.environ["SERIALIZABLE"] == "true", threading.Event()
 
 def encode(text):
     return base64.b64encode(text.encode()).decode()
