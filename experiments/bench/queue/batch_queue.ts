@@ -95,7 +95,10 @@ export class BatchQueue {
     const job = new Job(members, nowMs, this.#arrivals++);
     const pods = members.map(({ info }) => info);
     if (!this.#room.mayEverFit(job.parts)) {
-      const taint = this.#room.blockingTaint(pods, must(this.#scheduler.profileOf(info), "add() has checked it"));
+      const taint = this.#room.blockingTaint(
+        pods,
+        (pod) => must(this.#scheduler.profileOf(pod), "add() has checked it"),
+      );
       return this.#host.refused(
         pods,
         taint ? `the job needs nodes whose taint ${taint} it does not tolerate` : tooLargeReason,

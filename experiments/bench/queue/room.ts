@@ -123,11 +123,14 @@ export class Room {
   }
 
   /** Returns a taint that keeps a job off nodes, if the empty cluster would have room for the job without taints. */
-  blockingTaint(pods: readonly PodInfo[], profile: Profile): string | undefined {
+  blockingTaint(pods: readonly PodInfo[], profileOf: (pod: PodInfo) => Profile): string | undefined {
     if (!this.#hasTaints) return undefined;
     const parts = pods.map((info) => {
       const spec = { containers: [], ...info.pod.spec, tolerations: [{ operator: "Exists" }] };
-      return this.partOf({ ...info, pod: { ...info.pod, spec }, signature: `tolerant ${info.signature}` }, profile);
+      return this.partOf(
+        { ...info, pod: { ...info.pod, spec }, signature: `tolerant ${info.signature}` },
+        profileOf(info),
+      );
     });
     if (!this.mayEverFit(Room.merged(parts))) return undefined;
     for (const [i, { pod }] of pods.entries()) {

@@ -92,9 +92,11 @@ export class Jobs {
       if (pods.some((pod) => scheduler.profileOf(pod) === undefined)) continue;
       // A gang with pods beyond its minimum may have run without them.
       if (placed.has(job)) continue;
-      const parts = pods.map((pod) => this.#room.partOf(pod, must(scheduler.profileOf(pod), "it was checked")));
-      if (!this.#room.mayEverFit(Room.merged(parts.slice(0, this.log.minimums.get(job))))) this.log.tooLarge.add(job);
-      else if (failedWhenEmpty) this.log.unplaceable.add(job);
+      const profileOf = (pod: PodInfo) => must(scheduler.profileOf(pod), "it was checked");
+      const needed = pods.slice(0, this.log.minimums.get(job));
+      if (!this.#room.mayEverFit(Room.merged(needed.map((pod) => this.#room.partOf(pod, profileOf(pod)))))) {
+        this.log[this.#room.blockingTaint(needed, profileOf) === undefined ? "tooLarge" : "unplaceable"].add(job);
+      } else if (failedWhenEmpty) this.log.unplaceable.add(job);
     }
   }
 }

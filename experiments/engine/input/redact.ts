@@ -181,6 +181,13 @@ function readSpecOf(object: KubeObject): Json | undefined {
       items(getPath(rule, "backendRefs")).map((each) => picked(each, ["group", "kind", "namespace", "name", "port"]));
     return { rules: rules.map((rule) => ({ backendRefs: backendsOf(rule) })) };
   }
+  // A benchmark draws pods from the tasks of a Volcano Job's manifest. In a cluster, the Job's pods stand for it.
+  if (groupOf(object) === "batch.volcano.sh" && object.kind === "Job" && !object.metadata?.uid) {
+    const { tasks, minAvailable, priorityClassName } = asRecord(asRecord(object)["spec"]);
+    const kept = items(tasks).map(asRecord)
+      .map(({ replicas, minAvailable, template }) => omitUndefined({ replicas, minAvailable, template }));
+    return omitUndefined({ tasks: kept, minAvailable, priorityClassName });
+  }
   // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
   if (!Array.isArray(getPath(template, "spec", "containers"))) return undefined;
   return { ...typeof replicas === "number" && { replicas }, template };
