@@ -22,6 +22,7 @@ export interface GangReference {
   readonly namespace: string;
   /** It is undefined if only the pod's owner can lead to a gang. */
   readonly name: string | undefined;
+  /** The UID of what would own the pod's Workload: its controller, or the pod itself. */
   readonly ownerUid: string | undefined;
   readonly created: string;
   readonly minPods: number | undefined;
@@ -33,7 +34,8 @@ export function gangReferenceOf({ metadata, spec }: Readonly<Pod>): GangReferenc
   const first = (...keys: string[]) => keys.map((key) => marks[key]).find(Boolean);
   const owner = controllerOf(metadata);
   // Kueue admits the pods of a Deployment one by one, and marks those as managed.
-  const isOfAdmittedJob = "kueue.x-k8s.io/podset" in marks && !("kueue.x-k8s.io/managed" in marks);
+  const isManaged = "kueue.x-k8s.io/managed" in marks;
+  const isOfAdmittedJob = "kueue.x-k8s.io/podset" in marks && !isManaged;
   const names = {
     kubernetes: spec?.schedulingGroup?.podGroupName,
     volcano: first("scheduling.k8s.io/group-name", "scheduling.volcano.sh/group-name"),
@@ -46,7 +48,7 @@ export function gangReferenceOf({ metadata, spec }: Readonly<Pod>): GangReferenc
     system,
     namespace: metadata?.namespace ?? "",
     name: names[system],
-    ownerUid: owner?.uid,
+    ownerUid: isManaged ? metadata?.uid : owner?.uid,
     created: metadata?.creationTimestamp ?? "",
     minPods: countOf(first("kueue.x-k8s.io/pod-group-total-count", "scheduling.volcano.sh/group-min-member")),
     queue: first(
