@@ -32,6 +32,7 @@ function policyWord(text: string): string {
 const policyList = repeatable((text: string) => text.split(",").map(policyWord));
 const pathList = repeatable((text: string) => [path(text)]);
 const textList = repeatable((text: string) => [text]);
+const objectNameList = repeatable((text: string) => [parseObjectName(text)]);
 const recordFlags = ["kubeconfig", "context", "for", "out"];
 
 export const bench = defineVerb({
@@ -80,10 +81,17 @@ export const bench = defineVerb({
       help: "a shell command that starts your scheduler on the cluster of $KUBECONFIG; repeatable",
       parse: textList,
     },
+    schedulerFile: {
+      value: "<file>",
+      help:
+        "a file that installs and starts a scheduler of jobs, such as Volcano or Kueue; its commands run as you; repeatable",
+      parse: pathList,
+    },
     schedulerName: {
       value: "<name>",
-      help: "the schedulerName that the pods get, if your scheduler has a name of its own",
-      parse: parseObjectName,
+      help:
+        "the schedulerName that the pods get, for a command or a configuration's profile; give one for all, or one for each",
+      parse: objectNameList,
     },
     repeat: {
       value: "<n>",
@@ -231,7 +239,7 @@ export const bench = defineVerb({
       "only",
       "labels",
     ],
-    "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerName"],
+    "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerFile", "schedulerName"],
     "The cluster": ["zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
     "bench record": ["for"],
   },

@@ -13,10 +13,11 @@ import { needsVirtualArrivals, parsePolicy } from "./policy_names.ts";
 import { isQueuePolicy } from "./queue/policies.ts";
 
 export interface ContenderOptions
-  extends Pick<InputOptions, "virtual" | "policy">, Omit<LiveOptions, "signal" | "onStatus"> {
+  extends Pick<InputOptions, "virtual" | "policy">, Omit<LiveOptions, "signal" | "onStatus" | "followsJobs"> {
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;
-  readonly schedulerName?: string | undefined;
+  readonly schedulerFile?: readonly string[] | undefined;
+  readonly schedulerName?: string | readonly string[] | undefined;
 }
 
 /** @throws CliError if a plug-in does not load, or several are queue policies */
@@ -45,37 +46,59 @@ export async function contendersOf(
   virtualFlag: string | undefined,
   notes: string[],
 ): Promise<Contender[]> {
-  const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerName } = options;
-  const liveOnly = (["schedulerCommand", "controlPlanes", "allInOne", "warmUp"] as const)
+  const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerFile = [] } = options;
+  const liveOnly = (["schedulerCommand", "schedulerFile", "controlPlanes", "allInOne", "warmUp"] as const)
     .find((name) => options[name] !== undefined && options[name] !== false);
   if (virtual && liveOnly) {
     throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
   }
   if (!virtual) requireUnix("A live benchmark");
-  const unfit = policy.find((each) => !virtual && needsVirtualArrivals(each));
+  // Beside somebody's scheduler, which can only run live, a policy that needs virtual time is simulated.
+  const maySimulate = virtual || schedulerCommand.length + schedulerFile.length > 0;
+  const unfit = policy.find((each) => !maySimulate && needsVirtualArrivals(each));
   if (unfit !== undefined) throw usageError(`--policy ${unfit} needs --virtual`);
-  if (schedulerName !== undefined && schedulerCommand.length === 0) {
-    throw usageError("--scheduler-name goes with --scheduler-command");
-  }
+  const schedulerNames = schedulerNamesOf(options);
   const contenders = await Promise.all(policy.map(policyContender));
-  for (const file of schedulerConfig) {
+  for (const [i, file] of schedulerConfig.entries()) {
     const { readSchedulerProfiles } = await import("../../cluster/compat/scheduler/mod.ts");
     const profiles = await readSchedulerProfiles(file, (line) => notes.push(line));
     if (virtual && profiles.some(({ extenders }) => extenders?.length)) {
       throw usageError(`${file} has extenders, which need a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
     }
     const hasQueuePlugin = await includesQueuePolicy(profiles.flatMap(({ userPlugins = [] }) => userPlugins));
-    contenders.push({ name: file, profiles, ...hasQueuePlugin && { hasQueuePlugin } });
+    const schedulerName = schedulerCommand.length === 0 ? schedulerNames[i] : undefined;
+    if (schedulerName !== undefined && profiles.every((each) => each.schedulerName !== schedulerName)) {
+      throw usageError(`--scheduler-name ${schedulerName}: ${file} has no such profile`);
+    }
+    contenders.push({
+      name: file,
+      profiles,
+      ...schedulerName && { schedulerName },
+      ...hasQueuePlugin && { hasQueuePlugin },
+    });
   }
   const queued = contenders.find(hasQueue);
-  if (!virtual && queued !== undefined) throw usageError(`${queued.name} is a queue policy, which needs --virtual`);
+  if (!maySimulate && queued !== undefined) throw usageError(`${queued.name} is a queue policy, which needs --virtual`);
   if (virtual && contenders.some((each) => hasUserPlugins(each) && !hasQueue(each))) {
     notes.push("Virtual time does not call a plug-in's permit, preBind, bind and postBind.");
   }
-  for (const command of schedulerCommand) {
+  for (const [i, each] of virtual ? [] : contenders.entries()) {
+    if (!hasQueue(each) && !needsVirtualArrivals(policy[i] ?? "default")) continue;
+    contenders[i] = { ...each, isSimulated: true };
+    notes.push(`${each.label ?? each.name} is simulated: its decisions take no time, whereas the live schedulers' do.`);
+  }
+  for (const [i, command] of schedulerCommand.entries()) {
     // The variables that a command begins with may hold a password, and the name is published.
     const program = /^\s*(?:\w+=(?:"[^"]*"|'[^']*'|[^\s"'])*\s+)*([^\s=]+)(\s|$)/.exec(command)?.[1];
-    contenders.push({ name: program?.split("/").at(-1) || "scheduler", command, schedulerName });
+    contenders.push({ name: program?.split("/").at(-1) || "scheduler", command, schedulerName: schedulerNames[i] });
+  }
+  for (const file of schedulerFile) {
+    const definition = await (await import("./scheduler_file/read.ts")).readSchedulerFile(file, notes);
+    const { name, schedulerName, periodMs, kubernetesVersion } = definition;
+    if (kubernetesVersion !== undefined && options.kubernetesVersion === undefined) {
+      notes.push(`${name} runs on Kubernetes ${kubernetesVersion}, as its file says.`);
+    }
+    contenders.push({ name, file, definition, schedulerName, ...periodMs !== undefined && { periodMs } });
   }
   if (contenders.length === 0) return [{ name: "default", policy: "default" }];
   const names = numberRepeats(contenders.map(({ name }) => name));
@@ -84,6 +107,21 @@ export async function contendersOf(
     const name = names[i] ?? each.name;
     const label = labels[i] ?? name;
     return label === name ? { ...each, name } : { ...each, name, label };
+  });
+}
+
+/** Returns a name for each command, or without commands for each configuration. A single name goes to all of them. */
+function schedulerNamesOf(
+  { schedulerName = [], schedulerCommand = [], schedulerConfig = [] }: ContenderOptions,
+): string[] {
+  const names = [schedulerName].flat();
+  const count = schedulerCommand.length || schedulerConfig.length;
+  if (names.length === 0 || names.length === count) return names;
+  if (count === 0) throw usageError("--scheduler-name goes with --scheduler-command or --scheduler-config");
+  if (names.length === 1) return new Array(count).fill(names[0]);
+  const flag = schedulerCommand.length > 0 ? "--scheduler-command" : "--scheduler-config";
+  throw usageError(`There are ${names.length} of --scheduler-name and ${count} of ${flag}`, {
+    hint: "give one name for all, or one for each, in the same order",
   });
 }
 

@@ -1,8 +1,9 @@
 /** The schedulers that a benchmark compares. */
 import type { ProfileSettings, ScoringStrategy, UserPluginSettings } from "../../scheduler/mod.ts";
 import { demandOf, gpuMilliResource, gpuResource } from "./input/shapes.ts";
-import { samplePods, type Workload } from "./input/workload.ts";
+import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import type { Policy, QueueName } from "./policy_names.ts";
+import type { SchedulerFile } from "./scheduler_file/read.ts";
 
 /** One scheduler: the built-in one with a policy or a configuration, or somebody's program. */
 export interface Contender {
@@ -17,6 +18,13 @@ export interface Contender {
   readonly hasQueuePlugin?: boolean;
   readonly profiles?: readonly ProfileSettings[];
   readonly command?: string;
+  /** The path of a scheduler file, and its content, which is not published. */
+  readonly file?: string;
+  readonly definition?: SchedulerFile;
+  /** The time between the scheduler's cycles, if its file states one. */
+  readonly periodMs?: number;
+  /** Whether it runs in virtual time, although the others run live. */
+  readonly isSimulated?: boolean;
   /** The `spec.schedulerName` that the command answers to. */
   readonly schedulerName?: string | undefined;
 }
@@ -61,4 +69,18 @@ function placementProfiles({ policy, profiles }: Contender, workload: Workload):
 export function schedulerNameOf({ profiles = [], schedulerName }: Contender): string {
   const names = profiles.map((each) => each.schedulerName);
   return schedulerName ?? (names.includes(defaultScheduler) ? undefined : names[0]) ?? defaultScheduler;
+}
+
+/** Returns a note if a configuration has profiles that no pod of the workload uses. */
+export function unusedProfileNotes(contender: Contender, workload: Workload): string[] {
+  const unused = new Set(contender.profiles?.map(({ schedulerName }) => schedulerName));
+  const fallback = schedulerNameOf(contender);
+  for (const { count, podAt } of podListsOf(workload)) {
+    for (let i = 0; i < count && unused.size > 0; i++) unused.delete(podAt(i).spec?.schedulerName ?? fallback);
+  }
+  return Array.from(
+    unused,
+    (name) =>
+      `No pod of ${workload.name} uses the profile ${name} of ${contender.name}, so it was not measured. --scheduler-name ${name} gives it the pods that name no scheduler.`,
+  );
 }

@@ -48,10 +48,6 @@ export class JobLog {
     return this.#jobOfPod[row - this.firstRow] ?? -1;
   }
 
-  jobOfGang(group: string): number | undefined {
-    return this.#gangs.get(group);
-  }
-
   durationMsOf(row: number): number {
     return this.#durationsMs[row - this.firstRow] ?? Infinity;
   }

@@ -35,6 +35,14 @@ export const maxInFlight = 2_000;
 export const stalledMs = 60_000;
 /** It stops sooner if the scheduler has called every waiting pod unschedulable. This exceeds the longest back-off. */
 export const unschedulableMs = 12_000;
+/** When every job of a live run has started, the run waits only for the ends that come within this time. */
+export const lastEndsMs = 60_000;
+/** The default time that the scheduler of a file gets for each step of its start. */
+export const schedulerStartMs = 60_000;
+export const maxSchedulerPorts = 100;
+/** A run keeps this many characters of each command's output, and a failure quotes the last lines of it. */
+export const keptLogLength = 2 ** 20;
+export const logExcerpt = { lines: 5, lineLength: 500 };
 /** The time that a scheduler gets to see new nodes, since they reach it by another watch than pods. */
 export const nodeSettleMs = 500;
 

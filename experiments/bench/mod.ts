@@ -20,7 +20,8 @@ export interface BenchmarkOptions {
   readonly policy?: Names;
   readonly schedulerConfig?: Names;
   readonly schedulerCommand?: Names;
-  readonly schedulerName?: string;
+  readonly schedulerFile?: Names;
+  readonly schedulerName?: Names;
   readonly repeat?: number;
   readonly seed?: number;
   readonly pods?: number;

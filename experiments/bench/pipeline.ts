@@ -8,6 +8,7 @@ import { usageError } from "../../cluster/system/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
 import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
+import { writeFiles } from "../engine/common/output_files.ts";
 import { pauses } from "../engine/common/pauses.ts";
 import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
 import { auditNotes } from "./analysis/audit_notes.ts";
@@ -16,7 +17,7 @@ import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
 import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
 import { publishedContenders } from "./report/redact.ts";
-import { type Contender, hasQueue, hasUserPlugins } from "./contenders.ts";
+import { type Contender, hasQueue, hasUserPlugins, unusedProfileNotes } from "./contenders.ts";
 import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
 import type { InputOptions } from "./input/options.ts";
 import { questionFlagOf } from "./input/question.ts";
@@ -24,6 +25,7 @@ import { demandOf } from "./input/shapes.ts";
 import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
+import { consistsOfJobs } from "./live/job_plan.ts";
 import type { RunRecording } from "./pod_log.ts";
 import { parsePolicy } from "./policy_names.ts";
 import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
@@ -66,7 +68,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     ? [{ name: question.workload.name, workloadFor: () => question.workload }]
     : input.cases.filter(({ name, workloadFor }) => {
       const workload = workloadFor(seed);
-      const reason = virtual ? virtualProblem(workload) : liveProblem(workload);
+      const reason = (virtual ? null : liveProblem(workload)) ??
+        (virtual || contenders.some(({ isSimulated }) => isSimulated) ? virtualProblem(workload) : null);
       if (!virtual && samplePods(workload, 1_000).some((pod) => demandOf(pod).gpuMilli % 1_000 !== 0)) {
         notes.push("A live cluster pools the shares of a node's GPUs, so more may fit than --virtual finds.");
       }
@@ -96,7 +99,11 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     const label = contender.label ?? contender.name;
     const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${label}: ${text}`);
     const plain = benchCase.workloadFor(seed);
-    const workload = hasUserPlugins(contender) || contender.command !== undefined ? withJobAnnotations(plain) : plain;
+    const workload = hasUserPlugins(contender) || (contender.command ?? contender.file) !== undefined
+      ? withJobAnnotations(plain)
+      : plain;
+    const followsJobs = !virtual && (contenders.some(needsJobs) || consistsOfJobs(plain));
+    if (question === null) notes.push(...unusedProfileNotes(contender, plain));
     const deps = {
       features: featuresOf(versionSettings),
       modules: createUserModules(),
@@ -108,9 +115,14 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     };
     const recording: RunRecording | null = question
       ? await question.answer(contender, seed, deps)
-      : virtual
+      : virtual || contender.isSimulated
       ? await runVirtually(workload, contender, seed, deps)
-      : await (await import("./live/run.ts")).runLive(workload, contender, seed, { ...options, signal, onStatus });
+      : await (await import("./live/run.ts")).runLive(workload, contender, seed, {
+        ...options,
+        followsJobs,
+        signal,
+        onStatus,
+      });
     if (recording === null) break;
     const identity = { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed };
     const problems = [...recording.problems, ...signal.aborted && question === null ? [interruptedProblem] : []];
@@ -119,7 +131,12 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     finished.push(run);
     if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
     notes.push(...recording.notes ?? []);
-    if (out !== undefined) await appendRun(out, run, recording.log, !virtual);
+    if (out !== undefined) {
+      await appendRun(out, run, recording.log, !virtual);
+      for (const [name, text] of recording.logs ?? []) {
+        await writeFiles(out, { [`logs/run-${i + 1}-${name}.log`]: text });
+      }
+    }
     hooks.onFinished(run.result, planned.length, label, question !== null);
   }
 
@@ -161,6 +178,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       ...flags.policy && { policy: flags.policy.map((word) => parsePolicy(word).name) },
       ...flags.set && { set: flags.set.map(redactedAssignments) },
       ...flags.setString && { setString: flags.setString.map(redactedAssignments) },
+      ...flags.schedulerName?.length === 1 && { schedulerName: flags.schedulerName[0] },
       ...flags.rate === Infinity && { rate: "max" },
       ...flags.schedulerCommand && { schedulerCommand: schedulers.flatMap(({ command }) => command ?? []) },
     },
@@ -215,13 +233,19 @@ function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[],
   );
 }
 
-/** @throws CliError if a queue policy is among the contenders, and the input has no single stream of jobs */
+function needsJobs(contender: Contender): boolean {
+  return hasQueue(contender) || contender.file !== undefined;
+}
+
+/** @throws CliError if a queue policy or a scheduler file is among the contenders, and the input has no single stream of jobs */
 function checkQueues(contenders: readonly Contender[], cases: readonly BenchCase[], isQuestion: boolean): void {
-  const queued = contenders.find(hasQueue);
+  const queued = contenders.find(needsJobs);
   if (queued === undefined) return;
   if (!isQuestion && cases.every(({ workloadFor }) => jobStepOf(workloadFor(0)) !== null)) return;
   throw usageError(
-    `${queued.label ?? queued.name} is a queue policy, which needs jobs that arrive one after the other`,
+    `${queued.label ?? queued.name} is a ${
+      hasQueue(queued) ? "queue policy" : "scheduler file"
+    }, which needs jobs that arrive one after the other`,
     {
       hint: "give a trace, or --pods with --rate and --lifetime",
     },
@@ -244,8 +268,12 @@ function notesOn(
   { warmUp, allInOne, virtual, inflate, repeat = 1 }: BenchOptions,
 ): string[] {
   const unbound = runs.find(({ unbound }) => unbound > 0);
-  const cold = runs.filter(({ live }) => warmUp === undefined && live?.warmUp.isLevel === false);
-  const commands = contenders.filter(({ command }) => command !== undefined).length;
+  const cold = runs.filter(({ live }) =>
+    warmUp === undefined && live?.warmUp.isLevel === false && live.warmUp.pods > 0
+  );
+  const areExternal = contenders.filter(({ isSimulated }) => !isSimulated).map(({ command, file }) =>
+    (command ?? file) !== undefined
+  );
   const ended = runs.filter(({ live, ended }) => live === null && ended > 0);
   const differInLength = Map.groupBy(ended, ({ seed, workload }) => `${seed} ${workload}`).values()
     .some((paired) => new Set(paired.map(({ durationMs }) => durationMs)).size > 1);
@@ -261,7 +289,7 @@ function notesOn(
     "The schedulers' runs differ in length, and each mean is over its own run: the same work gives a higher mean in a shorter run.",
     cold.length > 0 &&
     `In ${cold.length} of ${runs.length} runs, a pod's cost was not yet level after the warm-up; --warm-up N makes it longer.`,
-    commands > 0 && commands < contenders.length &&
+    new Set(areExternal).size > 1 &&
     `The built-in scheduler uses paths that another cannot: msgpack, batched watches and one stream for its bindings and Events${inMemory}.`,
     contenders.length > 1 && repeat > 1 &&
     "The intervals of one scheduler's differences are widened, so that they hold together with 95 %.",

@@ -11,6 +11,8 @@ export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
   readonly notes?: readonly string[];
+  /** The output of the commands of a scheduler file, by their names. */
+  readonly logs?: ReadonlyMap<string, string> | undefined;
   readonly live?: LiveFigures;
   /** A run has it if it followed its measured pods as jobs. */
   readonly jobs?: JobLog | undefined;

@@ -2,19 +2,8 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import { requestOf } from "../../../scheduler/core/requests.ts";
+import { amountsOf } from "../input/resource_amounts.ts";
 import type { PodLog } from "../pod_log.ts";
-
-interface Resources {
-  readonly cpu: number;
-  readonly memory: number;
-  readonly ephemeral: number;
-  readonly extended: Iterable<readonly [string, number]>;
-}
-
-function amountsOf({ cpu, memory, ephemeral, extended }: Resources, pods: number): (readonly [string, number])[] {
-  return [...Object.entries({ cpu, memory, "ephemeral-storage": ephemeral, pods }), ...extended]
-    .filter(([, amount]) => amount > 0);
-}
 
 /** Returns a sentence for the first pod that overfilled each node. */
 export function overfullNodes(log: PodLog): string[] {
@@ -23,11 +12,11 @@ export function overfullNodes(log: PodLog): string[] {
       const allocatable = allocatableOf({
         status: { allocatable: node.status?.allocatable ?? node.status?.capacity ?? {} },
       });
-      return [name, new Map(amountsOf(allocatable, allocatable.pods))];
+      return [name, new Map(amountsOf(allocatable)).set("pods", allocatable.pods)];
     }),
   );
   const requests = new Map<Readonly<Pod>, (readonly [string, number])[]>();
-  const requestsOf = (pod: Readonly<Pod>) => amountsOf(requestOf(pod), 1);
+  const requestsOf = (pod: Readonly<Pod>) => [...amountsOf(requestOf(pod)), ["pods", 1] as const];
   const found = new Map<string, string>();
   log.replay((row, isBinding) => {
     const node = log.nodes[row] ?? "";

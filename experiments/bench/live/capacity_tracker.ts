@@ -17,6 +17,10 @@ export class CapacityTracker {
     }
   }
 
+  has({ metadata }: Readonly<Pod>): boolean {
+    return this.#boundPods.has(metadata?.uid ?? "");
+  }
+
   bound(pod: Readonly<Pod>): void {
     const { uid = "", name } = pod.metadata ?? {};
     const before = this.#boundPods.get(uid);

@@ -4,7 +4,9 @@ import type { RestClient } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { Workload } from "../input/workload.ts";
+import type { JobRecording } from "./job_run.ts";
 import { ObjectFactory } from "./object_factory.ts";
+import { type JobOptions, runJobs } from "./run_jobs.ts";
 import { TimingReader } from "./timing_reader.ts";
 import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
@@ -24,9 +26,11 @@ export interface MeasureOptions
   extends Pick<LiveTarget, "concurrency" | "seed" | "schedulerName" | "signal" | "halfway" | "onProgress"> {
   /** Lets the caller remove the run's objects afterwards. */
   readonly factory?: ObjectFactory | undefined;
+  /** Makes the job the unit of the run. */
+  readonly asJobs?: JobOptions | undefined;
 }
 
-export interface Measurement extends LiveRecording {
+export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "jobs" | "notes">> {
   /** The CPU seconds that each process spent while pods were measured. */
   readonly spentSeconds: ReadonlyMap<string, number>;
 }
@@ -34,11 +38,11 @@ export interface Measurement extends LiveRecording {
 export async function measureWorkload(
   { client, platform, features, timedBy, cpuSeconds }: MeasuredCluster,
   workload: Workload,
-  { factory = new ObjectFactory(client, features), ...options }: MeasureOptions,
+  { factory = new ObjectFactory(client, features), asJobs, ...options }: MeasureOptions,
 ): Promise<Measurement> {
   using timings = timedBy === undefined ? null : new TimingReader(timedBy, platform);
   const spentSeconds = new Map<string, number>();
-  const recording = await new WorkloadRun({
+  const target: LiveTarget = {
     ...options,
     client,
     platform,
@@ -49,7 +53,10 @@ export async function measureWorkload(
         spentSeconds.set(name, (spentSeconds.get(name) ?? 0) + (isOn ? -seconds : seconds));
       }
     },
-  }, workload).perform();
+  };
+  const recording = asJobs === undefined
+    ? await new WorkloadRun(target, workload).perform()
+    : await runJobs(target, workload, asJobs, features);
   await timings?.addTo(recording);
   return { ...recording, violations: [...timings?.pluginFailures ?? [], ...recording.violations], spentSeconds };
 }

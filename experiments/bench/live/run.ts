@@ -1,4 +1,6 @@
 /** One live run: a new cluster without kubelets, a scheduler, a warm-up, and the workload. */
+import { podGroups } from "../../../api/resources.ts";
+import { servedResource } from "../../../api/versions/apis.ts";
 import { featuresOf } from "../../../api/versions/mod.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, createRestClient, createTransport, TransportError } from "../../../client/mod.ts";
@@ -18,9 +20,10 @@ import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } f
 import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { LiveFigures } from "../report/types.ts";
+import { type FileScheduler, startFileScheduler } from "../scheduler_file/start.ts";
 import { measureWorkload, totalOf } from "./measure.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";
-import { startOwnScheduler } from "./own_scheduler.ts";
+import { lastLinesOf, type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";
 import { readPauses } from "./pause_reader.ts";
 import { type LiveTarget, WorkloadRun } from "./workload_run.ts";
 
@@ -30,6 +33,8 @@ export interface LiveOptions {
   readonly kubernetesVersion?: string | undefined;
   /** The number of pods to warm up with. By default the warm-up lasts until a pod's cost is level. */
   readonly warmUp?: number | undefined;
+  /** Whether the job is the unit of the run, and not the single pod. */
+  readonly followsJobs: boolean;
   readonly signal: AbortSignal;
   readonly onStatus: (text: string) => void;
 }
@@ -51,12 +56,21 @@ export async function runLive(
   seed: number,
   options: LiveOptions,
 ): Promise<RunRecording> {
-  const { controlPlanes = 1, allInOne, kubernetesVersion, onStatus } = options;
+  const { controlPlanes = 1, allInOne, followsJobs, onStatus } = options;
+  const { command, definition } = contender;
+  const kubernetesVersion = options.kubernetesVersion ?? definition?.kubernetesVersion;
+  const hasBuiltIn = definition?.builtInScheduler ?? command === undefined;
   await using stack = new AsyncDisposableStack();
   const ownPauses: Pause[] = [];
   const platform = stack.use(await recordPauses(cliPlatform(), (pause) => ownPauses.push(pause)));
   Deno.env.set(pausesEnvVar, "1");
-  const featureGates = featureGatesFor(workload, featuresOf(resolveVersionSettings(options)));
+  const version = resolveVersionSettings({ kubernetesVersion });
+  const withGangs = featuresOf({ ...version, featureGates: ["GenericWorkload", "GangScheduling"] });
+  const omitsPodGroups = definition !== undefined || followsJobs && !servedResource(withGangs, podGroups);
+  const featureGates = [
+    ...featureGatesFor(omitsPodGroups ? { ...workload, hasGangs: false } : workload, featuresOf(version)),
+    ...definition?.featureGates ?? [],
+  ];
   onStatus("starting a cluster");
   const { spec } = stack.use(
     await temporaryCluster(
@@ -74,60 +88,78 @@ export async function runLive(
         ...allInOne && { allInOne },
         ...workload.context !== undefined && { controllers: ["*", ...podControllers.map((name) => `-${name}`)] },
         ...featureGates.length > 0 && { featureGates },
-        ...contender.command === undefined
-          ? { schedulerProfiles: profilesFor(contender, workload) }
-          : { scheduler: "none" },
+        ...hasBuiltIn ? { schedulerProfiles: profilesFor(contender, workload) } : { scheduler: "none" },
       },
       { waitMs: upWaitMs },
       platform,
     ).finally(() => Deno.env.delete(pausesEnvVar)),
   );
-  const own = contender.command === undefined ? null : stack.use(
-    startOwnScheduler(contender.command, `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`, platform),
-  );
   const access = { endpoints: apiServerUrls(spec), tls: adminTls(spec), http2: "only" } as const;
   const transport = stack.adopt(createTransport(access, platform), ({ close }) => close());
   const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
-  const signal = AbortSignal.any([options.signal, ...own ? [own.ended] : []]);
-  const target = {
-    client,
-    platform,
-    seed,
-    signal,
-    concurrency: limits.concurrency,
-    schedulerName: schedulerNameOf(contender),
-  };
-
+  const kubeconfig = `${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`;
   const processes = await processesOf(spec, platform);
+  let scheduler: FileScheduler | undefined;
+  let own: OwnScheduler | undefined;
   const cpu = () => {
     const byProcess = new Map(processes.entries().map(([pid, name]) => [name, cpuSeconds(pid)]));
-    return own === null ? byProcess : byProcess.set("scheduler", own.cpuSeconds());
+    return own === undefined ? byProcess : byProcess.set("scheduler", own.cpuSeconds());
   };
   try {
-    const warmUp = await warmUpCluster(target, () => totalOf(cpu()), options);
-    const timedBy = own === null ? spec : undefined;
+    if (definition !== undefined) {
+      onStatus("starting the scheduler");
+      own = scheduler = stack.use(
+        await startFileScheduler(definition, workload, { client, platform, signal: options.signal, kubeconfig }),
+      );
+    } else if (command !== undefined) {
+      own = stack.use(
+        startOwnScheduler({ name: "", script: command, variables: { KUBECONFIG: kubeconfig } }, platform),
+      );
+    }
+    const signal = AbortSignal.any([options.signal, ...own ? [own.ended] : []]);
+    const target = {
+      client,
+      platform,
+      seed,
+      signal,
+      concurrency: limits.concurrency,
+      schedulerName: schedulerNameOf(contender),
+    };
+    // The scheduler of a file need not place plain pods, so it is warmed up with jobs.
+    const warmUp = scheduler === undefined
+      ? await warmUpCluster(target, () => totalOf(cpu()), options)
+      : { pods: options.warmUp ?? 0, isLevel: false };
+    const timedBy = own === undefined ? spec : undefined;
     const cluster = { client, platform, features: featuresOf(spec), timedBy, cpuSeconds: cpu };
     const onProgress = (bound: number) => onStatus(`${bound} pods are bound`);
-    const { log, originMs, violations, spentSeconds } = await measureWorkload(cluster, workload, {
+    const { log, jobs, notes = [], originMs, violations, spentSeconds } = await measureWorkload(cluster, workload, {
       ...target,
       onProgress,
+      asJobs: followsJobs ? { scheduler, warmUp: options.warmUp } : undefined,
     });
     const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);
-    log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
+    // The jobs of a file's scheduler wait for its queues and its period, which no pause of the cluster explains.
+    if (scheduler === undefined) log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
     const measured = log.isMeasured.filter(Boolean).length;
     const perPod = (seconds: number) => Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
     return {
       log,
+      jobs,
+      notes,
+      logs: scheduler?.logs(),
       problems: [...own?.ended.aborted ? [errorMessage(own.ended.reason)] : [], ...violations.slice(0, 3)],
       live: {
-        schedulerCpuMs: allInOne && own === null ? null : perPod(totalOf(spentSeconds, "scheduler")),
+        schedulerCpuMs: allInOne && hasBuiltIn ? null : perPod(totalOf(spentSeconds, "scheduler")),
         clusterCpuMs: perPod(totalOf(spentSeconds)),
         warmUp,
       },
     };
   } catch (error) {
     if (![ApiError, TransportError, WorkloadError].some((kind) => error instanceof kind)) throw error;
-    return { log: new PodLog(workload), problems: [errorMessage(own?.ended.reason ?? error)] };
+    const logEnds = [...own?.logs() ?? []].filter(([, log]) => log.trim() !== "")
+      .map(([name, log]) => `the log of ${name || "the scheduler"} ends: ${lastLinesOf(log)}`);
+    const problems = own?.ended.aborted ? [errorMessage(own.ended.reason)] : [errorMessage(error), ...logEnds];
+    return { log: new PodLog(workload), problems, logs: scheduler?.logs() };
   }
 }
 

@@ -98,10 +98,10 @@ export class WorkloadRun {
   #lastChangeAtMs = 0;
   #boundCount = 0;
 
-  constructor(target: LiveTarget, workload: Workload) {
+  constructor(target: LiveTarget, workload: Workload, log: PodLog = new PodLog(workload)) {
     this.#target = target;
     this.#workload = workload;
-    this.#log = new PodLog(workload);
+    this.#log = log;
     this.#signal = AbortSignal.any([this.#shutdown.signal, ...target.signal ? [target.signal] : []]);
   }
 

@@ -11,7 +11,16 @@ import { type BenchReport, gaugeNames } from "./types.ts";
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
 /** Programs may read the columns by their position, so a new column goes at the end. */
 const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
-const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
+const trailingStages = ["extender", "admission", "podCreation", "binding"] as const;
+const liveColumns = [
+  ...leadingStages.map((stage) => `${stage}_ms`),
+  "slow_cause",
+  "slow_process",
+  "extender_ms",
+  "admission_ms",
+  "pod_creation_ms",
+  "binding_ms",
+];
 const jobColumns = [
   "run",
   "name",
@@ -92,7 +101,7 @@ export async function appendRun(
       ...leadingStages.map((stage) => rounded(log.stagesMs[stage][row])),
       slow?.cause ?? "",
       slow?.process ?? "",
-      rounded(log.stagesMs.extender[row]),
+      ...trailingStages.map((stage) => rounded(log.stagesMs[stage][row])),
     ];
   };
   const podLine = (row: number) =>

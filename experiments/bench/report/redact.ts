@@ -24,7 +24,7 @@ export function publishedContenders(contenders: readonly Contender[]): Contender
     };
   }
 
-  return contenders.map((each) => ({
+  return contenders.map(({ definition: _definition, ...each }) => ({
     ...each,
     ...each.command !== undefined && { command: placeholders.ofScript(each.command) },
     ...each.profiles && { profiles: each.profiles.map(publishedProfile) },

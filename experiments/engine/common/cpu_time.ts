@@ -1,5 +1,5 @@
 /** Reads the CPU time of processes. Without /proc it is NaN, which JSON writes as null. */
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { procStatField } from "../../../base/proc_stat.ts";
 import { hostSystem } from "../../../cluster/system/mod.ts";
 
@@ -23,12 +23,9 @@ export function cpuSeconds(pid: number): number {
   return hostSystem.hasProcfs ? seconds(statOf(pid), 14, 15) : NaN;
 }
 
-/** Returns the time of a process group's members, and of the children that they have waited for. */
-export function groupCpuSeconds(group: number): number {
-  if (!hostSystem.hasProcfs) return NaN;
-  return readdirSync("/proc").filter((name) => /^\d+$/.test(name)).map(statOf)
-    .filter((stat) => Number(procStatField(stat, 5)) === group)
-    .reduce((sum, stat) => sum + seconds(stat, 14, 15, 16, 17), 0);
+/** Returns the time of a process and of the children that it has waited for, from its /proc/PID/stat. */
+export function cpuSecondsWithChildren(stat: string): number {
+  return seconds(stat, 14, 15, 16, 17);
 }
 
 const quiet = { windowMs: 500, busyShare: 0.3, maxWindows: 20 };

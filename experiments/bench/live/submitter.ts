@@ -1,0 +1,66 @@
+/** How a live run hands its jobs to a scheduler. */
+import type { Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import type { ResourceInfo } from "../../../api/resources.ts";
+import type { PlannedJob } from "./job_plan.ts";
+import type { ObjectFactory } from "./object_factory.ts";
+
+/** These labels tell to which submission an object belongs, and to which of its tasks a controller's pod does. */
+export const jobLabel = "sauropod.dev/bench-job";
+export const taskLabel = "sauropod.dev/bench-task";
+
+/** A job, or under another name what is left of it after some of its pods have finished. */
+export interface Submission {
+  readonly name: string;
+  readonly job: PlannedJob;
+  readonly pods: readonly Pod[];
+  readonly minimum: number;
+}
+
+export interface SubmittedJob {
+  /** Resolves when the job's objects exist. */
+  readonly created: Promise<unknown>;
+  /** Returns the pod that the run creates for one of the workload's. */
+  podFor(template: Pod): Pod;
+  /** Returns the value of `taskLabel` on the pods that a controller creates for one of the workload's. */
+  taskOf?(template: Pod): string | undefined;
+  remove?(): Promise<void>;
+}
+
+export interface Submitter {
+  /** Whether a controller creates and replaces a job's pods. Otherwise the run does. */
+  readonly hasController: boolean;
+  /** The objects that show a job's admission. Without them, a job counts as admitted once its objects exist. */
+  readonly admission?: { readonly resource: ResourceInfo; isAdmitted(object: KubeObject): boolean } | undefined;
+  submit(submission: Submission): SubmittedJob;
+}
+
+export function withoutPodGroup(pod: Pod): Pod & Required<Pick<Pod, "spec">> {
+  const { schedulingGroup: _group, ...spec } = pod.spec ?? { containers: [] };
+  return { ...pod, spec };
+}
+
+/** Submits plain pods. A gang's pods name their PodGroup, if the cluster has that kind. */
+export function podSubmitter(factory: ObjectFactory, schedulerName: string, hasPodGroups: boolean): Submitter {
+  function submit({ name, job, minimum }: Submission): SubmittedJob {
+    const needsGroup = hasPodGroups && name !== job.name;
+    const group = { kind: "PodGroup", metadata: { name }, spec: { schedulingPolicy: { gang: { minCount: minimum } } } };
+    return {
+      created: needsGroup ? factory.create(group, job.namespace) : Promise.resolve(),
+      podFor(template) {
+        const pod = factory.admissible(hasPodGroups ? template : withoutPodGroup(template));
+        return {
+          ...pod,
+          metadata: { ...pod.metadata, namespace: job.namespace },
+          spec: {
+            containers: [],
+            schedulerName,
+            ...pod.spec,
+            ...needsGroup && { schedulingGroup: { podGroupName: name } },
+          },
+        };
+      },
+    };
+  }
+  return { hasController: false, submit };
+}

@@ -1,0 +1,89 @@
+/** Installs and starts the scheduler of a file, on any cluster of this machine. */
+import { encodeYaml } from "../../../api/codec/yaml.ts";
+import { createAuthority } from "../../../cluster/host/authority/mod.ts";
+import { freePorts } from "../../../platform/deno/peer_ports.ts";
+import { writeFiles } from "../../engine/common/output_files.ts";
+import { runIfKilled } from "../../engine/subjects/live.ts";
+import { podListsOf, type Workload } from "../input/workload.ts";
+import { planJobs } from "../live/job_plan.ts";
+import { type OwnScheduler, startOwnScheduler } from "../live/own_scheduler.ts";
+import type { LiveTarget } from "../live/workload_run.ts";
+import { installationOf } from "./installation.ts";
+import { ObjectWriter } from "./object_writer.ts";
+import { certificateFiles, type SchedulerFile } from "./read.ts";
+import { type ClusterFacts, Scopes } from "./scopes.ts";
+import { render } from "./template.ts";
+
+export interface FileScheduler extends OwnScheduler {
+  readonly file: SchedulerFile;
+  readonly scopes: Scopes;
+  /** The ports of 127.0.0.1 at which its webhooks will listen, by their names. */
+  readonly webhookPorts: ReadonlyMap<string, number>;
+}
+
+/** @throws WorkloadError if the cluster refuses an object of `install` */
+export async function startFileScheduler(
+  file: SchedulerFile,
+  workload: Workload,
+  cluster: Pick<LiveTarget, "client" | "platform" | "signal"> & { readonly kubeconfig: string },
+): Promise<FileScheduler> {
+  await using stack = new AsyncDisposableStack();
+  const directory = await Deno.makeTempDir({ prefix: "sauropod-scheduler-" });
+  stack.use(runIfKilled({ program: "rm", args: ["-rf", directory] }));
+  stack.defer(() => Deno.remove(directory, { recursive: true }));
+  const ports = new Map(freePorts(file.ports.length).map((port, i) => [file.ports[i] ?? "", port]));
+  const values = {
+    ...file.variables,
+    ...Object.fromEntries(ports),
+    KUBECONFIG: cluster.kubeconfig,
+    RUN_DIR: directory,
+    FILE_DIR: file.directory,
+  };
+  const scopes = new Scopes(file, values, factsOf(workload));
+
+  const authority = await createAuthority("bench-webhooks");
+  const { cert, key } = await authority.issue({ commonName: "webhook", names: ["127.0.0.1"], usage: "server" });
+  const files = file.files.entries().map(([name, template]) => {
+    const content = render(template, scopes.cluster, `files.${name}`);
+    return [
+      name,
+      typeof content === "string" ? content : name.endsWith(".json") ? JSON.stringify(content) : encodeYaml(content),
+    ];
+  });
+  await writeFiles(directory, {
+    ...Object.fromEntries(files),
+    [certificateFiles.ca]: authority.cert,
+    [certificateFiles.cert]: cert,
+    [certificateFiles.key]: key,
+  });
+  const writer = new ObjectWriter(cluster, file.startTimeoutMs);
+  const { objects } = await installationOf(file, values, authority.cert);
+  for (const object of objects) await writer.write(object, "default");
+
+  const variables = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, String(value)]));
+  const commands = Array.from(
+    file.commands,
+    ([name, script]) => stack.use(startOwnScheduler({ name, script, variables }, cluster.platform)),
+  );
+  const running = stack.move();
+  return {
+    file,
+    scopes,
+    webhookPorts: new Map(file.webhooks.values().map((name) => [name, ports.get(name) ?? 0])),
+    ended: AbortSignal.any(commands.map(({ ended }) => ended)),
+    cpuSeconds: () => commands.reduce((sum, each) => sum + each.cpuSeconds(), 0),
+    logs: () => new Map(commands.flatMap((each) => [...each.logs()])),
+    [Symbol.asyncDispose]: () => running.disposeAsync(),
+  };
+}
+
+function factsOf(workload: Workload): ClusterFacts {
+  const listed = <T>(length: number, at: (index: number) => T) => Array.from({ length }, (_, i) => at(i));
+  return {
+    nodes: workload.operations.flatMap((each) =>
+      each.opcode === "createNodes" ? listed(each.count, each.template) : []
+    ),
+    residents: podListsOf(workload).slice(0, -1).flatMap(({ count, podAt }) => listed(count, podAt)),
+    users: [...new Set(planJobs(workload).jobs.map(({ user }) => user))],
+  };
+}
