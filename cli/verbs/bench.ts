@@ -2,7 +2,13 @@ import { omitUndefined } from "../../base/objects.ts";
 import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
-import { parseAmounts, parseFactor, parseLifetime, parseRate } from "../../experiments/bench/input/flag_values.ts";
+import {
+  parseAmounts,
+  parseFactor,
+  parseLifetime,
+  parseLoadFactors,
+  parseRate,
+} from "../../experiments/bench/input/flag_values.ts";
 import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
 import { parsePolicy, policyChoices, queueNames } from "../../experiments/bench/policy_names.ts";
@@ -172,8 +178,9 @@ export const bench = defineVerb({
     },
     loadFactor: {
       value: "<factor>",
-      help: "multiply the load of a trace by this factor: its jobs arrive faster, and run as long as before",
-      parse: parseFactor,
+      help:
+        "multiply the load of a trace by this factor: its jobs arrive faster, and run as long as before; several, such as 0.5,1,1.5, give a curve",
+      parse: parseLoadFactors,
     },
     splitJobs: { help: "make a gang of each job of your own table that is larger than any node" },
     inflate: {

@@ -38,7 +38,7 @@ export interface BenchmarkOptions {
   readonly header?: Names;
   readonly skipBadRows?: boolean;
   readonly speed?: number;
-  readonly loadFactor?: number;
+  readonly loadFactor?: number | readonly number[];
   readonly splitJobs?: boolean;
   readonly inflate?: number;
   readonly only?: Names;
@@ -70,7 +70,7 @@ export function runBenchmark(options: BenchmarkOptions = {}): Promise<BenchRepor
   const flags = Object.entries(values).flatMap(([name, value]) => {
     if (value === undefined || value === false) return [];
     if (value === true) return `--${kebabCase(name)}`;
-    const items = /^(scheduler|add$|withoutNodes$)/.test(name) ? [value].flat() : [[value].flat().join()];
+    const items = /^(scheduler|add$|withoutNodes$|loadFactor$)/.test(name) ? [value].flat() : [[value].flat().join()];
     return items.map((each) => `--${kebabCase(name)}=${each}`);
   });
   const file = input === undefined ? [] : [input === "record" ? "./record" : input];

@@ -4,7 +4,7 @@ import { resolve } from "node:path";
 import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
-import { usageError } from "../../cluster/system/mod.ts";
+import { hostPlatform, usageError } from "../../cluster/system/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
 import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
@@ -26,12 +26,14 @@ import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
 import { consistsOfJobs } from "./live/job_plan.ts";
+import { LoadSampler } from "./machine_load.ts";
 import type { RunRecording } from "./pod_log.ts";
 import { parsePolicy } from "./policy_names.ts";
 import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
 import { jobNotes } from "./report/job_tables.ts";
 import { durationText, isPlainReplay } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
+import { warningsOf } from "./report/warnings.ts";
 import { jobStepOf } from "./virtual/jobs.ts";
 import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
@@ -84,7 +86,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
   }
   const planned = planRuns(cases, contenders, seed, repeat);
-  const machine = virtual
+  const sampler = new LoadSampler(hostPlatform.disk, Deno.pid);
+  const machineAtStart = virtual
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
   if (out !== undefined) await beginDirectory(out, !virtual);
@@ -117,12 +120,15 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
       ? await question.answer(contender, seed, deps)
       : virtual || contender.isSimulated
       ? await runVirtually(workload, contender, seed, deps)
-      : await (await import("./live/run.ts")).runLive(workload, contender, seed, {
-        ...options,
-        followsJobs,
-        signal,
-        onStatus,
-      });
+      : await sampler.during(
+        (await import("./live/run.ts")).runLive(workload, contender, seed, {
+          ...options,
+          followsJobs,
+          signal,
+          onStatus,
+        }),
+        hostPlatform.timers,
+      );
     if (recording === null) break;
     const identity = { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed };
     const problems = [...recording.problems, ...signal.aborted && question === null ? [interruptedProblem] : []];
@@ -166,6 +172,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     );
   }
   const schedulers = publishedContenders(contenders);
+  const machine = machineAtStart && { ...machineAtStart, otherLoad: sampler.result() };
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
     interrupted: signal.aborted,
@@ -191,6 +198,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
         ...question ? [] : notesOn(shown.map(({ result }) => result), contenders, options),
       ]),
     ],
+    warnings: warningsOf({ machine, options: flags, runs, schedulers, tables: input.tables ?? [] }),
+    loads: input.loads ?? [],
     tables: input.tables ?? [],
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),

@@ -57,6 +57,9 @@ export function finishedRun(
   const { audit, progress } = auditRun(log, jobLog, answer === undefined);
   const problems = [...new Set([...reported, ...audit.violations])];
   const jobs = jobLog?.hasEnds && progress !== null ? jobTableOf(jobLog, log, progress) : null;
+  // A plot would otherwise show an earlier row for all the time of a row that was thinned out.
+  const lastsLong = (i: number) =>
+    (usage.rows[i + 1]?.[0] ?? 0) - (usage.rows[i]?.[0] ?? 0) > log.endMs / limits.plotPoints;
   const stride = Math.ceil(usage.rows.length / limits.plotPoints);
   return {
     result: {
@@ -86,7 +89,7 @@ export function finishedRun(
     stagesMs,
     jobs,
     jobSamples: samplerOf(jobs),
-    points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1),
+    points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1 || lastsLong(i)),
     dataItems: live === undefined || bound === 0
       ? []
       : dataItemsOf({ ...identity, workload: resultName }, log, rows, lastMs),

@@ -48,3 +48,10 @@ export function parseLifetime(text: string): Lifetime {
   if (more.length === 0 && fromMs <= toMs) return [fromMs, toMs];
   throw new ValueError("Not a duration such as 30s, a range such as 10s-5m, or an exponential mean such as exp:30s.");
 }
+
+/** Parses a factor or a list, and adds it to those of earlier flags. `1,5` is one factor with a decimal comma. */
+export function parseLoadFactors(text: string, before: number | readonly number[] = []): number | readonly number[] {
+  const words = /^\s*\d*,\d+(e\d+)?\s*[%x]?\s*$/i.test(text) ? [text] : text.split(",");
+  const factors = [before, words.map(parseFactor)].flat();
+  return factors.length === 1 ? factors[0] ?? 1 : factors;
+}

@@ -6,7 +6,7 @@ import { splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
 import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
-import type { TableReading } from "../report/reading_types.ts";
+import type { ReplayLoad, TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
 import { forSchedulerUnderTest, repeating } from "./drawing.ts";
 import { readInputFile, readKubeconfigCluster } from "./files.ts";
@@ -17,6 +17,7 @@ import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./n
 import type { InputOptions } from "./options.ts";
 import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
 import { notesOfReading } from "./reading_notes.ts";
+import { replayLoadOf } from "./replay_load.ts";
 import { hostLabel, podWith } from "./shapes.ts";
 import { openTrace } from "./trace.ts";
 import { podLimitFor, podsOfFirstJobs, withNodesFor } from "./trace_nodes.ts";
@@ -34,6 +35,7 @@ export interface BenchInput {
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
   readonly tables?: readonly TableReading[];
+  readonly loads?: readonly ReplayLoad[];
   readonly assumptions?: readonly Assumption[];
   /** The cluster that is replayed as itself, or that a question is asked of. There are no cases then. */
   readonly asked?: { readonly name: string; readonly cluster: Input };
@@ -166,7 +168,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
   if (whole.arrivalAt === undefined) refuse(options, ["loadFactor"], "needs a trace with arrivals");
   const listedGroups = podGroupsOf(list);
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
-  const workloadFor = (seed: number): Workload => {
+  const workloadFor = (name: string, loadFactor: number, seed: number): Workload => {
     const chosen = options.inflate === undefined
       ? list
       : inflated(list, options.inflate, capacityOf(nodes).total, seed);
@@ -177,14 +179,24 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
         { opcode: "createAny", count: own.length, namespace, template: (i: number) => own[i] ?? {} } as const
       )),
       ...overhead.map((pods) => ({ ...creation, pods })),
-      { ...creation, pods: paced(chosen, { ...options, rate }, seed), collectMetrics: true },
+      { ...creation, pods: paced(chosen, { ...options, rate, loadFactor }, seed), collectMetrics: true },
     ];
     const mayLeavePods = isTrace || options.inflate !== undefined;
     return { name, operations, mayLeavePods, hasGangs: groups.length > 0, ...parts && { context: parts.context } };
   };
   const name = input?.file ?? "plain pods";
+  const factors = [...new Set([options.loadFactor ?? 1].flat())].sort((a, b) => a - b);
+  const nameFor = (factor: number) => factors.length === 1 ? name : `${name} at load factor ${factor}`;
   return {
-    cases: [{ name, workloadFor }],
+    cases: factors.map((factor) => ({
+      name: nameFor(factor),
+      workloadFor: (seed) => workloadFor(nameFor(factor), factor, seed),
+    })),
+    loads: options.loadFactor === undefined ? [] : factors.map((factor) => ({
+      workload: nameFor(factor),
+      factor,
+      load: replayLoadOf(paced(list, { ...options, loadFactor: factor }, options.seed ?? 1), capacityOf(nodes)),
+    })),
     skipped: [],
     notes: [...tables.flatMap(notesOfReading), ...notes],
     tables,
@@ -235,10 +247,11 @@ async function readPerfCases(file: string, options: InputOptions): Promise<Bench
   );
   if (options.rate === undefined) refuse(options, ["arrivals"], "needs a --rate");
   const { readPerfConfig, withPacing } = await import("./perf/config.ts");
-  const { workloads, skipped, notes } = await readPerfConfig(file, options);
+  const { loadFactor: _refused, ...perfOptions } = options;
+  const { workloads, skipped, notes } = await readPerfConfig(file, perfOptions);
   const cases = workloads.map((each) => ({
     name: each.name,
-    workloadFor: (seed: number) => withPacing(each, options, seed),
+    workloadFor: (seed: number) => withPacing(each, perfOptions, seed),
   }));
   return { cases, skipped, notes };
 }

@@ -16,12 +16,15 @@ export interface QuestionOptions extends ManifestOptions {
   readonly nodeShape?: Partial<Amounts> | undefined;
 }
 
-export interface InputOptions extends Pacing, QuestionOptions {
+export interface InputOptions extends Omit<Pacing, "loadFactor">, QuestionOptions {
+  /** Each factor gives a workload of its own. */
+  readonly loadFactor?: number | readonly number[] | undefined;
   /** A scheduler_perf file, a trace or manifests. Without it or `kubeconfig`, the pods are those of `requests`. */
   readonly input?: string | undefined;
   /** The kubeconfig of a cluster whose objects are the input. */
   readonly kubeconfig?: string | undefined;
   readonly context?: string | undefined;
+  readonly seed?: number | undefined;
   readonly virtual?: boolean | undefined;
   /** The policies, in any spelling that `parsePolicy` takes. */
   readonly policy?: readonly string[] | undefined;

@@ -1,11 +1,15 @@
 /** Writes the files of `bench --out`. */
 import { createHash } from "node:crypto";
+import { fromUtf8 } from "../../../base/bytes.ts";
+import { hostPlatform } from "../../../cluster/system/mod.ts";
 import { csvLine, junitSuite } from "../../engine/common/formats.ts";
 import { refuseToReplace, writeFiles } from "../../engine/common/output_files.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
+import { plotFileName, plotsOf } from "./plots.ts";
+import { svgPlot, svgStart } from "./svg_plot.ts";
 import { type BenchReport, gaugeNames } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
@@ -58,6 +62,16 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
     "junit.xml": "",
     "data-items.json": "",
   });
+  await removeEarlierPlots(directory);
+}
+
+/** An earlier benchmark may have had other plots, which would pass for this one's. */
+async function removeEarlierPlots(directory: string): Promise<void> {
+  const { disk } = hostPlatform;
+  for (const name of (await disk.list(directory)).filter((each) => plotFileName.test(each))) {
+    const text = await disk.readFile(`${directory}/${name}`).then(fromUtf8).catch(() => "");
+    if (text.startsWith(svgStart)) await disk.remove(`${directory}/${name}`);
+  }
 }
 
 function rounded(value = NaN, digits = 3): number | "" {
@@ -132,7 +146,7 @@ function suiteName({ runs, clock, options }: BenchReport): string {
   return `bench ${workloads.slice(0, 3).join(", ")}${workloads.length > 3 ? " and others" : ""} (${clock}, ${digest})`;
 }
 
-export function finishDirectory(
+export async function finishDirectory(
   directory: string,
   report: BenchReport,
   finished: readonly FinishedRun[],
@@ -144,10 +158,17 @@ export function finishDirectory(
     ...problems[0] !== undefined && { failure: { message: problems[0], text: problems.join("\n") } },
   }));
   const interruption = { classname: "bench", name: "all runs", failure: { message: "interrupted", text: "" } };
-  return writeFiles(directory, {
+  const plots = plotsOf(report, finished);
+  await writeFiles(directory, {
     "report.json": json(report),
-    "report.html": benchHtml(report, finished),
+    "report.html": benchHtml(report, plots),
     "junit.xml": junitSuite(suiteName(report), [...cases, ...report.interrupted ? [interruption] : []]),
     "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
   });
+  // A file that is still there is the user's own. The page has its plot too, so nothing is lost.
+  const taken = new Set(await hostPlatform.disk.list(directory));
+  await writeFiles(
+    directory,
+    Object.fromEntries(plots.filter(({ file }) => !taken.has(file)).map((plot) => [plot.file, svgPlot(plot)])),
+  );
 }

@@ -1,7 +1,7 @@
 /** The tables of jobs that the text and the page of a benchmark share. */
 import { counted, type Table } from "../../engine/report/tables.ts";
 import { type Grouping, groupings, type JobFigures, type JobSummary, type JobTimes } from "./job_types.ts";
-import { valueText } from "./tables.ts";
+import { timeWriterFor, valueText } from "./tables.ts";
 import type { BenchSummary, Unit } from "./types.ts";
 
 interface Column {
@@ -75,11 +75,17 @@ export function groupTables(
   maxRows: number,
 ): GroupTable[] {
   const columns = columnsOf(summaries);
-  const meansText = (times: JobTimes | null | undefined) =>
-    means.map((key) => valueText(times?.[key].mean, groupMeans[key].unit)).join(" / ");
   return groupings.flatMap((grouping) => {
     const groups = columns[0]?.jobs[grouping] ?? [];
     if (groups.length === 0) return [];
+    const onlyTime = means.length === 1 ? means.find((key) => groupMeans[key].unit === "ms") : undefined;
+    const timeText = timeWriterFor(
+      columns.flatMap(({ jobs }) => jobs[grouping].map((group) => onlyTime && group[onlyTime].mean)),
+    );
+    const meansText = (times: JobTimes | null | undefined) =>
+      onlyTime
+        ? timeText(times?.[onlyTime].mean)
+        : means.map((key) => valueText(times?.[key].mean, groupMeans[key].unit)).join(" / ");
     const byName = columns.map(({ jobs }) => new Map(jobs[grouping].map((group) => [group.name, group])));
     const hasRecorded = groups.some(({ recorded }) => recorded !== null);
     const used = groups.some(({ gpuUtilisation }) => gpuUtilisation) ? "gpuUtilisation" : "cpuUtilisation";
@@ -115,7 +121,7 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
     all.some(({ jobs }) => jobs.neverStarted > 0) &&
     "Some jobs never started. The waits are only those of the others, so they do not tell which scheduler is better.",
     all.some(({ jobs }) => jobs.unplaceable > 0) &&
-    "An unplaceable job found no nodes even on the empty cluster. Its pods are placed one by one, so another order might fit.",
+    "An unplaceable job found no nodes even on the empty cluster. A taint or a filter may rule it out, or its pods, placed one by one, might fit in another order.",
     queued.length > 0 &&
     "A queue policy preempts nothing and kills no job at its time limit. It has no partitions, quotas or dependencies.",
     estimating !== undefined && estimating.withoutEstimate > 0 &&

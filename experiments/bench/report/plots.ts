@@ -1,15 +1,26 @@
-/** The plots on the page of a benchmark. Each has a line for the first run of each scheduler. */
-import { type Axis, htmlPlot } from "../../engine/common/plot.ts";
-import { quantile } from "../../engine/common/statistics.ts";
+/** The plots of a benchmark. Distributions pool each scheduler's runs, and plots over time show their mean. */
+import type { Axis } from "../../engine/common/plot.ts";
+import { mean, quantile } from "../../engine/common/statistics.ts";
 import type { FinishedRun } from "../analysis/run_result.ts";
+import { plotPoints } from "../limits.ts";
 import type { JobTimes } from "./job_types.ts";
-import { type Gauge, gaugeNames } from "./types.ts";
+import { labelOf, withLabels } from "./labels.ts";
+import { curvePlots } from "./load_curve.ts";
+import { mainResourceOf } from "./requested.ts";
+import type { FilePlot } from "./svg_plot.ts";
+import { timeUnitFor } from "./tables.ts";
+import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
+import { sharePlots } from "./user_shares.ts";
 
-const timeUnits = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000], ["s", 1_000], ["ms", 1]] as const;
-
-function timeUnitFor(longestMs: number): readonly [name: string, ms: number] {
-  return timeUnits.find(([, ms]) => longestMs >= 3 * ms) ?? ["ms", 1];
+export interface ReportPlot extends FilePlot {
+  readonly file: string;
+  /** It is null for a plot across workloads. */
+  readonly workload: string | null;
 }
+
+export const plotFileName = /^plot-[\w-]+\.svg$/;
+
+type RunsByScheduler = ReadonlyMap<string, readonly FinishedRun[]>;
 
 /** The x axis of the gauges, and how a row of the timeline is placed on it. */
 interface Abscissa {
@@ -35,13 +46,39 @@ function demandAbscissa(runs: readonly FinishedRun[]): Abscissa {
   };
 }
 
-function gaugePlot(title: string, gauge: Gauge, runs: readonly FinishedRun[], x: Abscissa): string {
+/** Returns the mean of some timelines, in each of which a value holds until the next row. */
+function meanTimeline(runs: readonly FinishedRun[], gauge: Gauge, { of }: Abscissa): [x: number, y: number][] {
+  const xs = [...new Set(runs.flatMap(({ points }) => points.map(of)))].sort((a, b) => a - b);
+  const stride = Math.ceil(xs.length / (2 * plotPoints));
+  const cursors = runs.map(({ points }) => ({ points, next: 0, value: 0 }));
+  const longStep = (xs.at(-1) ?? 0) / plotPoints;
+  return xs.filter((x, i) => i % stride === 0 || (xs[i + 1] ?? Infinity) - x > longStep).map((x) => {
+    for (const cursor of cursors) {
+      for (let row; (row = cursor.points[cursor.next]) && of(row) <= x; cursor.next++) {
+        cursor.value = valueIn(row, gauge);
+      }
+    }
+    return [x, mean(cursors.map(({ value }) => value))];
+  });
+}
+
+function gaugePlot(label: string, gauge: Gauge, runs: RunsByScheduler, x: Abscissa): FilePlot {
   const isShare = /^(allocated|stranded)/.test(gauge);
-  const series = runs.map(({ result, points }) => ({
-    name: result.scheduler,
-    points: points.map((row) => [x.of(row), valueIn(row, gauge) * (isShare ? 100 : 1)] as const),
+  const series = Array.from(runs, ([name, own]) => ({
+    name,
+    points: meanTimeline(own, gauge, x).map(([at, value]) => [at, value * (isShare ? 100 : 1)] as const),
   }));
-  return htmlPlot({ title, series, x: x.axis, y: { label: isShare ? "share" : "number", unit: isShare ? "%" : "" } });
+  return {
+    id: gauge.replaceAll("_", "-"),
+    title: capitalized(label),
+    series,
+    x: x.axis,
+    y: { label, unit: isShare ? "%" : "" },
+  };
+}
+
+function capitalized(words: string): string {
+  return words.charAt(0).toUpperCase() + words.slice(1);
 }
 
 interface Sample {
@@ -49,7 +86,12 @@ interface Sample {
   readonly values: ArrayLike<number>;
 }
 
-function percentilePlot(title: string, samples: readonly Sample[], kind: "time" | "logTime" | "ratio"): string {
+function percentilePlot(
+  label: string,
+  of: "jobs" | "pods",
+  samples: readonly Sample[],
+  kind: "time" | "logTime" | "ratio",
+): FilePlot {
   const sorted = samples.map(({ values }) => Float64Array.from(values).sort());
   const longestMs = Math.max(...sorted.map((each) => each.at(-1) ?? 0));
   const [unit, size] = kind === "ratio" ? ["", 1] : kind === "logTime" ? ["s", 1_000] : timeUnitFor(longestMs);
@@ -57,46 +99,69 @@ function percentilePlot(title: string, samples: readonly Sample[], kind: "time" 
     name,
     points: Array.from({ length: 201 }, (_, half) => [half / 2, quantile(sorted[i] ?? [], half / 2) / size] as const),
   }));
-  const y: Axis = { label: kind === "ratio" ? "ratio" : "time", unit, ...kind !== "time" && { scale: "log" } };
-  return htmlPlot({ title, series, x: { label: "percentile", unit: "%" }, y });
+  const y: Axis = { label, unit, ...kind !== "time" && { scale: "log" } };
+  const x = { label: `percentile of the ${of}`, unit: "%" };
+  return { id: label.replaceAll(" ", "-"), title: `${capitalized(label)}, by ${x.label}`, series, x, y };
 }
 
-function jobPlots(runs: readonly FinishedRun[]): string[] {
-  const all = runs.flatMap(({ result, jobSamples }) => {
-    const samples = jobSamples();
-    return samples === null ? [] : { name: result.scheduler, replayed: samples.replayed, recorded: samples.recorded };
-  });
-  const plot = (title: string, key: keyof JobTimes, kind: Parameters<typeof percentilePlot>[2]) => {
-    const samples = all.map(({ name, replayed }) => ({ name, values: replayed[key] }));
-    const recorded = all[0]?.recorded[key] ?? [];
+function jobPlots(runs: RunsByScheduler): FilePlot[] {
+  const all = Array.from(runs, ([name, own]) => ({ name, own: own.flatMap(({ jobSamples }) => jobSamples() ?? []) }));
+  const plot = (label: string, key: keyof JobTimes, kind: Parameters<typeof percentilePlot>[3]) => {
+    const samples = all.map(({ name, own }): Sample => ({
+      name,
+      values: own.flatMap(({ replayed }) => Array.from(replayed[key])),
+    }));
+    const recorded = all[0]?.own[0]?.recorded[key] ?? [];
     if (recorded.length > 0) samples.push({ name: "as recorded", values: recorded });
-    return percentilePlot(`${title}, by percentile of the jobs`, samples, kind);
+    return percentilePlot(label, "jobs", samples, kind);
   };
   return [
-    plot("Wait", "waitMs", "time"),
-    plot("Completion time", "completionMs", "logTime"),
-    plot("Bounded slowdown", "boundedSlowdown", "ratio"),
+    plot("wait", "waitMs", "time"),
+    plot("completion time", "completionMs", "logTime"),
+    plot("bounded slowdown", "boundedSlowdown", "ratio"),
+    ...sharePlots(new Map(Array.from(runs, ([name, own]) => [name, own.flatMap(({ jobs }) => jobs ?? [])]))),
   ];
 }
 
-export function plotsOf(
-  runs: readonly FinishedRun[],
-  { isLive, isInflated }: { isLive: boolean; isInflated: boolean },
-) {
-  const [words, resource] = runs.some(({ result }) => result.hasGpus)
-    ? ["GPUs", "gpu"] as const
-    : ["CPU", "cpu"] as const;
-  const x = isInflated ? demandAbscissa(runs) : timeAbscissa(runs);
+function workloadPlots(runs: RunsByScheduler, { clock, options }: BenchReport): FilePlot[] {
+  const all = [...runs.values()].flat();
+  const main = mainResourceOf(all.map(({ result }) => result));
+  const isInflated = options.inflate !== undefined;
+  const x = isInflated ? demandAbscissa(all) : timeAbscissa(all);
   const gauges = [
-    gaugePlot("Nodes in use", "nodes_in_use", runs, x),
-    gaugePlot(`${words} allocated`, `allocated_${resource}`, runs, x),
-    gaugePlot(`${words} stranded`, `stranded_${resource}`, runs, x),
-    gaugePlot("Pods that wait", "pending", runs, x),
+    gaugePlot("nodes in use", "nodes_in_use", runs, x),
+    ...(["allocated", "stranded"] as const).flatMap((state) =>
+      main ? gaugePlot(`${main.words} ${state}`, `${state}_${main.resource}`, runs, x) : []
+    ),
+    gaugePlot("pods that wait", "pending", runs, x),
   ];
-  const waits = runs.map(({ result, waitsMs }) => ({ name: result.scheduler, values: waitsMs }));
-  if (isLive) {
-    return [percentilePlot("Time from creation to binding, by percentile of the pods", waits, "time"), ...gauges];
-  }
-  if (runs.some(({ jobs }) => jobs !== null)) return [...jobPlots(runs), ...gauges];
-  return isInflated ? gauges : [...gauges, percentilePlot("Wait, by percentile of the pods", waits, "time")];
+  const waitPlot = (label: string) =>
+    percentilePlot(
+      label,
+      "pods",
+      Array.from(runs, ([name, own]) => ({ name, values: own.flatMap(({ waitsMs }) => [...waitsMs]) })),
+      "time",
+    );
+  const ofJobs = all.some(({ jobs }) => jobs !== null) ? jobPlots(runs) : [];
+  if (clock === "live") return [...ofJobs, waitPlot("time from creation to binding"), ...gauges];
+  return ofJobs.length > 0 || isInflated ? [...ofJobs, ...gauges] : [...gauges, waitPlot("wait")];
+}
+
+/** A file's name has the number of its workload if there are several, and never a user's text. */
+export function plotsOf(report: BenchReport, finished: readonly FinishedRun[]): ReportPlot[] {
+  if (report.capacity.length > 0) return [];
+  const workloads = [...Map.groupBy(report.summaries, ({ workload }) => workload)];
+  return [
+    ...curvePlots(withLabels(report)).map((plot) => ({ ...plot, workload: null, file: `plot-${plot.id}.svg` })),
+    ...workloads.flatMap(([workload, summaries], i) => {
+      const runs = new Map(summaries.map(({ scheduler }) => [
+        labelOf(report, scheduler),
+        finished.filter(({ result }) =>
+          result.workload === workload && result.scheduler === scheduler && result.pods > 0
+        ),
+      ]));
+      const prefix = workloads.length > 1 ? `plot-${i + 1}` : "plot";
+      return workloadPlots(runs, report).map((plot) => ({ ...plot, workload, file: `${prefix}-${plot.id}.svg` }));
+    }),
+  ];
 }

@@ -51,11 +51,24 @@ function clusterText({ nodes, cpus, memoryBytes, gpus }: TraceTotals["cluster"])
   return `${nodes} with ${sums.join(", ") || "no resources"} in all`;
 }
 
-function loadOf({ load, spanMs }: TraceTotals): string[] {
+function loadOf({ load, spanMs }: Pick<TraceTotals, "load" | "spanMs">): string[] {
   const shares = ([["CPU", load.cpu], ["memory", load.memory], ["GPUs", load.gpu]] as const)
     .flatMap(([name, share]) => share ? `${name} ${(100 * share).toFixed(1)} %` : []);
   const basis = spanMs > 0 ? "over the time of the arrivals" : "if all run at once";
   return shares.length === 0 ? [] : [`${shares.join(", ")} of the nodes, ${basis}`];
+}
+
+/** Says in a line what work a trace was read as. */
+export function workText({ file, jobs }: TableReading): string[] {
+  return jobs === null ? [] : [`${file}: ${[...workOf(jobs), ...loadOf(jobs)].join("; ")}.`];
+}
+
+export function replayLoadText({ loads, tables }: BenchReport, workload: string): string[] {
+  return loads.filter((each) => each.workload === workload).flatMap(({ factor, load }) =>
+    loadOf({ load, spanMs: tables[0]?.jobs?.spanMs ?? 0 }).map((words) =>
+      `The replay's load at factor ${factor}: ${words}.`
+    )
+  );
 }
 
 function factsOf(reading: TableReading, maxUnused: number): Fact[] {

@@ -48,6 +48,13 @@ export interface TraceTotals {
   readonly oversizedJobs: number;
 }
 
+/** One replay of a trace under `--load-factor`. */
+export interface ReplayLoad {
+  readonly workload: string;
+  readonly factor: number;
+  readonly load: TraceTotals["load"];
+}
+
 /** An unread column that looks as if it held a field which the table otherwise lacks. */
 export interface Lookalike {
   readonly title: string;

@@ -8,6 +8,21 @@ export const virtualNote =
 
 const longUnits = [["days", 86_400_000], ["h", 3_600_000], ["min", 60_000]] as const;
 
+/** Returns the unit for an axis or a column of times. */
+export function timeUnitFor(longestMs: number): readonly [name: string, ms: number] {
+  return [...longUnits, ["s", 1_000] as const].find(([, ms]) => longestMs >= 3 * ms) ?? ["ms", 1];
+}
+
+/** Returns a function that writes times in the unit of the longest, so that they can be compared at a glance. */
+export function timeWriterFor(all: readonly (number | null | undefined)[]): (ms: number | null | undefined) => string {
+  const [unit, unitMs] = timeUnitFor(all.reduce((most: number, ms) => Math.max(most, ms ?? 0), 0));
+  return (ms) => {
+    if (ms === null || ms === undefined) return "-";
+    const value = ms / unitMs;
+    return `${value > 0 && value < 1 ? value.toPrecision(2) : value.toFixed(1)} ${unit}`;
+  };
+}
+
 export function durationText(ms: number): string {
   const size = Math.abs(ms);
   const [unit, unitMs] = longUnits.find(([, each]) => size >= 2 * each) ?? [];
@@ -77,7 +92,7 @@ export function slowPodTable(summaries: readonly BenchSummary[]): Table | null {
   return rows.length === 0 ? null : [[`over ${slowFactor} times the median`, "pods", "cause", "process"], ...rows];
 }
 
-function signedText(value: number, unit: Unit): string {
+export function signedText(value: number, unit: Unit): string {
   const text = valueText(value, unit).replace("%", "points");
   return value > 0 && text !== "0" ? `+${text}` : text;
 }

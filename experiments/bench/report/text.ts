@@ -3,9 +3,12 @@ import type { Table } from "../../engine/report/tables.ts";
 import { oneLine } from "../../engine/report/text.ts";
 import { shownGroups } from "../limits.ts";
 import { capacityText } from "./capacity_text.ts";
+import { conclusionsOf } from "./conclusion.ts";
 import { groupTables, jobTable } from "./job_tables.ts";
 import { withLabels } from "./labels.ts";
-import { otherNotes, readingText } from "./reading.ts";
+import { curveTable, curveTitle } from "./load_curve.ts";
+import { otherNotes, readingText, replayLoadText } from "./reading.ts";
+import { withoutUnrequested } from "./requested.ts";
 import * as tables from "./tables.ts";
 import type { BenchReport } from "./types.ts";
 
@@ -15,7 +18,7 @@ function aligned(table: Table, isRightAligned: (column: number) => boolean): str
 
 export function benchText(result: BenchReport): string {
   if (result.capacity.length > 0) return capacityText(result);
-  const report = withLabels(result);
+  const report = withoutUnrequested(withLabels(result));
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
     const figures = aligned(tables.figureTable(report, summaries), (column) => column > 0);
@@ -24,16 +27,22 @@ export function benchText(result: BenchReport): string {
       .map(({ title, table }) => `${title}\n${aligned(table, (column) => column > 0)}`);
     const slowPods = tables.slowPodTable(summaries);
     return [
-      `${oneLine(tables.workloadTitle(report, workload))}\n${
-        jobs === null ? figures : aligned(jobs, (column) => column > 0)
-      }`,
+      [
+        oneLine(tables.workloadTitle(report, workload)),
+        ...replayLoadText(report, workload),
+        jobs === null ? figures : aligned(jobs, (column) => column > 0),
+      ].join("\n"),
       ...groups,
       jobs === null ? "" : figures,
       slowPods === null ? "" : aligned(slowPods, (column) => column === 1),
       comparisons.length === 0 ? "" : aligned(tables.comparisonTable(report, comparisons), () => false),
     ];
   });
+  const curve = curveTable(report);
   return [
+    report.warnings.map((words) => `Warning: ${oneLine(words)}`).join("\n"),
+    ...conclusionsOf(report).map(({ title, sentences }) => [title, ...sentences].map(oneLine).join("\n  ")),
+    curve === null ? "" : `${curveTitle}\n${aligned(curve, (column) => column > 0)}`,
     [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
     report.tables.map(readingText).join("\n"),
     ...sections,

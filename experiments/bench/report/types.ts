@@ -1,7 +1,8 @@
 /** The report of a benchmark, which `-o json` prints. */
 import type { Assumption } from "../../engine/input/mod.ts";
 import type { CapacityAnswer } from "./capacity_types.ts";
-import type { TableReading } from "./reading_types.ts";
+import type { OtherLoad } from "../machine_load.ts";
+import type { ReplayLoad, TableReading } from "./reading_types.ts";
 import type { Distribution, JobFigures, JobSummary, RunAudit } from "./job_types.ts";
 import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
 
@@ -154,11 +155,21 @@ export interface BenchReport {
   /** The options that were given. */
   readonly options: Readonly<Record<string, unknown>>;
   /** It is null in virtual time, whose result does not depend on the machine. */
-  readonly machine: { readonly cores: number; readonly loadAverage: number } | null;
+  readonly machine:
+    | { readonly cores: number; readonly loadAverage: number; readonly otherLoad: OtherLoad | null }
+    | null;
   /** Each has its `policy`, its `profiles` or its `command`, and a `label` if it was typed as another word than its name. */
-  readonly schedulers: readonly { readonly name: string; readonly label?: string }[];
+  readonly schedulers: readonly {
+    readonly name: string;
+    readonly label?: string;
+    readonly periodMs?: number | undefined;
+  }[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
+  /** The reasons to distrust the figures: a busy machine, too high a `--speed`, or input that may be misread. */
+  readonly warnings: readonly string[];
+  /** It has an entry for each value of `--load-factor`, in ascending order. */
+  readonly loads: readonly ReplayLoad[];
   /** How each table of the input was read: the trace, and then the nodes. */
   readonly tables: readonly TableReading[];
   readonly summaries: readonly BenchSummary[];

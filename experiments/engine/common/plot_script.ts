@@ -20,7 +20,9 @@ export function drawPlots(uPlot: typeof UPlot): void {
   function format(axis: Axis, value: number | null): string {
     if (value === null) return "";
     if (axis.scale === "tail") return `p${Number((100 - 100 / 10 ** value).toFixed(Math.ceil(value)))}`;
-    return `${Number(value.toPrecision(6))} ${axis.unit}`.trim();
+    const round = Number(value.toPrecision(6));
+    // The axis has room for six digits and a unit.
+    return `${round < 1e6 ? round : round.toExponential().replace("+", "")} ${axis.unit}`.trim();
   }
 
   function axisOptions(axis: Axis): UPlot.Axis {

@@ -1,0 +1,51 @@
+/** The reasons to distrust a benchmark's figures, which stand at the top of its report. */
+import { counted } from "../../engine/report/tables.ts";
+import { busyShare } from "../machine_load.ts";
+import { durationText } from "./tables.ts";
+import type { BenchReport } from "./types.ts";
+
+type Facts = Pick<BenchReport, "machine" | "options" | "runs" | "schedulers" | "tables">;
+
+/** The machine counts as busy if it was so for this share of the time. */
+const maxBusyTime = 0.1;
+/** This is kube-scheduler's first back-off and Volcano's default period. */
+const assumedPeriodMs = 1_000;
+/** A period matters from this share of the jobs' mean running time, since freed room may stay idle for that long. */
+const maxPeriodShare = 0.05;
+
+export function warningsOf(report: Facts): string[] {
+  return [
+    ...busyWarnings(report),
+    ...speedWarnings(report),
+    ...report.tables.flatMap(({ file, warnings }) => warnings.map((warning) => `${file}: ${warning}`)),
+  ];
+}
+
+function busyWarnings({ machine }: Facts): string[] {
+  const load = machine?.otherLoad;
+  if (!load || load.busyTime < maxBusyTime) return [];
+  const percent = (share: number) => `${Math.round(100 * share)} %`;
+  const cores = counted(machine.cores, "core");
+  return [
+    `The machine was busy: other programs used over ${percent(busyShare)} of its ${cores} ` +
+    `for ${percent(load.busyTime)} of the time, and up to ${
+      percent(load.peak)
+    }. Live times may be too long, and differently so for each run.`,
+  ];
+}
+
+function speedWarnings({ options, schedulers, runs }: Facts): string[] {
+  const speed = Number(options.speed ?? 1);
+  if (speed <= 1) return [];
+  return schedulers.flatMap(({ name, label = name, periodMs }) => {
+    const jobs = runs.find(({ scheduler, live, jobs }) => scheduler === name && live && jobs?.completionMs.count)?.jobs;
+    if (!jobs) return [];
+    const runningMs = Math.max(0, (jobs.completionMs.mean ?? 0) - (jobs.waitMs.mean ?? 0));
+    const ms = periodMs ?? assumedPeriodMs;
+    if (ms <= maxPeriodShare * runningMs) return [];
+    const period = periodMs === undefined ? `period or back-off, assumed to be` : "period of";
+    return `--speed ${speed} does not shorten ${label}'s own ${period} ${durationText(ms)}. ` +
+      `That is ${durationText(ms * speed)} of the trace, whose mean job runs for ${durationText(runningMs * speed)}, ` +
+      "so its waits may be too long. Lower --speed.";
+  });
+}
