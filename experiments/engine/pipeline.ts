@@ -114,11 +114,7 @@ export async function runPipeline(
     onProgress({ kind: "finished", runs: planned.length, result });
   }
 
-  const virtual = planned.filter(({ group }) => group.system === "virtual");
-  const jobs = virtual.map((each) => ({ ...each, variant: each.group.variant, isFull: options.fullSimulation }));
-  await runAllVirtually(jobs, signal, finish);
-  for (const each of planned.filter(({ group }) => group.system !== "virtual")) {
-    if (signal.aborted) break;
+  async function runLive(each: PlannedRun): Promise<void> {
     const { run, seed, group: { name: variant, variant: description, system } } = each;
     if (system === "live") await fetchImages(description.cluster?.images ?? []);
     await using subject = await liveSubjectOf(each.group, existing, { name: options.name, signal });
@@ -140,22 +136,36 @@ export async function runPipeline(
     );
   }
 
-  const { file, source, seed, repeat } = experiment;
-  const provenance: Provenance = {
-    file,
-    source,
-    seed,
-    repeat,
-    version: ownVersion(),
-    clock: options.virtual ? "virtual" : "live",
-    cores: navigator.hardwareConcurrency,
-    loadAverage,
-    interrupted: signal.aborted,
-    assumptions: assumptionsOf(variants),
-  };
-  const report = reportOf(provenance, groups, finished);
-  if (out !== undefined) await finishDirectory(out, report);
-  return report;
+  async function conclude(interrupted: boolean): Promise<ExperimentReport> {
+    const { file, source, seed, repeat } = experiment;
+    const provenance: Provenance = {
+      file,
+      source,
+      seed,
+      repeat,
+      version: ownVersion(),
+      clock: options.virtual ? "virtual" : "live",
+      cores: navigator.hardwareConcurrency,
+      loadAverage,
+      interrupted,
+      assumptions: assumptionsOf(variants),
+    };
+    const report = reportOf(provenance, groups, finished);
+    if (out !== undefined) await finishDirectory(out, report);
+    return report;
+  }
+
+  const virtual = planned.filter(({ group }) => group.system === "virtual");
+  const jobs = virtual.map((each) => ({ ...each, variant: each.group.variant, isFull: options.fullSimulation }));
+  await runAllVirtually(jobs, signal, finish);
+  try {
+    for (const each of planned) if (each.group.system !== "virtual" && !signal.aborted) await runLive(each);
+  } catch (error) {
+    // A variant that cannot start must not cost the report of the runs before it.
+    if (finished.length > 0) await conclude(true);
+    throw error;
+  }
+  return await conclude(signal.aborted);
 }
 
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */

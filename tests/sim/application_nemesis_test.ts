@@ -8,6 +8,12 @@ import { run as runWithClient, steady } from "./scripted_client.ts";
 import { runWith, withManifest } from "./virtual_experiment.ts";
 
 const database = { ...deployment("db", {}, { replicas: 3 }), kind: "StatefulSet" };
+const service = {
+  apiVersion: "v1",
+  kind: "Service",
+  metadata: { name: "web" },
+  spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+};
 const cluster = { controlPlanes: 1, workers: 4, timers: "upstream" };
 const traffic = [{ workload: "statefulset/db", rate: 5 }];
 
@@ -38,7 +44,7 @@ async function runAndRepeat(fields: object) {
     return await runPipeline(experiment, { virtual: true, out: `${directory}/out` }, () => Promise.resolve());
   }
   try {
-    await Deno.writeTextFile(`${directory}/db.yaml`, manifestText([database, deployment("web")]));
+    await Deno.writeTextFile(`${directory}/db.yaml`, manifestText([database, deployment("web"), service]));
     await Deno.writeTextFile(
       `${directory}/a.yaml`,
       JSON.stringify({ ...experimentFormat, cluster: { ...cluster, manifests: ["db.yaml"] }, traffic, ...fields }),
@@ -95,4 +101,19 @@ Deno.test("a nemesis spares a client's power, cuts members off from their peers,
   );
   assert.ok(recording.steps.some(({ text }) => /^partition \S+db-\d \S+db-\d,\S+db-\d$/.test(text)));
   assert.match(`${recording.problems}`, /node-of\/sts\/db had nothing to strike/);
+});
+
+Deno.test("one-of/ chooses different members for the sides of one step", async () => {
+  const steps = [{ partition: ["one-of/sts/db", "one-of/sts/db"], for: "1s" }];
+  const fields = (file: string) => ({ cluster: { ...cluster, manifests: [file] }, traffic, steps, rounds: 12 });
+  assert.deepEqual((await runWith([database], fields)).runs[0]?.problems, []);
+});
+
+Deno.test("the file of a red nemesis is refused until its redacted values are restored", async () => {
+  const fields = {
+    traffic: [...traffic, { service: "web", headers: { mode: "stale reads" } }],
+    steps: [{ nemesis: "5s", on: "sts/db" }],
+    expect: { gap: "1ms" },
+  };
+  await assert.rejects(runAndRepeat(fields), /still has redacted values, on line \d+/);
 });

@@ -84,3 +84,18 @@ Deno.test("a client whose first write came after the last fault had begun has sh
   assert.equal(await verdictAfter(fault, { sleep: "20s" }), "inconclusive");
   assert.equal(await verdictAfter({ sleep: "20s" }, fault), "green");
 });
+
+Deno.test("reads that ended before the last fault do not show that it leaves them linearizable", async () => {
+  async function verdictWith(lastRead: number): Promise<string> {
+    const tick = (
+      n: number,
+    ) => [`write k ${n} ${n}.1 ${n}.2 ok`, ...n <= lastRead ? [`read k ${n} ${n}.3 ${n}.4`] : []];
+    const { report } = await run({ tick, readBack: () => [] }, {
+      traffic: [{ pod: { image: "a" }, check: "registers", from: "worker-1" }],
+      steps: [{ partition: "worker-1", for: "1s" }],
+      expect: { linearizable: true },
+    });
+    return report.verdict;
+  }
+  assert.deepEqual([await verdictWith(5), await verdictWith(Infinity)], ["inconclusive", "green"]);
+});

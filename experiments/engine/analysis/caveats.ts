@@ -57,7 +57,7 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
     ...caveats.map((text) => ({ text, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...missedClientCaveats(recording),
-    ...lateClientCaveats(recording),
+    ...absentClientCaveats(recording),
     ...steps.flatMap(({ text, missed }): Caveat[] =>
       missed === undefined ? [] : [{ text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
     ),
@@ -90,13 +90,17 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
   });
 }
 
-function lateClientCaveats({ steps, traffic }: RunRecording): Caveat[] {
+/** A client that began after the last fault, or stopped reading before it, has not seen what it did. */
+function absentClientCaveats({ steps, traffic }: RunRecording): Caveat[] {
   const last = steps.findLast((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
   if (last === undefined) return [];
-  return traffic.filter(({ firstOperationAtMs = -Infinity }) => firstOperationAtMs > last.atMs).map(({ name }) => ({
-    text: `${last.text}: ${name} had printed no operation yet, and no fault followed. Begin the steps with a sleep.`,
-    inconclusive: [name],
-  }));
+  return traffic.flatMap(({ name, firstOperationAtMs = -Infinity, lastReadAtMs = Infinity }) => {
+    const caveat = (words: string) => ({ text: `${last.text}: ${name} ${words}.`, inconclusive: [name] });
+    if (firstOperationAtMs > last.atMs) {
+      return caveat("had printed no operation yet, and no fault followed. Begin the steps with a sleep");
+    }
+    return lastReadAtMs < last.atMs ? caveat("printed no read during or after it. It should go on until SIGTERM") : [];
+  });
 }
 
 function hitsPods({ kind, reach }: StepRow): boolean {

@@ -22,7 +22,7 @@ type Client = RegisterRecording & { readonly name: string };
 const drawnMax = 100;
 
 export function checkRegisters(
-  traffic: readonly Pick<TrafficRecording, "name" | "registers">[],
+  traffic: readonly Pick<TrafficRecording, "name" | "registers" | "lacksCheck">[],
 ): RegistersResult | undefined {
   const clients = traffic.flatMap(({ name, registers }) => registers ? { name, ...registers } : []);
   if (clients.length === 0) return undefined;
@@ -32,6 +32,10 @@ export function checkRegisters(
   const counts = { reads: reads.length, writes: writes.length };
   const undecided = (why: string) => ({ linearizable: null, registers: { ...counts, whyUndecided: plainText(why) } });
 
+  const unchecked = traffic.find(({ lacksCheck }) => lacksCheck);
+  if (unchecked !== undefined) {
+    return undecided(`${unchecked.name} printed reads or writes, but has no "check: registers"`);
+  }
   const written = new Set(writes.map(versionOf));
   const seen = new Set(reads.map(versionOf));
   const completeUntil = Math.min(...clients.map(completeUntilSeconds));
@@ -97,5 +101,21 @@ function drawingOf(failing: readonly RegisterOperation[], clients: readonly Clie
     `key ${drawn[0]?.key}, from the clients' time ${drawn[0]?.calledAt}; ${names.join(", ")}`,
     ...failing.length > drawnMax ? [`${failing.length - drawnMax} earlier operations are left out.`] : [],
     ...drawHistory(drawn).split("\n"),
+    ...originsOf(drawn, clients),
   ].map(plainText).join("\n");
+}
+
+/** Returns a line for each value that the drawn operations read but did not write. */
+function originsOf(drawn: readonly RegisterOperation[], clients: readonly Client[]): string[] {
+  const read = new Set(drawn.flatMap(({ outcome }) => outcome.kind === "read" ? outcome.value ?? [] : []));
+  const written = new Set(drawn.map(({ action }) => action.kind === "write" && action.value));
+  const origins = new Map(
+    clients.flatMap(({ name, lines }) =>
+      lines.filter((line) => line.word === "write").filter(({ key, value }) => key === drawn[0]?.key && read.has(value))
+        .map((line) => [line.value, `${name}, from ${line.startSeconds} to ${line.endSeconds} (${line.outcome})`])
+    ),
+  );
+  return [...read.difference(written)].map((value) =>
+    `${value}: written by ${origins.get(value) ?? "no client of this run. Was the key absent at first?"}`
+  );
 }

@@ -47,3 +47,18 @@ Deno.test("checkRegisters() reduces a long history of one key to the stale read 
   assert.equal(failing?.length, 2);
   assert.match(counterexample, /client 2 is read\n.*write v2900 ok.*\n.*get = v7 /);
 });
+
+Deno.test("checkRegisters() says where the values of a violation came from", () => {
+  const textOf = (lines: string) => check(lines.split(";"))?.registers.counterexample ?? "";
+  assert.match(textOf("write k a 1 2 ok; write k b 3 4 ok; read k a 5 6"), /^a: written by write, from 1 to 2 \(ok\)/m);
+  assert.match(textOf("read k old 5 6"), /^old: written by no client of this run/m);
+});
+
+Deno.test("checkRegisters() is undecided if a client without the check printed reads", () => {
+  const lines = ["write k a 1 2 ok", "read k a 3 4"].flatMap((text) => parseRegisterLine(text) ?? []);
+  const result = checkRegisters([{ name: "a", registers: { lines, mayLack: "none" } }, {
+    name: "b",
+    lacksCheck: true,
+  }]);
+  assert.equal(result?.linearizable, null);
+});

@@ -96,6 +96,9 @@ export class ClientHistory {
   lastFailure: Operation | undefined;
   /** The time of the first `has`. */
   firstFoundAtMs = Infinity;
+  lastReadAtMs: number | undefined;
+  /** Whether a client without the check has printed a line of a register. */
+  lacksCheck = false;
 
   constructor(check?: "registers") {
     this.registers = check === undefined ? null : [];
@@ -103,7 +106,7 @@ export class ClientHistory {
 
   /** @returns whether the line belongs to the protocol */
   add({ atMs, text }: LogLine): boolean {
-    const line = parseClientLine(text) ?? this.#parseWordy(text) ?? this.#addRegisterLine(text);
+    const line = parseClientLine(text) ?? this.#parseWordy(text) ?? this.#addRegisterLine(text, atMs);
     if (line === undefined) {
       if (resemblesProtocol(text) || this.registers !== null && resemblesRegisterLine(text)) this.unclear.add(text);
       return false;
@@ -134,10 +137,15 @@ export class ClientHistory {
     return { word: "ok", id, detail: "", latencyMs: latencyOf(rest.at(-1)) };
   }
 
-  #addRegisterLine(text: string): ClientLine | undefined {
-    const line = this.registers && parseRegisterLine(text);
-    if (!line) return undefined;
-    this.registers?.push(line);
+  #addRegisterLine(text: string, atMs: number): ClientLine | undefined {
+    const line = parseRegisterLine(text);
+    if (line === undefined) return undefined;
+    if (this.registers === null) {
+      this.lacksCheck = true;
+      return undefined;
+    }
+    this.registers.push(line);
+    if (line.word === "read") this.lastReadAtMs = atMs;
     const latencyMs = (line.endSeconds - line.startSeconds) * 1_000;
     return { word: line.word === "read" ? "ok" : line.outcome, id: "", detail: "", latencyMs };
   }

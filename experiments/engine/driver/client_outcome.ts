@@ -52,7 +52,9 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
   const caveat = (words: string) => caveats.push(`${traffic.name} ${words}.`);
   if (unclear.count > 0 && !isUnclear) caveat(`was judged by its exit code alone, but printed ${unclearText}`);
   if (wordy.count > 0) caveat(`printed ${wordy.text} with too many words. Each counts as a write without a server`);
-  if (!hasOperations && failure === undefined && "atMs" in end && end.atMs < stepTimes.endedAtMs) {
+  if (
+    (!hasOperations || hasOnlyRegisters) && failure === undefined && "atMs" in end && end.atMs < stepTimes.endedAtMs
+  ) {
     caveat("exited before the last step had ended, so it did not see all of the steps");
   }
   if ((operations[0]?.atMs ?? -Infinity) > stepTimes.beganAtMs) {

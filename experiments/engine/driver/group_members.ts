@@ -45,19 +45,26 @@ export async function membersOf(
     .filter(({ node }) => !lost.has(node)).sort((a, b) => a.target < b.target ? -1 : 1);
 }
 
-/** Replaces each `one-of/` of pods or nodes. @param draw returns a random integer below `bound` @throws CliError */
+/**
+ * Replaces each `one-of/` of pods or nodes in the sides of a step, each with another member.
+ * @param draw returns a random integer below `bound` @throws CliError
+ */
 export async function chooseMembers(
-  words: string,
+  sides: readonly string[],
   namespace: string,
   scene: GroupScene,
   draw: (bound: number) => number,
-): Promise<string> {
+): Promise<string[]> {
   const names: string[] = [];
-  for (const [whole, group = ""] of words.matchAll(randomTarget)) {
-    const members = await membersOf(group, namespace, scene);
+  for (const [whole, group = ""] of sides.flatMap((words) => [...words.matchAll(randomTarget)])) {
+    const members = (await membersOf(group, namespace, scene)).filter(({ target }) => !names.includes(target));
     const chosen = members[draw(Math.max(1, members.length))];
-    if (chosen === undefined) throw notReadyError(`${whole} selects nothing that runs`);
+    if (chosen === undefined) {
+      throw notReadyError(`${whole} selects nothing ${names.length > 0 ? "else " : ""}that runs`);
+    }
     names.push(chosen.target);
   }
-  return words.replace(randomTarget, () => names.shift() ?? "").replace(/\bnode-of\/node\//g, "node/");
+  return sides.map((words) =>
+    words.replace(randomTarget, () => names.shift() ?? "").replace(/\bnode-of\/node\//g, "node/")
+  );
 }

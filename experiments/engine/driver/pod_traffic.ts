@@ -98,6 +98,8 @@ export async function startPodTraffic(
         requests: rows,
         client: recording,
         ...history.operations[0] && { firstOperationAtMs: history.operations[0].atMs },
+        ...history.lastReadAtMs !== undefined && { lastReadAtMs: history.lastReadAtMs },
+        ...history.lacksCheck && { lacksCheck: true },
         ...history.registers && { registers: { lines: history.registers, mayLack } },
         caveats,
         ...finalMs > 0 && { finalSilenceMs: finalMs },

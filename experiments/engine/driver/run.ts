@@ -530,7 +530,7 @@ class Run {
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
     const originMs = Math.min(this.#originMs, endMs);
-    return finished.map(({ requests: all, firstOperationAtMs, ...rest }, i) => {
+    return finished.map(({ requests: all, firstOperationAtMs, lastReadAtMs, ...rest }, i) => {
       const item = must(this.#variant.traffic[i], "an item for each source");
       const { kind, name, rate } = item;
       if (isSentByPod(item)) {
@@ -539,6 +539,7 @@ class Run {
           kind,
           name,
           ...firstOperationAtMs !== undefined && { firstOperationAtMs: firstOperationAtMs - originMs },
+          ...lastReadAtMs !== undefined && { lastReadAtMs: lastReadAtMs - originMs },
           ...figuresOfPod(item, all, { originMs, quietFromMs: sinceMs, endMs }),
         };
       }

@@ -510,10 +510,7 @@ export class StepRunner {
       await poll(platform, { timeoutMs: acknowledgeMs, intervalMs: pollMs, signal }, hasLeader);
     }
     const draw = (bound: number) => this.#random.int(bound);
-    const sides: string[] = [];
-    for (const each of request.targets) {
-      sides.push(await chooseMembers(each, namespaceOfRequest(request), this.#context, draw));
-    }
+    const sides = await chooseMembers(request.targets, namespaceOfRequest(request), this.#context, draw);
     return { ...request, targets: await Promise.all(sides.map((each) => chooseComponents(each, cluster, draw))) };
   }
 

@@ -40,7 +40,7 @@ import {
 import { takeManifestOptions } from "./manifest_options.ts";
 import { readPlaces } from "./places.ts";
 import { plainValueOf } from "./plain_value.ts";
-import { redactedExperiment } from "./redact.ts";
+import { redactedExperiment, requireRestoredValues } from "./redact.ts";
 import { readSteps } from "./steps.ts";
 import { checksRegisters, readTraffic } from "./traffic.ts";
 import { withFiles } from "./named_files.ts";
@@ -62,6 +62,7 @@ const nodeFields = ["workers", "hollowNodes", "nodes", "zones", "nodeCpus", "nod
  * @throws CliError listing each problem with its line
  */
 export async function readExperiment(source: string, file: string, flags: ManifestOptions = {}): Promise<Experiment> {
+  requireRestoredValues(source, file);
   const reader = new FileReader(file, flags);
   const tree = reader.document(source);
   const documents = tree === undefined ? [] : expandVary(reader.builder, tree);

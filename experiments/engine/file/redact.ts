@@ -1,6 +1,7 @@
 /** Removes from the text of an experiment what may be a password, because the reports quote that text. */
 import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseAllDocuments, type Scalar } from "yaml";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
 import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
 import { redactedAssignments } from "../input/option_values.ts";
 
@@ -31,6 +32,18 @@ export function redactedExperiment(source: string): string {
   const replaced = withReplacements(text, new Map(replacements));
   const redacted = withoutPrivateComments(replaced, changedLines(text, replaced));
   return redacted === text ? source : redacted;
+}
+
+export const restoreNote = '# Before you run it, copy the values that say "redacted" from your own file.';
+
+/** @throws CliError if a file that a run has written would run with placeholders, and so be another experiment */
+export function requireRestoredValues(source: string, file: string): void {
+  if (!source.includes(restoreNote)) return;
+  const lines = source.split("\n").flatMap((line, i) => /^(?!#).*\bredacted\b/.test(line) ? i + 1 : []);
+  if (lines.length === 0) return;
+  throw usageError(`${file} still has redacted values, on line ${lines.join(", ")}`, {
+    hint: "copy them from your own file, or remove the comment that asks for that",
+  });
 }
 
 class PrivateValueFinder {

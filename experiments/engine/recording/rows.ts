@@ -195,6 +195,10 @@ export interface TrafficRecording {
   readonly client?: ClientRecording;
   /** When a client pod printed its first operation. */
   readonly firstOperationAtMs?: number;
+  /** When a client pod printed its last read of a register. */
+  readonly lastReadAtMs?: number;
+  /** Whether a client pod without `check` printed reads or writes of registers. */
+  readonly lacksCheck?: true;
   readonly registers?: RegisterRecording;
   /** For a client pod, its lost writes, including those from before and after the time of the run. */
   readonly lostWrites?: readonly RequestRow[];

@@ -7,6 +7,7 @@ import { ConfigBuilder, readDocuments } from "../../../cluster/compat/config/mod
 import { path as parsePath } from "../../../cluster/options/portable.ts";
 import { plainValueOf } from "../file/plain_value.ts";
 import { clusterFields } from "../file/read.ts";
+import { restoreNote } from "../file/redact.ts";
 import type { Experiment } from "../file/types.ts";
 import { expandVary } from "../file/vary.ts";
 import * as limits from "../limits.ts";
@@ -37,7 +38,7 @@ export function nemesisFileOf(
     // The same fields also take URLs and the names of images.
     return isPath && text !== "" && !isAbsolute(text) && existsSync(path) ? relative(directory, path) || "." : text;
   }
-  const { vary: _vary, repeat: _repeat, rounds: _rounds, steps: given, ...fields } = asRecord(
+  const { metadata: _metadata, vary: _vary, repeat: _repeat, rounds: _rounds, steps: given, ...fields } = asRecord(
     plainValueOf(tree, moved),
   );
   const round = [given].flat();
@@ -59,9 +60,7 @@ export function nemesisFileOf(
   const body = `${stringify({ ...fields, seed })}steps:\n${lines.join("")}`;
   return [
     `# These are the steps that the nemesis took in run ${run}.`,
-    ...body.includes("redacted")
-      ? ['# Before you run it, copy the values that say "redacted" from your own file.']
-      : [],
+    ...body.includes("redacted") ? [restoreNote] : [],
     ...steps.length > limits.maxSteps
       ? [`# A file may have ${limits.maxSteps} steps, so remove the others first.`]
       : [],
