@@ -14,7 +14,13 @@ ports: [WEBHOOK_PORT]
 install:
   - $(KUEUE_SOURCE)/config/components/crd/bases
   - $(KUEUE_SOURCE)/config/components/webhook/manifests.yaml
-  # Kueue does not start until it has written a certificate into this Secret. It serves the one in RUN_DIR all the same.
+  # Kueue does not start until it has written a certificate of its own into these CRDs and this Secret. It serves the one
+  # in RUN_DIR all the same, so its objects can be used only as v1beta2, which needs no conversion.
+  - $(KUEUE_SOURCE)/config/components/crd/patches/webhook_in_clusterqueues.yaml
+  - $(KUEUE_SOURCE)/config/components/crd/patches/webhook_in_cohorts.yaml
+  - $(KUEUE_SOURCE)/config/components/crd/patches/webhook_in_localqueues.yaml
+  - $(KUEUE_SOURCE)/config/components/crd/patches/webhook_in_multikueueclusters.yaml
+  - $(KUEUE_SOURCE)/config/components/crd/patches/webhook_in_workloads.yaml
   - apiVersion: v1
     kind: Secret
     metadata: { name: kueue-webhook-server-cert, namespace: kueue-system }

@@ -38,7 +38,7 @@ export const unschedulableMs = 12_000;
 /** When every job of a live run has started, the run waits only for the ends that come within this time. */
 export const lastEndsMs = 60_000;
 /** The default time that the scheduler of a file gets for each step of its start. */
-export const schedulerStartMs = 60_000;
+export const schedulerStartMs = 120_000;
 export const maxSchedulerPorts = 100;
 /** A run keeps this many characters of each command's output, and a failure quotes the last lines of it. */
 export const keptLogLength = 2 ** 20;

@@ -76,6 +76,7 @@ import { splitCommandLine } from "../../experiments/demo/console/words.ts";
 import { preStopLength } from "../../kubelet/portable.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
 import { openTrace } from "../../experiments/bench/input/trace.ts";
+import { parseSchedulerFile } from "../../experiments/bench/scheduler_file/read.ts";
 import { podInfo } from "../../scheduler/core/node_info.ts";
 import { parseDockerfile } from "../../containers/build/dockerfile/parse.ts";
 import { expandVariables, WordError } from "../../containers/build/dockerfile/words.ts";
@@ -458,6 +459,15 @@ const texts: readonly Target[] = [
       for (let i = 0; i < count; i++) podInfo(podAt(i));
     },
     [CliError],
+  ),
+  target(
+    "a scheduler file",
+    fc.tuple(
+      fc.constantFrom("pod: { spec: { containers: % } }", "files: { a: % }", "job: %", "variables: %", "period: %"),
+      textOf(["$(", ")", "$", "job.name", "$(task.size)", "[{ $for: task, name: ", "}]", "{ a: ", "}", "null", "1"]),
+    ).map(([field, value]) => `name: a\ncommands: { a: b }\n${field.replace("%", () => value)}`),
+    (text) => void parseSchedulerFile(text, { path: "a.yaml", environment: {} }),
+    [ValueError, YamlSyntaxError],
   ),
   target(
     "a trace in a known format",

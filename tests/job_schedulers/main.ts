@@ -2,6 +2,7 @@
  * Checks that a benchmark of Volcano and Kueue measures them, and not Sauropod. The variables of their files in
  * examples/schedulers give the programs' paths. The arguments choose among the checks, and JOB_SEEDS sets the runs.
  */
+import { loadavg } from "node:os";
 import { prng } from "../../base/prng.ts";
 import { alignColumns } from "../../base/text_table.ts";
 import { CliError, exitCode, usageError } from "../../cluster/system/mod.ts";
@@ -11,6 +12,7 @@ import { readInput } from "../../experiments/bench/input/mod.ts";
 import type { Workload } from "../../experiments/bench/input/workload.ts";
 import { durationText } from "../../experiments/bench/report/tables.ts";
 import { readSchedulerFile, type SchedulerFile } from "../../experiments/bench/scheduler_file/read.ts";
+import { mean } from "../../experiments/engine/common/statistics.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { onKubernetes, onSauropod, underFcfs } from "./runs.ts";
@@ -48,9 +50,9 @@ async function run(scheduler: keyof typeof runners, file: SchedulerFile, seed: n
   const { problems, jobs } = finished.result;
   const title = `${file.name}, seed ${seed}, ${scheduler}`;
   if (problems.length > 0 || jobs === null) throw new Error(`${title}: ${problems.join("; ")}`);
-  console.log(
-    `${title}: mean wait ${durationText(jobs.waitMs.mean ?? NaN)}, makespan ${durationText(jobs.makespanMs)}`,
-  );
+  const stages = Array.from(finished.stagesMs, ([stage, values]) => `, ${stage} ${durationText(mean([...values]))}`);
+  const times = `mean wait ${durationText(jobs.waitMs.mean ?? NaN)}, makespan ${durationText(jobs.makespanMs)}`;
+  console.log(`${title}: ${times}${stages.join("")}, at load ${loadavg()[0]?.toFixed(1)}`);
   return finished;
 }
 

@@ -72,6 +72,10 @@ class WorkLedger {
     const job = this.#jobs.jobOf(row);
     const gang = this.#gangs.get(job);
     const atMs = this.#log.boundMs[row] ?? NaN;
+    const node = this.#log.nodes[row] ?? "";
+    if (!this.#log.nodeObjects.has(node) && !this.#log.templates[row]?.spec?.nodeName) {
+      this.#violation(row, `was bound to ${node}, which is no node of the workload`);
+    }
     const wasWhole = gang !== undefined && isWhole(gang);
     gang?.onNodes.add(row);
     if (wasWhole || !isWhole(gang)) return;

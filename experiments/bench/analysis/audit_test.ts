@@ -10,6 +10,7 @@ import { summarize } from "./summary.ts";
 const cheats = {
   overfill: /too little cpu/,
   "run half a gang": /gang was not whole/,
+  "invent a node": /no node of the workload/,
   "end early": /before it had run/,
   "drop a victim": /not submitted again/,
   "finish twice": /were submitted, but/,
@@ -40,7 +41,7 @@ function generatedRun(seed: number, conduct: Conduct) {
     const run = (some: readonly number[], ms: number, isPreempted: boolean) => {
       for (const [i, row] of some.entries()) {
         if (i === 1 && does("hold half a gang")) nowMs += 7_000;
-        log.bind(row, does("overfill") ? "n0" : `n${i}`, nowMs);
+        log.bind(row, does("overfill") ? "n0" : does("invent a node") ? "other" : `n${i}`, nowMs);
       }
       nowMs += ms;
       for (const row of some) log.end(row, nowMs, isPreempted);
@@ -95,7 +96,10 @@ Deno.test("every policy finishes exactly the work of generated traces with gangs
     const random = prng(seed);
     let cpuSeconds = 0;
     const rows = Array.from({ length: 20 }, (_, job) => {
-      const [size, cpu, arrival, priority] = [1 + random.int(3), 1 + random.int(4), random.int(200), random.int(3)];
+      const size = 1 + random.int(3);
+      const cpu = 1 + random.int(4);
+      const arrival = random.int(200);
+      const priority = random.int(3);
       const minimum = 1 + random.int(size);
       return Array.from({ length: size }, (_, i) => {
         const duration = random.int(60);

@@ -106,6 +106,22 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
   };
 }
 
+/** Returns the means of the stages of a job's pods, which unlike their percentiles add up. */
+function stageFigures(runs: readonly FinishedRun[]): Figure[] {
+  const words = { admission: "admission", podCreation: "pod creation", binding: "binding" };
+  const stages = (["admission", "podCreation", "binding"] as const).filter((stage) =>
+    runs.some(({ stagesMs }) => stagesMs.has(stage))
+  );
+  return stages.map((stage) => ({
+    name: `${words[stage]}, mean`,
+    unit: "ms",
+    of(run) {
+      const values = runs.find(({ result }) => result === run)?.stagesMs.get(stage);
+      return values === undefined ? null : mean([...values]);
+    },
+  }));
+}
+
 function pooled(parts: readonly Float64Array[]): Float64Array {
   const all = new Float64Array(parts.reduce((sum, { length }) => sum + length, 0));
   parts.reduce((offset, part) => (all.set(part, offset), offset + part.length), 0);
@@ -144,7 +160,7 @@ export function summarize(
         stagesMs: Object.fromEntries(stages),
         jobs: ofJobs.length === 0 ? null : jobSummaryOf(ofJobs),
         slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),
-        figures: shown.map(({ name, unit, of }) => {
+        figures: [...shown, ...stageFigures(all)].map(({ name, unit, of }) => {
           const values = runs.flatMap(({ result }) => of(result) ?? []);
           return { name, unit, value: values.length === 0 ? null : mean(values) };
         }),

@@ -12,13 +12,13 @@ export interface PlannedJob {
   /** The `namespace/name` of its PodGroup, or null for a single pod. */
   readonly group: string | null;
   readonly minimum: number;
-  /** Its pods, by their indexes in the list. */
+  /** The job's pods, by their indexes in the list. */
   readonly pods: Map<number, Pod>;
 }
 
 export interface JobPlan {
   readonly list: PodList;
-  /** They have the order of the log of jobs. */
+  /** The jobs have the order of the log of jobs. */
   readonly jobs: readonly PlannedJob[];
 }
 

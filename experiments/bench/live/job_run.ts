@@ -54,7 +54,7 @@ interface Member {
   readonly index: number;
   readonly row: number;
   readonly template: Pod;
-  /** Its pod in the cluster. A controller's pods are interchangeable, so one of them becomes this when it is bound. */
+  /** The object in the cluster. A controller's pods are interchangeable, so one of them becomes this when it is bound. */
   pod?: Readonly<Pod>;
   created?: Promise<void>;
 }

@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { applyMergePatch } from "../../../api/patch/merge_patch.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { readManifests } from "../../../cluster/operations/lifecycle/mod.ts";
@@ -9,7 +10,7 @@ import { withNamespacesFirst } from "../../engine/driver/manifests.ts";
 import type { SchedulerFile } from "./read.ts";
 import { render, renderText, type Scope } from "./template.ts";
 
-/** Their pods would take the jobs' room, and an APIService without its server would break discovery. */
+/** A workload's pods would take the jobs' room, and an APIService without its server would break discovery. */
 const programKinds = /^(v1 Pod|apps\/v1 \w+|batch\/v1 \w+|apiregistration\.k8s\.io\/v1 APIService)$/;
 
 /** Returns the objects in an order in which they can be applied. @throws ValueError or CliError */
@@ -32,7 +33,7 @@ export async function installationOf(
   }
   const isProgram = ({ apiVersion, kind }: KubeObject) => programKinds.test(`${apiVersion} ${kind}`);
   const nameOf = ({ kind, metadata }: KubeObject) => `${kind} ${metadata?.name}`;
-  const objects = withNamespacesFirst(all, new Set()).map(({ object }) => object);
+  const objects = merged(withNamespacesFirst(all, new Set()).map(({ object }) => object));
   const unused = new Set(file.webhooks.keys());
   for (const object of objects) {
     for (const webhook of webhooksOf(object)) {
@@ -56,6 +57,18 @@ export async function installationOf(
     objects: objects.filter((each) => !isProgram(each)).sort((a, b) => rankOf(a) - rankOf(b)),
     leftOut: objects.filter(isProgram).map(nameOf),
   };
+}
+
+/** A later object of the same kind and name is a merge patch of the earlier one. */
+function merged(objects: readonly KubeObject[]): KubeObject[] {
+  const versions = Map.groupBy(
+    objects,
+    ({ apiVersion, kind, metadata }) => `${apiVersion} ${kind} ${metadata?.namespace}/${metadata?.name}`,
+  );
+  return Array.from(
+    versions.values(),
+    (all) => all.reduce((object, patch) => applyMergePatch(object, patch) as KubeObject),
+  );
 }
 
 /** Returns the webhooks of an admission configuration, or the conversion webhook of a CRD. */

@@ -3,6 +3,7 @@ import { dirname, resolve } from "node:path";
 import process from "node:process";
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { isRecord } from "../../../api/json_value.ts";
+import { PatchError } from "../../../api/patch/errors.ts";
 import { treeOfValue } from "../../../base/validation/document.ts";
 import { ConfigReader } from "../../../base/validation/reader.ts";
 import * as shape from "../../../base/validation/shapes.ts";
@@ -174,7 +175,11 @@ export function parseSchedulerFile(
     podTemplate: podTemplates[0],
   };
   checkNames(file);
-  checkTemplates(file);
+  try {
+    checkTemplates(file);
+  } catch (cause) {
+    throw cause instanceof PatchError ? new ValueError(`pod: ${cause.message}`) : cause;
+  }
   return file;
 }
 
