@@ -59,7 +59,7 @@ function comparisonOf(report: BenchReport, own: readonly BenchRun[], base: reado
   }
   const { words, unit } = headline;
   const values = `${meanText(own, headline)} against ${meanText(base, headline)}`;
-  // A replay in virtual time is exact for its trace, so it needs no interval to speak of that trace.
+  // A replay in virtual time is exact for its trace and seed, so it needs no interval to speak of those.
   const isExact = isPlainReplay(report);
   const holds = (each: BenchComparison) => each.interval === null ? isExact && each.mean !== 0 : each.isShown;
   if (!holds(found)) {
@@ -105,6 +105,8 @@ function sentencesOn(report: BenchReport, runs: readonly BenchRun[]): string[] {
   return [
     ...results,
     ...caveats,
+    base?.length === 1 && isPlainReplay(report) &&
+    "This is one seed, which decides among equal nodes. --repeat shows how much that matters.",
     leftOut > 0 && `This leaves out ${counted(leftOut, "job")} that cannot run on these nodes.`,
   ]
     .filter((each) => typeof each === "string");

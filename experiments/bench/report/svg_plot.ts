@@ -43,7 +43,8 @@ function scaleOf({ scale }: Axis, values: readonly number[], [from, to]: readonl
   const isLog = scale === "log";
   const transform = isLog ? Math.log10 : (value: number) => value;
   const sorted = Float64Array.from(values, transform).filter(Number.isFinite).sort();
-  const [min, max] = [sorted[0] ?? 0, sorted.at(-1) ?? 0];
+  const min = sorted[0] ?? 0;
+  const max = sorted.at(-1) ?? 0;
   const rough = Math.max((max - min || 1) / 7, isLog ? 1 : 0);
   const step = [1, 2, 5, 10].map((each) => each * 10 ** Math.floor(Math.log10(rough))).find((each) => each >= rough) ??
     1;
@@ -100,7 +101,8 @@ function curveOf(plot: FilePlot, points: Series["points"], index: number, scales
   let markers = "";
   for (const [i, point] of points.entries()) {
     if (!Number.isFinite(point[1])) continue;
-    const [x, y] = [scales.x.place(point[0]), scales.y.place(point[1])];
+    const x = scales.x.place(point[0]);
+    const y = scales.y.place(point[1]);
     path += !Number.isFinite(points[i - 1]?.[1]) ? `M${x} ${y}` : plot.shape === "lines" ? `L${x} ${y}` : `H${x}V${y}`;
     if (plot.shape === "lines" || points.length === 1) {
       markers += `<circle cx="${x}" cy="${y}" r="2.5" fill="${colours[index % colours.length]}"/>`;
@@ -114,17 +116,17 @@ function legendOf(plot: FilePlot): { entries: string[]; height: number } {
   const half = legend.maxCharacters / 2;
   const longest = Math.min(legend.maxCharacters, Math.max(...plot.series.map(({ name }) => name.length)));
   const length = legend.keyWidth + legend.characterWidth * longest + 10;
-  let [x, y] = [frame.left, legend.top];
+  const columns = Math.max(1, Math.floor((width - frame.left) / length));
+  const yOf = (i: number) => legend.top + legend.rowHeight * Math.floor(i / columns);
   const entries = plot.series.map(({ name }, i) => {
     // Long names are paths or commands, which may differ at either end.
     const words = name.length > legend.maxCharacters ? `${name.slice(0, half)}…${name.slice(1 - half)}` : name;
-    if (x + length > width) [x, y] = [frame.left, y + legend.rowHeight];
+    const x = frame.left + i % columns * length;
+    const y = yOf(i);
     const key = plot.isStacked ? `M${x} ${y}h25v-9h-25Z` : `M${x} ${y - 4}h25`;
-    const entry = `<path ${paintOf(plot, i)} d="${key}"/>${text(x + legend.keyWidth, y, "start", escapeXml(words))}`;
-    x += length;
-    return entry;
+    return `<path ${paintOf(plot, i)} d="${key}"/>${text(x + legend.keyWidth, y, "start", escapeXml(words))}`;
   });
-  return { entries, height: y + 8 };
+  return { entries, height: yOf(entries.length - 1) + 8 };
 }
 
 export function svgPlot(plot: FilePlot): string {
