@@ -2,7 +2,7 @@
 import { counted } from "../../engine/report/tables.ts";
 import type { Contender } from "../contenders.ts";
 import type { BenchRun } from "../report/types.ts";
-import { haveSameWork } from "./summary.ts";
+import { haveSameWork } from "../report/same_work.ts";
 
 const shownGangs = 5;
 

@@ -1,6 +1,7 @@
 /** Pools the runs of each scheduler, and compares the schedulers. */
 import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
 import type { JobFigures } from "../report/job_types.ts";
+import { haveSameWork } from "../report/same_work.ts";
 import {
   type BenchComparison,
   type BenchRun,
@@ -17,13 +18,6 @@ interface Figure {
   readonly name: string;
   readonly unit: Unit;
   readonly of: (run: BenchRun) => number | null;
-}
-
-/** Returns whether runs of one workload finished the same jobs. If not, their figures are those of different work. */
-export function haveSameWork(runs: readonly BenchRun[]): boolean {
-  const workOf = ({ jobs, audit }: BenchRun) => jobs && `${jobs.unplaceable} ${audit.finishedDigest}`;
-  return runs.every(({ jobs }) => !jobs?.neverStarted) &&
-    Map.groupBy(runs, ({ seed }) => seed).values().every((paired) => new Set(paired.map(workOf)).size === 1);
 }
 
 /** Returns the shares of the work that came to nothing, if any run has some. */

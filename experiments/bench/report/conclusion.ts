@@ -1,7 +1,7 @@
 /** Says what a benchmark has shown. Each claim rests on one of the report's comparisons, which the audit has allowed. */
 import { mean } from "../../engine/common/statistics.ts";
 import { counted } from "../../engine/report/tables.ts";
-import { haveSameWork } from "../analysis/summary.ts";
+import { haveSameWork } from "./same_work.ts";
 import { isPlainReplay, signedText, valueText } from "./tables.ts";
 import type { BenchComparison, BenchReport, BenchRun, Unit } from "./types.ts";
 

@@ -1,6 +1,6 @@
 /** Shows the figures of a trace's replays against their load. */
 import type { Table } from "../../engine/report/tables.ts";
-import { haveSameWork } from "../analysis/summary.ts";
+import { haveSameWork } from "./same_work.ts";
 import type { JobSummary } from "./job_types.ts";
 import type { ReplayLoad } from "./reading_types.ts";
 import type { FilePlot } from "./svg_plot.ts";
