@@ -90,7 +90,12 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   const machineAtStart = virtual
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
-  if (out !== undefined) await beginDirectory(out, !virtual);
+  const isRunAsJobs = (workload: Workload) => contenders.some(needsJobs) || consistsOfJobs(workload);
+  const kinds = {
+    isLive: !virtual,
+    hasLiveJobs: !virtual && cases.some((each) => isRunAsJobs(each.workloadFor(seed))),
+  };
+  if (out !== undefined) await beginDirectory(out, kinds);
 
   const finished: FinishedRun[] = [];
   const capacity: BenchReport["capacity"][number][] = [];
@@ -105,7 +110,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     const workload = hasUserPlugins(contender) || (contender.command ?? contender.file) !== undefined
       ? withJobAnnotations(plain)
       : plain;
-    const followsJobs = !virtual && (contenders.some(needsJobs) || consistsOfJobs(plain));
+    const followsJobs = !virtual && isRunAsJobs(plain);
     if (question === null) notes.push(...unusedProfileNotes(contender, plain));
     const deps = {
       features: featuresOf(versionSettings),
@@ -138,7 +143,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
     notes.push(...recording.notes ?? []);
     if (out !== undefined) {
-      await appendRun(out, run, recording.log, !virtual);
+      await appendRun(out, run, recording.log, kinds);
       for (const [name, text] of recording.logs ?? []) {
         await writeFiles(out, { [`logs/run-${i + 1}-${name}.log`]: text });
       }

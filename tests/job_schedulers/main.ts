@@ -74,13 +74,28 @@ async function agreesWithKubernetes(file: SchedulerFile): Promise<boolean> {
   return found.length === figures.length && found.every(({ interval, isShown }) => interval !== null && !isShown);
 }
 
-/** Passes if every two jobs that `fcfs` starts at different times start in that order under Kueue. */
+/** Returns the time of each job's admission, which its first pod shows. */
+function admissionsMsOf({ jobs, stagesMs }: FinishedRun): number[] {
+  let row = 0;
+  return Array.from(jobs?.pods ?? [], (pods, job) => {
+    const atMs = Number(jobs?.arrivedMs[job]) + Number(stagesMs.get("admission")?.[row]);
+    row += pods;
+    return atMs;
+  });
+}
+
+/**
+ * Passes if every two jobs that `fcfs` starts at different times start in that order under Kueue. The exception is two
+ * jobs that were both admitted before either started, because their pods are then created in parallel.
+ */
 async function startsAsFcfs(kueue: SchedulerFile): Promise<boolean> {
   const file = { ...kueue, variables: { ...kueue.variables, KUEUE_STRATEGY: "StrictFIFO" } };
   let passes = true;
   for (const seed of seeds) {
     const expected = [...(await run("fcfs", file, seed)).jobs?.startedMs ?? []];
-    const actual = (await run("sauropod", file, seed)).jobs?.startedMs ?? [];
+    const live = await run("sauropod", file, seed);
+    const actual = live.jobs?.startedMs ?? [];
+    const admittedMs = admissionsMsOf(live);
     const pairs = expected.flatMap((atMs, a) => expected.flatMap((laterMs, b) => atMs < laterMs ? { a, b } : []));
     const swapped = pairs.map(({ a, b }) => ({ a, b, byMs: Number(actual[a]) - Number(actual[b]) })).filter((
       { byMs },
@@ -88,8 +103,14 @@ async function startsAsFcfs(kueue: SchedulerFile): Promise<boolean> {
     console.log(
       `seed ${seed}: ${pairs.length - swapped.length} of ${pairs.length} pairs of jobs start in the order of fcfs`,
     );
-    for (const { a, b, byMs } of swapped) console.log(`  j${b} started ${durationText(byMs)} before j${a}`);
-    passes &&= pairs.length > 0 && swapped.length === 0;
+    passes &&= pairs.length > 0;
+    for (const { a, b, byMs } of swapped) {
+      const wasAdmitted = Number(admittedMs[a]) < Number(actual[b]);
+      console.log(
+        `  j${b} started ${durationText(byMs)} before j${a}, which was ${wasAdmitted ? "" : "NOT "}admitted by then`,
+      );
+      passes &&= wasAdmitted;
+    }
   }
   return passes;
 }

@@ -117,7 +117,7 @@ Deno.test("every policy finishes exactly the work of generated traces with gangs
     const { report } = await bench({
       "pods.csv": ["name,cpu,arrival,duration,priority,group,min_pods", ...rows].join("\n"),
       "nodes.csv": "name,cpu\na,4\nb,4\nc,4",
-    }, { policy: ["default", "pack"] });
+    }, { policy: ["default", "pack", "easy"] });
     for (const { scheduler, problems, audit: { work }, jobs } of report.runs) {
       assert.deepEqual(
         [problems, work?.cpu.finished, work?.cpu.remaining, jobs?.completionMs.count],

@@ -15,16 +15,9 @@ import { type BenchReport, gaugeNames } from "./types.ts";
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
 /** Programs may read the columns by their position, so a new column goes at the end. */
 const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
-const trailingStages = ["extender", "admission", "podCreation", "binding"] as const;
-const liveColumns = [
-  ...leadingStages.map((stage) => `${stage}_ms`),
-  "slow_cause",
-  "slow_process",
-  "extender_ms",
-  "admission_ms",
-  "pod_creation_ms",
-  "binding_ms",
-];
+const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
+const jobStages = ["admission", "podCreation", "binding"] as const;
+const jobStageColumns = ["admission_ms", "pod_creation_ms", "binding_ms"];
 const jobColumns = [
   "run",
   "name",
@@ -45,8 +38,14 @@ const jobColumns = [
 /** A million rows are written in parts, so that they are never one text. */
 const rowsPerWrite = 20_000;
 
+/** These decide the columns of `pods.csv`, which all runs of a benchmark share. */
+export interface RunKinds {
+  readonly isLive: boolean;
+  readonly hasLiveJobs: boolean;
+}
+
 /** Begins the CSV files, and empties the reports, so that a killed benchmark does not leave an earlier one's. */
-export async function beginDirectory(directory: string, isLive: boolean): Promise<void> {
+export async function beginDirectory(directory: string, { isLive, hasLiveJobs }: RunKinds): Promise<void> {
   // A trace is often called pods.csv too.
   await refuseToReplace(`${directory}/pods.csv`, podColumns.join());
   await refuseToReplace(`${directory}/timeline.csv`, "run,at_ms,");
@@ -54,7 +53,7 @@ export async function beginDirectory(directory: string, isLive: boolean): Promis
   await refuseToReplace(`${directory}/job-results.csv`, "run,name,user,");
   await writeFiles(directory, {
     "job-results.csv": csvLine(jobColumns),
-    "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : []]),
+    "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : [], ...hasLiveJobs ? jobStageColumns : []]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
     "report.json": "",
@@ -106,7 +105,7 @@ export async function appendRun(
   directory: string,
   { result: { run, workload, scheduler, seed }, jobs }: FinishedRun,
   log: PodLog,
-  isLive: boolean,
+  { isLive, hasLiveJobs }: RunKinds,
 ): Promise<void> {
   await writeFiles(directory, { "runs.csv": csvLine([run, workload, scheduler, seed]) }, true);
   const liveCells = (row: number) => {
@@ -115,7 +114,8 @@ export async function appendRun(
       ...leadingStages.map((stage) => rounded(log.stagesMs[stage][row])),
       slow?.cause ?? "",
       slow?.process ?? "",
-      ...trailingStages.map((stage) => rounded(log.stagesMs[stage][row])),
+      rounded(log.stagesMs.extender[row]),
+      ...hasLiveJobs ? jobStages.map((stage) => rounded(log.stagesMs[stage][row])) : [],
     ];
   };
   const podLine = (row: number) =>

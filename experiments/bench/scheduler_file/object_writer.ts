@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { defineResource, type ResourceInfo } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { ApiError, isAlreadyExists, nullIfNotFound } from "../../../client/mod.ts";
+import { ApiError, isAlreadyExists, nullIfNotFound, TransportError } from "../../../client/mod.ts";
 import { WorkloadError } from "../live/object_factory.ts";
 import type { LiveTarget } from "../live/workload_run.ts";
 
@@ -17,7 +17,7 @@ export class ObjectWriter {
   readonly #timeoutMs: number;
   readonly #resources = new Map<string, ResourceInfo>();
 
-  /** @param timeoutMs how long a webhook may be unreachable */
+  /** @param timeoutMs how long a webhook or the API may be unreachable */
   constructor(deps: WriterDeps, timeoutMs: number) {
     this.#deps = deps;
     this.#timeoutMs = timeoutMs;
@@ -68,8 +68,8 @@ export class ObjectWriter {
       try {
         return await attempt();
       } catch (cause) {
-        if (!(cause instanceof ApiError || cause instanceof WorkloadError)) throw cause;
-        const isUnreachable = cause instanceof ApiError && cause.code >= 500;
+        const isUnreachable = cause instanceof TransportError || cause instanceof ApiError && cause.code >= 500;
+        if (!(isUnreachable || cause instanceof ApiError || cause instanceof WorkloadError)) throw cause;
         if (!isUnreachable) deadlineMs = Math.min(deadlineMs, clock.monotonic() + refusalMs);
         if (signal?.aborted || clock.monotonic() > deadlineMs) {
           throw new WorkloadError(`${failure}: ${errorMessage(cause)}`, { cause });
