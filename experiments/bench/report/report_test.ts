@@ -117,7 +117,7 @@ Deno.test("beginDirectory() removes an earlier benchmark's plots, and no other p
   try {
     const files = { "plot-old.svg": svgStart, "plot-mine.svg": "<svg/>", "kept.svg": svgStart };
     for (const [name, text] of Object.entries(files)) await Deno.writeTextFile(`${directory}/${name}`, text);
-    await beginDirectory(directory, false);
+    await beginDirectory(directory, { isLive: false, hasLiveJobs: false });
     const left = Array.from(Deno.readDirSync(directory), ({ name }) => name).filter((name) => name in files);
     assert.deepEqual(left.sort(), ["kept.svg", "plot-mine.svg"]);
   } finally {
