@@ -35,8 +35,14 @@ export function formatMicroTime(unixMs: number, micros = 0): string {
 
 const rfc3339 = /^(\d{4})-(\d{2})-(\d{2})T(\d{2}):(\d{2}):(\d{2})(?:[.,](\d{1,9}))?(Z|[+-]\d{2}:\d{2})$/;
 
-/** Matches canonical timestamps on days 1 to 28, which need no further range checks. */
-const plainTime = /^[12]\d{3}-(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$/;
+/** Matches the month and day of every date but 29 February. */
+const dayOfAnyYear = /(?:0[1-9]|1[0-2])-(?:0[1-9]|1\d|2[0-8])|(?:0[13-9]|1[0-2])-(?:29|30)|(?:0[13578]|1[02])-31/;
+const plainTime = new RegExp(String.raw`^[12]\d{3}-(?:${dayOfAnyYear.source})T(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\dZ$`);
+
+/** Whether the text is a valid time as {@linkcode formatTime} writes it. A leap day needs the parser, and gives false. */
+export function isPlainTime(text: string): boolean {
+  return plainTime.test(text);
+}
 
 export interface ParsedTime {
   readonly unixMs: number;
@@ -46,7 +52,7 @@ export interface ParsedTime {
 
 /** Reads RFC 3339 with any offset and up to nine digits of fraction; undefined for anything else. */
 export function parseTimeExact(text: string): ParsedTime | undefined {
-  if (plainTime.test(text)) return { unixMs: Date.parse(text), micros: 0 };
+  if (isPlainTime(text)) return { unixMs: Date.parse(text), micros: 0 };
   const match = rfc3339.exec(text);
   if (match === null) return undefined;
   const [, year, month, day, hour, minute, second, fraction = "", zone = "Z"] = match;

@@ -5,7 +5,7 @@
  */
 import { canonicalQuantity, QuantityError } from "../quantity.ts";
 import { type FieldType, findSchema, schemaOf, type SchemaVersion, type TypeSchema } from "../schema.ts";
-import { formatMicroTime, formatTime, parseTimeExact } from "../time.ts";
+import { formatMicroTime, formatTime, isPlainTime, parseTimeExact } from "../time.ts";
 import { quote } from "../go_text.ts";
 import { isRecord, setOwnProperty } from "../json_value.ts";
 import { isInt64 } from "./json.ts";
@@ -32,8 +32,8 @@ interface DecodeState {
   /** The current path without indexes and map keys, as shown in Go's type errors. */
   readonly fields: string[];
   /** The current path with indexes and map keys, as shown in strict decoding errors. */
-  readonly places: string[];
-  /** The name of the struct that contains the current value. */
+  readonly places: (string | number)[];
+  /** The full name of the struct that contains the current value. */
   struct: string;
   depth: number;
   hasEmptyFields: boolean;
@@ -60,7 +60,7 @@ export function decodeTyped(value: unknown, type: string, at?: SchemaVersion): T
 function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: DecodeState): Record<string, unknown> {
   const object: Record<string, unknown> = {};
   const outer = walk.struct;
-  walk.struct = schema.name.slice(schema.name.lastIndexOf(".") + 1);
+  walk.struct = schema.name;
   for (const key of Object.keys(value)) {
     const field = schema.fields.get(key);
     if (field === undefined) {
@@ -87,9 +87,11 @@ function decodeStruct(value: Record<string, unknown>, schema: TypeSchema, walk: 
   return object;
 }
 
-function pathText(places: readonly string[], last: string): string {
+function pathText(places: DecodeState["places"], last: string): string {
   let text = "";
-  for (const place of [...places, last]) text += place.startsWith("[") || text === "" ? place : `.${place}`;
+  for (const place of [...places, last]) {
+    text += typeof place === "number" ? `[${place}]` : place.startsWith("[") || text === "" ? place : `.${place}`;
+  }
   return text;
 }
 
@@ -145,8 +147,8 @@ function decodeValue(value: unknown, type: FieldType, walk: DecodeState): unknow
 function decodeList(value: unknown, type: FieldType & { kind: "list" }, walk: DecodeState): unknown[] {
   if (!Array.isArray(value)) throw mismatch(walk, value, type);
   const list: unknown[] = [];
-  for (const [i, item] of value.entries()) {
-    walk.places.push(`[${i}]`);
+  for (const item of value) {
+    walk.places.push(list.length);
     list.push(item === null || item === undefined ? zeroValue(type.of) : decodeValue(item, type.of, walk));
     walk.places.pop();
   }
@@ -219,6 +221,7 @@ function base64(value: unknown, type: FieldType, walk: DecodeState): string {
 
 function time(value: unknown, kind: "time" | "microtime", walk: DecodeState): string {
   if (typeof value !== "string") throw mismatch(walk, value, { kind: "string" });
+  if (kind === "time" && isPlainTime(value)) return value;
   const parsed = parseTimeExact(value);
   const layout = kind === "time" ? "2006-01-02T15:04:05Z07:00" : "2006-01-02T15:04:05.000000Z07:00";
   const failure = (rest: string, part: string) =>
@@ -293,7 +296,8 @@ function mismatch(
   type: FieldType,
   shown = goJsonTypeName(value),
 ): TypeMismatchError {
-  const where = walk.fields.length === 0 ? "Go value" : `Go struct field ${walk.struct}.${walk.fields.join(".")}`;
+  const struct = walk.struct.split(".").at(-1);
+  const where = walk.fields.length === 0 ? "Go value" : `Go struct field ${struct}.${walk.fields.join(".")}`;
   return new TypeMismatchError(`json: cannot unmarshal ${shown} into ${where} of type ${goType(type)}`);
 }
 

@@ -2,7 +2,10 @@
 import { patchDecodeError, PatchError } from "./errors.ts";
 import { clone, equalJson, isRecord, type Json, setOwnProperty } from "../json_value.ts";
 
-/** Applies the patch without modifying either argument. @throws PatchError if the patch is not an object */
+/**
+ * Modifies neither argument. The result shares with the document the parts that the patch does not name.
+ * @throws PatchError if the patch is not an object
+ */
 export function applyMergePatch(document: unknown, patch: unknown): Json {
   if (patch === null) throw new PatchError("malformed", "Invalid JSON Patch");
   if (!isRecord(patch)) throw patchDecodeError(patch, "value of type map[string]interface {}");
@@ -10,15 +13,14 @@ export function applyMergePatch(document: unknown, patch: unknown): Json {
 }
 
 function merge(target: unknown, patch: Json): Json {
-  const result: Json = {};
-  if (isRecord(target)) { for (const [key, value] of Object.entries(target)) setOwnProperty(result, key, value); }
+  const result: Json = isRecord(target) ? { ...target } : {};
   for (const [key, value] of Object.entries(patch)) {
     if (value === null) delete result[key];
     else if (isRecord(value)) {
       setOwnProperty(result, key, merge(Object.hasOwn(result, key) ? result[key] : undefined, value));
     } else setOwnProperty(result, key, clone(value));
   }
-  return clone(result);
+  return result;
 }
 
 /** The merge patch that turns `from` into `to`; undefined when nothing differs. Lists are replaced as a whole. */

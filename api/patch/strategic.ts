@@ -14,12 +14,14 @@ const retainKeysKey = "$retainKeys";
 const deletePrefix = "$deleteFromPrimitiveList/";
 const orderPrefix = "$setElementOrder/";
 
-/** Modifies neither argument. @param type the document's full type name @throws PatchError */
+/**
+ * Modifies neither argument. The result shares with the document the parts that the patch does not name.
+ * @param type the document's full type name @throws PatchError
+ */
 export function applyStrategicMergePatch(document: unknown, patch: unknown, type: string): Json {
   patch ??= {};
   if (!isRecord(patch)) throw patchDecodeError(patch, "value of type map[string]interface {}", "");
-  const original = isRecord(document) ? clone(document) : {};
-  return mergeMap(original, clone(patch), findSchema(type));
+  return mergeMap(isRecord(document) ? document : {}, clone(patch), findSchema(type));
 }
 
 interface Meta {
@@ -42,8 +44,8 @@ function metaOf(schema: TypeSchema | undefined, name: string): Meta {
   };
 }
 
-/** Merges `patch` into `original`. Both may be modified, so callers pass copies. */
-function mergeMap(original: Json, patch: Json, schema: TypeSchema | undefined): Json {
+/** Merges `patch` into a shallow copy of `document`. The patch may be modified, so callers pass a copy. */
+function mergeMap(document: Json, patch: Json, schema: TypeSchema | undefined): Json {
   if (Object.hasOwn(patch, patchKey)) {
     const directive = patch[patchKey];
     if (directive === "replace") {
@@ -53,6 +55,7 @@ function mergeMap(original: Json, patch: Json, schema: TypeSchema | undefined): 
     if (directive === "delete") return {};
     throw unknownDirective(patch);
   }
+  const original = { ...document };
   retainKeys(original, patch);
   setOrders(original, patch, schema);
   for (const [key, value] of Object.entries(patch)) mergeField(original, key, value, schema);

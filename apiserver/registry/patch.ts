@@ -82,6 +82,21 @@ function patched(current: KubeObject, patch: unknown, media: string, type: strin
   }
 }
 
+/** Managed fields are half of a pod's text, so those that the patch has left alone are not decoded again. */
+function decodePatched(
+  result: unknown,
+  current: KubeObject,
+  codec: Pick<ObjectCodec, "decodeValue">,
+): Decoded<KubeObject> {
+  const stored = current.metadata?.managedFields;
+  const metadata = asRecord(asRecord(result)["metadata"]);
+  if (stored === undefined || metadata["managedFields"] !== stored) return codec.decodeValue(result, "Warn");
+  // One empty entry keeps the field's place among the others.
+  const decoded = codec.decodeValue({ ...asRecord(result), metadata: { ...metadata, managedFields: [{}] } }, "Warn");
+  (decoded.object.metadata ??= {}).managedFields = stored.map((entry) => ({ ...entry }));
+  return decoded;
+}
+
 /**
  * Returns a Patcher for any patch type but apply. Parsing is deferred so that a 404 takes precedence.
  * @param type the full type name, for strategic merges
@@ -98,7 +113,7 @@ export function readPatch(request: PatchRequest, type: string, codec: Pick<Objec
       patchDecodeFailure(error, { strategic: media.includes("strategic"), patch, result });
     let decoded: Decoded<KubeObject>;
     try {
-      decoded = codec.decodeValue(result, "Warn");
+      decoded = decodePatched(result, current, codec);
     } catch (error) {
       throw refusal(error);
     }

@@ -51,7 +51,7 @@ export function instanceClient(
   return directClient?.(tls, transport, clientOver) ?? clientOver(transport);
 }
 
-/** Returns a component's client, whose writes do not record managed fields. */
+/** Returns a component's client, which reads objects without their managed fields. */
 export function componentClient(name: string, transport: Transport, encoding: "json" | "msgpack" = "json"): RestClient {
   return createRestClient(transport, { encoding, unmanaged: true, userAgent: `sauropod-${name}` });
 }
