@@ -131,8 +131,8 @@ export const maxTerminationLogBytes = 2048;
 export const usageWindowMs = 10_000;
 export const usageReuseMs = 1_000;
 
-/** How long a starting pod's status write is delayed, so that it can be merged with the next one. */
-export const startingStatusDelayMs = 150;
+/** How long the status write of a pod that is starting or ending is delayed, so that it can be merged with the next one. */
+export const transientStatusDelayMs = 150;
 /** The back-off for status writes, node registration and lease renewal. */
 export const apiRetry = { initialMs: 200, maxMs: 5_000 } as const;
 /** The longest pause after an unexpected exception in the sync of a pod. */

@@ -28,8 +28,9 @@ export function admitAtStart(pods: readonly Readonly<PodObject>[], agentOf: Agen
 }
 
 function handOver(pod: Readonly<PodObject>, agent: NodeAgent | undefined, isAtStart: boolean): void {
-  if (agent?.runtime instanceof HollowRuntime && !isMirrorPod(pod) && podParseError(pod) === null) {
-    agent.runtime.restore(pod);
+  const runtime = agent?.runtime;
+  if (runtime instanceof HollowRuntime && runtime.lacks(pod) && !isMirrorPod(pod) && podParseError(pod) === null) {
+    runtime.restore(pod);
   }
   agent?.podChanged(pod, isAtStart);
 }

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../api/meta.ts";
 import type { Pod, PodStatus } from "../api/gen/types.ts";
+import { equalJson } from "../api/json_value.ts";
 import { allContainers, isPodTerminal, isStaticPod } from "../api/pods.ts";
 import { pods } from "../api/resources.ts";
 import { nextDelayMs } from "../base/backoff.ts";
@@ -216,9 +217,10 @@ export class PodWorker {
 
   /** @param seen the store's revision at which `pod` was current. After a restore it is far above the pod's own. */
   update(pod: Readonly<PodObject>, seen = pod.metadata?.resourceVersion ?? ""): void {
-    // In an abridged simulation, the response to a write and its watch event are one object.
-    if (pod === this.#pod && this.#syncType !== "create") return;
     const known = this.#pod.metadata?.resourceVersion ?? "";
+    // The response to a write and its watch event are equal, and need only one sync.
+    const isKnown = pod === this.#pod || seen === known && equalJson(pod, this.#pod);
+    if (isKnown && this.#syncType !== "create") return;
     // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;
     this.#apiUid = pod.metadata?.uid ?? null;
@@ -356,7 +358,9 @@ export class PodWorker {
     if (this.#isStopping) this.#abortStarts("the pod is terminating");
     if (status !== null) {
       this.#recordStartDuration(status);
-      this.#status.report(status, status.phase === "Pending" && this.#state.inFlight.size > 0);
+      const isStarting = status.phase === "Pending" && this.#state.inFlight.size > 0;
+      const isEnding = isPodTerminal({ status }) && effects.some(({ kind }) => kind === "stopSandbox");
+      this.#status.report(status, isStarting || isEnding);
     }
     for (const effect of effects) this.#begin(effect);
     // A terminated pod releases its volumes for other pods, although its object remains.

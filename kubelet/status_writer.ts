@@ -44,16 +44,16 @@ export class StatusWriter {
 
   /**
    * Queues a status for writing.
-   * @param isStarting delays the write briefly. The pod is usually running by then, so one write replaces several.
+   * @param isTransient delays the write briefly. The pod has usually started or ended by then, so one write replaces several.
    */
-  report(status: PodStatus, isStarting: boolean): void {
+  report(status: PodStatus, isTransient: boolean): void {
     this.#desired = status;
     this.#unwrittenSince ??= this.#node.clock.monotonic();
-    if (isStarting && this.#delayedWrite !== null) return;
+    if (isTransient && this.#delayedWrite !== null) return;
     this.#delayedWrite?.cancel();
     this.#delayedWrite = null;
-    if (!isStarting) return void this.#write();
-    this.#delayedWrite = this.#node.timers.schedule(limits.startingStatusDelayMs, () => {
+    if (!isTransient) return void this.#write();
+    this.#delayedWrite = this.#node.timers.schedule(limits.transientStatusDelayMs, () => {
       this.#delayedWrite = null;
       void this.#write();
     });

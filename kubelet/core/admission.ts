@@ -72,7 +72,7 @@ export function checkResources(
     const total = parseQuantity(allocatable[name] ?? "0");
     let used: Quantity = quantityFromInteger(0);
     for (const other of others) {
-      const each = podRequests(other).get(name);
+      const each = requestsOf(other).get(name);
       if (each !== undefined) used = addQuantities(used, each);
     }
     if (compareQuantities(requestedAmount, subtractQuantities(total, used)) > 0) {
@@ -81,6 +81,13 @@ export function checkResources(
     }
   }
   return null;
+}
+
+/** Each admission sums the requests of all other pods on the node. */
+const requestsBySpec = new WeakMap<object, ReadonlyMap<string, Quantity>>();
+
+function requestsOf(pod: Readonly<Pod>): ReadonlyMap<string, Quantity> {
+  return requestsBySpec.getOrInsertComputed(pod.spec ?? pod, () => podRequests(pod));
 }
 
 function insufficientResource(resource: string, requested: number, used: number, capacity: number): Rejection {

@@ -12,7 +12,7 @@ const cache = new WeakMap<object, string | null>();
  * pods, so one invalid pod that bypassed validation must be excluded or it would break them all.
  */
 export function podParseError(pod: Readonly<Pod>): string | null {
-  return cache.getOrInsertComputed(pod, () => tryParsePod(pod));
+  return cache.getOrInsertComputed(pod.spec ?? pod, () => tryParsePod(pod));
 }
 
 function tryParsePod(pod: Readonly<Pod>): string | null {

@@ -24,11 +24,13 @@ const conditionFields = ["status", "reason", "message", "observedGeneration", "l
 export function sameJson(a: unknown, b: unknown): boolean {
   if (a === b) return true;
   if (typeof a !== "object" || typeof b !== "object" || a === null || b === null) return isEmpty(a) && isEmpty(b);
-  if (Array.isArray(a) !== Array.isArray(b)) return false;
+  if (Array.isArray(a) || Array.isArray(b)) {
+    return Array.isArray(a) && Array.isArray(b) && (a.length > b.length ? a : b).every((_, i) => sameJson(a[i], b[i]));
+  }
   const left = a as Readonly<Record<string, unknown>>; // both are objects, checked above
   const right = b as Readonly<Record<string, unknown>>;
-  for (const key in left) if (!sameJson(left[key], right[key])) return false;
-  for (const key in right) if (!Object.hasOwn(left, key) && !isEmpty(right[key])) return false;
+  for (const key of Object.keys(left)) if (!sameJson(left[key], right[key])) return false;
+  for (const key of Object.keys(right)) if (!Object.hasOwn(left, key) && !isEmpty(right[key])) return false;
   return true;
 }
 

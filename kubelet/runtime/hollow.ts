@@ -87,7 +87,7 @@ export class HollowRuntime implements ContainerRuntime {
   restore(pod: Readonly<Pod>): void {
     const { uid = "", namespace = "", name = "" } = pod.metadata ?? {};
     const { status } = pod;
-    if (status?.phase !== "Running" || this.#byPod.has(uid)) return;
+    if (status === undefined || !this.lacks(pod)) return;
     const ip = pod.spec?.hostNetwork === true ? this.#config.nodeAddress : this.#addresses.take(status.podIP);
     if (ip === null) return;
     const startedAtMs = parseTime(status.startTime ?? "") ?? this.#deps.clock.now();
@@ -132,6 +132,11 @@ export class HollowRuntime implements ContainerRuntime {
       void this.stopPodSandbox(sandbox.id);
     }
     for (const each of restored) this.#scheduleExit(each);
+  }
+
+  /** Whether the pod's status says that it runs, while this runtime has no record of it. */
+  lacks({ metadata, status }: Readonly<Pod>): boolean {
+    return status?.phase === "Running" && !this.#byPod.has(metadata?.uid ?? "");
   }
 
   /** Ends the containers of a pod as SIGKILL would. */
