@@ -29,18 +29,28 @@ export function requireKubernetes(): void {
 }
 
 /** Starts etcd, one kube-apiserver and one kube-scheduler, with the same client as Sauropod gets. */
-export async function startKubernetes(etcdMembers: number): Promise<MeasuredCluster & AsyncDisposable> {
+export async function startKubernetes(
+  etcdMembers: number,
+  { hasControllers = false } = {},
+): Promise<MeasuredCluster & AsyncDisposable> {
   await using stack = new AsyncDisposableStack();
   const apiServerFlags = ["--disable-admission-plugins=TaintNodesByCondition"];
   const upstream = stack.use(await startUpstream({ members: etcdMembers, apiServerFlags }));
   await upstream.startScheduler();
+  // The nodes have no kubelets, and send no heartbeats.
+  if (hasControllers) upstream.startControllerManager(["--controllers=*,-node-lifecycle-controller"]);
   const platform = cliPlatform();
   const access = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
   const transport = stack.adopt(
     createTransport({ ...access, remote: false, http2: "only" }, platform),
     ({ close }) => close(),
   );
-  const names = [...Array.from({ length: etcdMembers }, (_, i) => `store-${i}`), "apiserver", "scheduler"];
+  const names = [
+    ...Array.from({ length: etcdMembers }, (_, i) => `store-${i}`),
+    "apiserver",
+    "scheduler",
+    "controller-manager",
+  ];
   const running = stack.move();
   return {
     platform,

@@ -9,6 +9,7 @@ import { envtest } from "./envtest.ts";
 import { failover } from "./failover.ts";
 import { federation } from "./federation.ts";
 import { ingress } from "./ingress.ts";
+import { jobs } from "./jobs.ts";
 import { logs } from "./logs.ts";
 import { network } from "./network.ts";
 import { resolution } from "./resolution.ts";
@@ -29,6 +30,7 @@ export const benchmarks: readonly Verb[] = [
   scale,
   endurance,
   controllers,
+  jobs,
   containers,
   volumes,
   network,
