@@ -62,6 +62,7 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
       missed === undefined ? [] : [{ text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
     ),
     ...steps.flatMap(keptWritesCaveat),
+    ...earlyPowerLossCaveat(steps),
     ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
     ...traffic.flatMap(silenceCaveat),
@@ -130,6 +131,13 @@ function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
       "The StorageClass crash-test forgets it.",
     inconclusive: [],
   }];
+}
+
+function earlyPowerLossCaveat([first, ...later]: readonly StepRow[]): Caveat[] {
+  if (!first?.cutsVolumePower || later.some(({ cutsVolumePower }) => cutsVolumePower)) return [];
+  const text = `${first.text}: Unless a volume is strict, all writes before the first step were on its disk, so few ` +
+    "were at risk. Begin the steps with a sleep, and use several rounds.";
+  return [{ text, inconclusive: [] }];
 }
 
 function retryCaveat({ name, hidesLostPods }: TrafficRecording): Caveat[] {

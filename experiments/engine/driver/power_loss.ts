@@ -16,24 +16,26 @@ interface PowerLossContext {
   readonly seed?: number;
 }
 
-/** @returns a function that adds the losses to the timeline, once the faults are in effect */
+/** @returns a function for when the faults are in effect, which adds the losses to the timeline and counts the volumes */
 export async function preparePowerLoss(
   faults: readonly Fault[],
   stepIndex: number,
   { subject, view, timeline, seed = 1 }: PowerLossContext,
-): Promise<() => Promise<void>> {
+): Promise<() => Promise<number>> {
   const nodes = faults.flatMap(({ outages = [] }) => outages).filter(({ scope, state }) =>
     scope === "node" && state === "off"
   );
   const seeds = new Map(nodes.map(({ name }) => [name, crc32c(utf8(`${seed} ${stepIndex} ${name}`))]));
   const readLosses = seeds.size === 0 ? undefined : await subject.cluster.volumePower?.prepareLoss(seeds);
   return async () => {
-    for (const { name, podUids, files } of await readLosses?.() ?? []) {
+    const losses = await readLosses?.() ?? [];
+    for (const { name, podUids, files } of losses) {
       if (files.length === 0) continue;
       const pod = view.pods.list().find(({ metadata }) => podUids.includes(metadata?.uid ?? ""));
       const object = pod === undefined ? `persistentvolume/${name}` : objectText("pod", pod.metadata);
       timeline.add("affected", object, lossText(files));
     }
+    return losses.length;
   };
 }
 

@@ -159,6 +159,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly isCheckInFault?: true;
   /** Why an `apply` did not have its effect. */
   readonly missed?: string;
+  /** Whether a crash-test volume lost its power. */
+  readonly cutsVolumePower?: true;
   /** Says which pods it hit, if the client pods depend on none of them. */
   readonly unrelated?: string;
 }
