@@ -206,7 +206,10 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
 
 /** Every wait would be wrong if jobs that came over months arrived at once, so a warning is not enough. */
 function refuseUnreadArrivals({ file, lookalikes }: TableReading): void {
-  const found = lookalikes.find(({ field, by }) => field === "arrival" && by === "title");
+  // A title such as `time` or `date` may mean something else, and keeps its warning.
+  const found = lookalikes.find(({ field, by, title }) =>
+    field === "arrival" && by === "title" && /submi|arriv|creat|queue|release/i.test(title)
+  );
   if (found === undefined) return;
   throw usageError(
     `Cannot use ${file}: ${found.title} looks like the arrival, and without it all jobs arrive at once`,
