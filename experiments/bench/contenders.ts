@@ -3,7 +3,7 @@ import type { ProfileSettings, ScoringStrategy, UserPluginSettings } from "../..
 import { demandOf, gpuMilliResource, gpuResource } from "./input/shapes.ts";
 import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import type { Policy, QueueName } from "./policy_names.ts";
-import type { SchedulerFile } from "./scheduler_file/read.ts";
+import type { SchedulerFile } from "./scheduler_file/types.ts";
 
 /** One scheduler: the built-in one with a policy or a configuration, or somebody's program. */
 export interface Contender {

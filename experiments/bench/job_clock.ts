@@ -53,7 +53,7 @@ export class JobClock {
 
   /** Records that a victim waits again. @returns its new row, or null if it is given up so that the run can end */
   submitAgain(row: number, atMs: number): number | null {
-    const next = this.#jobs.submitAgain(this.#log, row, atMs);
+    const next = this.#log.submitAgain(this.#jobs, row, atMs);
     const restarts = (this.#restarts.get(row) ?? 0) + 1;
     this.#restarts.set(next, restarts);
     if (restarts < limits.maxFruitlessRestarts) return next;

@@ -2,7 +2,6 @@
 import type { PodInfo } from "../../scheduler/core/node_info.ts";
 import { demandOf } from "./input/shapes.ts";
 import { jobNameOf, type TraceRow } from "./input/workload.ts";
-import type { PodLog } from "./pod_log.ts";
 
 /** The rows are columns of numbers, in which NaN is a value that is not known, because a trace has millions. */
 export class JobLog {
@@ -85,13 +84,11 @@ export class JobLog {
     this.hasEnds ||= durationMs !== Infinity;
   }
 
-  /** Records in both logs that a victim waits again. @returns its new row */
-  submitAgain(log: PodLog, row: number, atMs: number): number {
+  /** Records the next pod as the replacement of a victim. */
+  addReplacement(row: number): void {
+    this.replaced.set(this.firstRow + this.#jobOfPod.length, row);
     for (const column of [this.#jobOfPod, this.#podCpus, this.#podGpuMillis, this.#durationsMs]) {
       column.push(column[row - this.firstRow] ?? 0);
     }
-    const next = log.arrive(log.names[row] ?? "", log.templates[row] ?? {}, atMs, true);
-    this.replaced.set(next, row);
-    return next;
   }
 }

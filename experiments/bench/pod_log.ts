@@ -101,6 +101,12 @@ export class PodLog {
     return row;
   }
 
+  /** Records that a job's victim waits again. @returns its new row */
+  submitAgain(jobs: JobLog, row: number, atMs: number): number {
+    jobs.addReplacement(row);
+    return this.arrive(this.names[row] ?? "", this.templates[row] ?? {}, atMs, true);
+  }
+
   isWaiting(row: number): boolean {
     return this.nodes[row] === "" && this.#demands.has(row);
   }

@@ -48,7 +48,7 @@ function generatedRun(seed: number, conduct: Conduct) {
     };
     if (does("preempt", "drop a victim")) run(rows, 1_000, true);
     if (does("finish twice")) run(rows, durationMs, false);
-    if (does("preempt", "finish twice")) rows = rows.map((row) => jobs.submitAgain(log, row, nowMs));
+    if (does("preempt", "finish twice")) rows = rows.map((row) => log.submitAgain(jobs, row, nowMs));
     if (does("starve", "drop a victim")) continue;
     run(rows.slice(does("run half a gang") ? 1 : 0), durationMs - (does("end early") ? 1 : 0), false);
   }

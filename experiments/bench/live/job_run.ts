@@ -11,12 +11,13 @@ import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
 import { runOpenLoop } from "../../engine/common/open_loop.ts";
 import { JobClock } from "../job_clock.ts";
 import { JobLog } from "../job_log.ts";
+import { jobLabel, taskLabel } from "../job_submission.ts";
 import * as limits from "../limits.ts";
 import { type PodLog, tieBreakKey } from "../pod_log.ts";
 import { CapacityTracker } from "./capacity_tracker.ts";
 import type { JobPlan, PlannedJob } from "./job_plan.ts";
 import { hasTerminated, SimulatedNodes } from "./simulated_nodes.ts";
-import { jobLabel, type SubmittedJob, type Submitter, taskLabel } from "./submitter.ts";
+import type { SubmittedJob, Submitter } from "./submitter.ts";
 import type { LiveRecording, LiveTarget } from "./workload_run.ts";
 
 export interface JobTarget extends LiveTarget {

@@ -20,7 +20,7 @@ import { benchmarkPod, copiesOf, defaultNode, featureGatesFor, type Workload } f
 import * as limits from "../limits.ts";
 import { PodLog, type RunRecording } from "../pod_log.ts";
 import type { LiveFigures } from "../report/types.ts";
-import { type FileScheduler, startFileScheduler } from "../scheduler_file/start.ts";
+import { type FileScheduler, startFileScheduler } from "./file_scheduler.ts";
 import { measureWorkload, totalOf } from "./measure.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";
 import { lastLinesOf, type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";

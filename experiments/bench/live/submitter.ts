@@ -2,20 +2,8 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
-import type { PlannedJob } from "./job_plan.ts";
+import { type Submission, withoutPodGroup } from "../job_submission.ts";
 import type { ObjectFactory } from "./object_factory.ts";
-
-/** These labels tell to which submission an object belongs, and to which of its tasks a controller's pod does. */
-export const jobLabel = "sauropod.dev/bench-job";
-export const taskLabel = "sauropod.dev/bench-task";
-
-/** A job, or under another name what is left of it after some of its pods have finished. */
-export interface Submission {
-  readonly name: string;
-  readonly job: PlannedJob;
-  readonly pods: readonly Pod[];
-  readonly minimum: number;
-}
 
 export interface SubmittedJob {
   /** Resolves when the job's objects exist. */
@@ -33,11 +21,6 @@ export interface Submitter {
   /** The objects that show a job's admission. Without them, a job counts as admitted once its objects exist. */
   readonly admission?: { readonly resource: ResourceInfo; isAdmitted(object: KubeObject): boolean } | undefined;
   submit(submission: Submission): SubmittedJob;
-}
-
-export function withoutPodGroup(pod: Pod): Pod & Required<Pick<Pod, "spec">> {
-  const { schedulingGroup: _group, ...spec } = pod.spec ?? { containers: [] };
-  return { ...pod, spec };
 }
 
 /** Submits plain pods. A gang's pods name their PodGroup, if the cluster has that kind. */

@@ -7,7 +7,7 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { readManifests } from "../../../cluster/operations/lifecycle/mod.ts";
 import { withNamespacesFirst } from "../../engine/driver/manifests.ts";
-import type { SchedulerFile } from "./read.ts";
+import type { SchedulerFile } from "./types.ts";
 import { render, renderText, type Scope } from "./template.ts";
 
 /** A workload's pods would take the jobs' room, and an APIService without its server would break discovery. */

@@ -15,45 +15,9 @@ import * as limits from "../limits.ts";
 import { installationOf } from "./installation.ts";
 import { Scopes } from "./scopes.ts";
 import { render, renderList, variablesIn } from "./template.ts";
-
-/** docs/job-schedulers.md describes the fields. */
-export interface SchedulerFile {
-  readonly path: string;
-  /** The absolute path of the file's directory. */
-  readonly directory: string;
-  readonly name: string;
-  readonly schedulerName: string;
-  readonly builtInScheduler: boolean;
-  readonly namespacePerUser: boolean;
-  readonly kubernetesVersion?: string;
-  readonly featureGates: readonly string[];
-  readonly periodMs: number | undefined;
-  readonly startTimeoutMs: number;
-  readonly stallTimeoutMs: number;
-  /** The environment's values have replaced the defaults. */
-  readonly variables: Readonly<Record<string, string>>;
-  readonly ports: readonly string[];
-  readonly files: ReadonlyMap<string, unknown>;
-  readonly install: readonly unknown[];
-  /** The name of a port, by the name of a Service. */
-  readonly webhooks: ReadonlyMap<string, string>;
-  readonly commands: ReadonlyMap<string, string>;
-  readonly setup: readonly unknown[];
-  readonly queue: readonly unknown[];
-  readonly job: readonly unknown[];
-  readonly pod: unknown;
-  /** The variable by which `job` hands the pods to a controller, if it does. */
-  readonly podTemplate: "job.template" | "task.template" | undefined;
-  readonly admitted?: {
-    readonly apiVersion: string;
-    readonly kind: string;
-    readonly field: string;
-    readonly values: readonly string[];
-  };
-}
+import { certificateFiles, type SchedulerFile } from "./types.ts";
 
 const ownVariables = ["KUBECONFIG", "RUN_DIR", "FILE_DIR"];
-export const certificateFiles = { ca: "ca.crt", cert: "tls.crt", key: "tls.key" } as const;
 
 function isObjectTemplate(value: unknown): boolean {
   return isRecord(value) && isRecord(value.metadata) &&

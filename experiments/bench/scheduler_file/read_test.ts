@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { nodeWith, podWith } from "../input/shapes.ts";
 import { installationOf } from "./installation.ts";
-import { parseSchedulerFile, type SchedulerFile } from "./read.ts";
+import { parseSchedulerFile } from "./read.ts";
 import { queueNameOf, Scopes } from "./scopes.ts";
-import { fieldAt } from "./submitter.ts";
-import { render, renderList } from "./template.ts";
+import { fieldAt, render, renderList } from "./template.ts";
+import type { SchedulerFile } from "./types.ts";
 
 function parse(text: string): SchedulerFile {
   return parseSchedulerFile(text, { path: "s.yaml", environment: { VOLCANO_SOURCE: "v", KUEUE_SOURCE: "k" } });

@@ -7,8 +7,8 @@ import { toDnsLabel } from "../../../base/values/mod.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
 import { requestOf } from "../../../scheduler/core/requests.ts";
 import { amountsOf } from "../input/resource_amounts.ts";
-import { jobLabel, type Submission, taskLabel, withoutPodGroup } from "../live/submitter.ts";
-import type { SchedulerFile } from "./read.ts";
+import { jobLabel, type Submission, taskLabel, withoutPodGroup } from "../job_submission.ts";
+import type { SchedulerFile } from "./types.ts";
 import { render, type Scope } from "./template.ts";
 
 type Amounts = Iterable<readonly [string, number]>;

@@ -72,3 +72,11 @@ function valueOf(name: string, { values, loops = {} }: Scope, path: string): unk
   const hint = near === null ? `there are ${Object.keys(values).join(", ")}` : `did you mean $(${near})?`;
   throw new ValueError(`${path}: there is no variable $(${name}) here; ${hint}`);
 }
+
+/** Returns a field by its path. In a list, a step chooses the item of that `type` or `name`, as conditions need. */
+export function fieldAt(object: unknown, path: string): unknown {
+  return path.replace(/^\./, "").split(".").reduce((value, step) => {
+    if (Array.isArray(value)) return value.find((item) => isRecord(item) && (item.type ?? item.name) === step);
+    return isRecord(value) ? value[step] : undefined;
+  }, object);
+}

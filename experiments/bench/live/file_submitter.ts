@@ -1,22 +1,14 @@
 /** Creates the queues of a file's scheduler, and submits jobs by the file's templates. */
-import { isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import type { JobPlan } from "../live/job_plan.ts";
-import { WorkloadError } from "../live/object_factory.ts";
-import { jobLabel, type Submission, type SubmittedJob, type Submitter } from "../live/submitter.ts";
-import type { LiveTarget } from "../live/workload_run.ts";
+import { jobLabel, type Submission } from "../job_submission.ts";
+import type { JobPlan } from "./job_plan.ts";
+import { WorkloadError } from "./object_factory.ts";
+import type { SubmittedJob, Submitter } from "./submitter.ts";
+import type { LiveTarget } from "./workload_run.ts";
 import { ObjectWriter } from "./object_writer.ts";
-import type { FileScheduler } from "./start.ts";
-import { renderList, type Scope } from "./template.ts";
-
-/** Returns a field by its path. In a list, a step chooses the item of that `type` or `name`, as conditions need. */
-export function fieldAt(object: unknown, path: string): unknown {
-  return path.replace(/^\./, "").split(".").reduce((value, step) => {
-    if (Array.isArray(value)) return value.find((item) => isRecord(item) && (item.type ?? item.name) === step);
-    return isRecord(value) ? value[step] : undefined;
-  }, object);
-}
+import type { FileScheduler } from "./file_scheduler.ts";
+import { fieldAt, renderList, type Scope } from "../scheduler_file/template.ts";
 
 /** @throws WorkloadError */
 export async function awaitWebhooks(

@@ -5,14 +5,14 @@ import { freePorts } from "../../../platform/deno/peer_ports.ts";
 import { writeFiles } from "../../engine/common/output_files.ts";
 import { runIfKilled } from "../../engine/subjects/live.ts";
 import { podListsOf, type Workload } from "../input/workload.ts";
-import { planJobs } from "../live/job_plan.ts";
-import { type OwnScheduler, startOwnScheduler } from "../live/own_scheduler.ts";
-import type { LiveTarget } from "../live/workload_run.ts";
-import { installationOf } from "./installation.ts";
+import { planJobs } from "./job_plan.ts";
+import { type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";
+import type { LiveTarget } from "./workload_run.ts";
+import { installationOf } from "../scheduler_file/installation.ts";
 import { ObjectWriter } from "./object_writer.ts";
-import { certificateFiles, type SchedulerFile } from "./read.ts";
-import { type ClusterFacts, Scopes } from "./scopes.ts";
-import { render } from "./template.ts";
+import { certificateFiles, type SchedulerFile } from "../scheduler_file/types.ts";
+import { type ClusterFacts, Scopes } from "../scheduler_file/scopes.ts";
+import { render } from "../scheduler_file/template.ts";
 
 export interface FileScheduler extends OwnScheduler {
   readonly file: SchedulerFile;

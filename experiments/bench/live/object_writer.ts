@@ -3,8 +3,8 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { defineResource, type ResourceInfo } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, isAlreadyExists, nullIfNotFound, TransportError } from "../../../client/mod.ts";
-import { WorkloadError } from "../live/object_factory.ts";
-import type { LiveTarget } from "../live/workload_run.ts";
+import { WorkloadError } from "./object_factory.ts";
+import type { LiveTarget } from "./workload_run.ts";
 
 type WriterDeps = Pick<LiveTarget, "client" | "platform" | "signal">;
 
