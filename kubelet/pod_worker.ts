@@ -218,8 +218,9 @@ export class PodWorker {
   /** @param seen the store's revision at which `pod` was current. After a restore it is far above the pod's own. */
   update(pod: Readonly<PodObject>, seen = pod.metadata?.resourceVersion ?? ""): void {
     const known = this.#pod.metadata?.resourceVersion ?? "";
-    // The response to a write and its watch event are equal, and need only one sync.
-    const isKnown = pod === this.#pod || seen === known && equalJson(pod, this.#pod);
+    // The response to a write and its watch event are equal, and need only one sync. An ending pod needs both,
+    // because its removal waits for the response.
+    const isKnown = pod === this.#pod || !this.isEnding && seen === known && equalJson(pod, this.#pod);
     if (isKnown && this.#syncType !== "create") return;
     // The informer may lag behind the response to our own write.
     if (known !== "" && seen !== "" && !atLeast(seen, known)) return;

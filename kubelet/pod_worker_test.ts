@@ -364,3 +364,15 @@ Deno.test("a simulated node stops a pod that a restore has let another node take
   await node.pass(60_000);
   deepEqual(await node.running("p"), []);
 });
+
+Deno.test("a pod's end takes one status, which also says that its sandbox has stopped", async () => {
+  using node = new TestNode();
+  node.put(podOf("p", { restartPolicy: "Never" }));
+  await node.pass(1_000);
+  const written: string[] = [];
+  node.onStatus = (pod) =>
+    written.push(`${pod.status?.phase} ${findCondition(pod, "PodReadyToStartContainers")?.status}`);
+  node.runtime.killContainers("p");
+  await node.pass(1_000);
+  deepEqual(written, ["Failed False"]);
+});
