@@ -1,101 +1,40 @@
 import assert from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
-import { pods } from "../../api/resources.ts";
-import { must } from "../../base/assert.ts";
-import { prng } from "../../base/prng.ts";
-import type { Subject } from "../../experiments/engine/subjects/subject.ts";
+import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import { run, steady } from "./scripted_client.ts";
+import { withManifest } from "./virtual_experiment.ts";
 
-interface Role {
-  readonly image: string;
-  readonly connectsTo?: string;
-  readonly isNeeded: boolean;
-}
+const database = deployment("db", { nodeSelector: { "kubernetes.io/hostname": "worker-1" } });
 
-const roles: Readonly<Record<string, Role>> = {
-  pooler: { image: "pooler:1", connectsTo: "primary", isNeeded: true },
-  primary: { image: "db:1", isNeeded: true },
-  replica: { image: "db:2", connectsTo: "primary", isNeeded: true },
-  monitor: { image: "monitor:1", connectsTo: "primary", isNeeded: false },
-  other: { image: "db:1", isNeeded: false },
-};
-
-/** Lists each connection at only one of its ends, as the kernel does after it was closed. */
-function peersIn({ client }: Subject, end: "servers" | "clients"): NonNullable<Subject["podPeers"]> {
-  const nameOf = (pod: Pod) => pod.metadata?.name ?? "";
-  const connects = (from: Pod, to: Pod) => (roles[nameOf(from)] ?? { connectsTo: "pooler" }).connectsTo === nameOf(to);
-  return async () => {
-    const { items } = await client.list<Pod>(pods, { namespace: "default" });
-    return new Map(items.map((pod) => {
-      const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
-      const none = { servers: new Set<string>(), clients: new Set<string>() };
-      return [pod.metadata?.uid ?? "", { ...none, [end]: new Set(peers.map(({ status }) => status?.podIP)) }];
-    }));
-  };
-}
-
-/** Runs a step against `victim`, which has worker-2 to itself. */
-async function verdictOf(step: object, victim: string, names: readonly string[], end?: "servers" | "clients") {
-  const fields = { traffic: [{ name: "c", pod: { image: "a" }, from: "worker-1" }], steps: [step, { settle: "1s" }] };
-  const { report } = await run(steady, fields, {
-    replace: (subject) => end === undefined ? {} : { podPeers: peersIn(subject, end) },
-    prepare: (client) =>
-      Promise.all(names.map((name) =>
-        client.create<Pod>(pods, {
-          metadata: { name, namespace: "default" },
-          spec: {
-            nodeName: name === victim ? "worker-2" : "worker-1",
-            containers: [{ name: "main", image: must(roles[name], "a role").image }],
-          },
-        })
-      )),
+function reportAfter(steps: readonly object[]) {
+  return withManifest([database], async (file) => {
+    const cluster = { controlPlanes: 1, workers: 3, manifests: [file] };
+    const traffic = [{ name: "c", pod: { image: "a" }, from: "worker-2" }];
+    return (await run(steady, { cluster, traffic, steps })).report;
   });
-  return report.verdict;
 }
 
-Deno.test("a step is inconclusive exactly if it hits nothing that the clients depend on", async () => {
-  const random = prng(1);
-  for (const [victim, { isNeeded }] of Object.entries(roles)) {
-    const steps = [
-      { kill: "worker-2", for: "1s" },
-      { partition: ["worker-1", "worker-2"], for: "1s" },
-      { delete: `pod/${victim}` },
-    ];
-    for (const step of steps) {
-      const verdict = await verdictOf(step, victim, Object.keys(roles), random.int(2) === 0 ? "servers" : "clients");
-      assert.equal(verdict, isNeeded ? "green" : "inconclusive", `${victim}: ${JSON.stringify(step)}`);
-    }
+Deno.test("a fault that touches neither the database nor its client is inconclusive, unless another one does", async () => {
+  const missing = { kill: "worker-3", for: "1s" };
+  const cases = [
+    [[missing], "inconclusive"],
+    [[{ partition: ["worker-3", "worker-1"], for: "1s" }], "inconclusive"],
+    [[missing, { partition: ["worker-2", "worker-1"], for: "1s" }], "green"],
+    [[{ sleep: "1s" }], "green"],
+  ] as const;
+  for (const [steps, verdict] of cases) {
+    assert.equal((await reportAfter(steps)).verdict, verdict, JSON.stringify(steps));
   }
 });
 
-Deno.test("without connections to go by, a fault counts only if the cluster has one application", async () => {
-  const step = { kill: "worker-2", for: "1s" };
-  assert.equal(await verdictOf(step, "primary", ["primary"]), "green");
-  assert.equal(await verdictOf(step, "primary", ["primary", "other"]), "inconclusive");
-});
-
-Deno.test("a client whose first write came after the last fault had begun has shown nothing", async () => {
-  const late = { tick: (n: number) => n > 200 ? [`ok ${n}`] : [], readBack: steady.readBack };
-  const fault = { partition: "worker-1", for: "1s" };
-  async function verdictAfter(...steps: object[]): Promise<string> {
-    const fields = { traffic: [{ name: "c", pod: { image: "a" }, from: "worker-1" }], steps, expect: { failed: "1%" } };
-    return (await run(late, fields)).report.verdict;
+Deno.test("an apply step is inconclusive if all its objects, or its faults of Chaos Mesh, are left out", async () => {
+  const custom = objectOf("example.com/v1", "Widget", "a");
+  const settings = objectOf("v1", "ConfigMap", "a");
+  const fault = objectOf("chaos-mesh.org/v1alpha1", "PodChaos", "a", { spec: { action: "pod-kill" } });
+  async function outcomeOf(...objects: object[]): Promise<string> {
+    const { verdict, caveats } = await withManifest(objects, (apply) => reportAfter([{ apply }]));
+    return [verdict, ...caveats].join(" ");
   }
-  assert.equal(await verdictAfter(fault, { sleep: "20s" }), "inconclusive");
-  assert.equal(await verdictAfter({ sleep: "20s" }, fault), "green");
-});
-
-Deno.test("reads that ended before the last fault do not show that it leaves them linearizable", async () => {
-  async function verdictWith(lastRead: number): Promise<string> {
-    const tick = (
-      n: number,
-    ) => [`write k ${n} ${n}.1 ${n}.2 ok`, ...n <= lastRead ? [`read k ${n} ${n}.3 ${n}.4`] : []];
-    const { report } = await run({ tick, readBack: () => [] }, {
-      traffic: [{ pod: { image: "a" }, check: "registers", from: "worker-1" }],
-      steps: [{ partition: "worker-1", for: "1s" }],
-      expect: { linearizable: true },
-    });
-    return report.verdict;
-  }
-  assert.deepEqual([await verdictWith(5), await verdictWith(Infinity)], ["inconclusive", "green"]);
+  assert.match(await outcomeOf(custom), /^inconclusive .*All its objects were left out/);
+  assert.match(await outcomeOf(settings, fault), /^inconclusive .*step is { delete: /);
+  assert.equal(await outcomeOf(settings, custom), "green");
 });

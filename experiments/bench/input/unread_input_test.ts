@@ -33,6 +33,7 @@ Deno.test("a column with any title of an arrival is read or refused, and never r
     { seed: 1, numRuns: 60 },
   );
   assert.equal((await bench(daily("submission_time"), oneCpu)).report.runs[0]?.waited, 0);
+  assert.match((await bench(daily("time"), oneCpu)).report.warnings.join(), /arrival=time/);
   for (const choice of [{ columns: parseColumnMapping("arrival=") }, { rate: 1 }]) {
     assert.equal((await bench(daily("queued"), { ...oneCpu, ...choice })).report.runs[0]?.waited, 1);
   }

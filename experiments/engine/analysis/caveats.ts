@@ -1,4 +1,5 @@
 /** Says what a run's faults and traffic did not test. These caveats stand beside the verdict. */
+import * as limits from "../limits.ts";
 import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
 
 export interface Caveat {
@@ -13,6 +14,13 @@ export interface Caveat {
 
 /** These steps change the pods themselves, wherever they run. */
 const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", "rollback", "delete"];
+
+/** A client's line is stamped up to this long after it was printed. */
+const stampDelayMs = 500;
+/** An outage that begins this soon after a step is taken to be its effect. */
+const reactionMs = 5_000;
+/** In a run's first seconds, crash-test volumes have just been written back. */
+const writtenBackMs = limits.baselineMs + 1_000;
 
 export function caveatsOf(recording: RunRecording): Caveat[] {
   const { steps, traffic, faultProblems, caveats = [], missingPods = [] } = recording;
@@ -74,9 +82,17 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
 function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
   const clients = traffic.filter(({ kind }) => kind === "pod");
   if (clients.length === 0) return [];
+  const outages = clients.flatMap(({ requests }) => requests).flatMap(({ dueMs, latencyMs, blockedMs }) =>
+    blockedMs === undefined ? [] : { fromMs: dueMs + latencyMs - blockedMs, toMs: dueMs + latencyMs }
+  );
+  function causedOutage(step: StepRow): boolean {
+    const latestMs = inEffectAtMs(step, timeline) + reactionMs;
+    return outages.some(({ fromMs, toMs }) => toMs > step.atMs && fromMs < latestMs);
+  }
   // A fault of the DNS, a control plane or a dependency that the run did not see has reached the clients if they noticed it.
-  const wasNoticed = (timeline.some(({ event }) => event === "affected") || steps.some(hitsOnlyUnrelatedPods)) &&
-    clients.some(({ requests }) => requests.some(({ blockedMs }) => blockedMs !== undefined));
+  const wasNoticed =
+    timeline.some(({ event }) => event === "affected") && outages.some(({ toMs }) => toMs > (steps[0]?.atMs ?? 0)) ||
+    steps.filter(hitsOnlyUnrelatedPods).some(causedOutage);
   const wasReached = wasNoticed || steps.some((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
   return steps.flatMap((step): Caveat[] => {
     const { text, reach } = step;
@@ -92,16 +108,25 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
 }
 
 /** A client that began after the last fault, or stopped reading before it, has not seen what it did. */
-function absentClientCaveats({ steps, traffic }: RunRecording): Caveat[] {
-  const last = steps.findLast((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
+function absentClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
+  const hitting = steps.filter((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
+  // An apply or a scale may disturb no pod, and so cannot make up for a fault that the client has missed.
+  const last = hitting.findLast(({ kind }) => kind !== "apply" && kind !== "scale") ?? hitting.at(-1);
   if (last === undefined) return [];
-  return traffic.flatMap(({ name, firstOperationAtMs = -Infinity, lastReadAtMs = Infinity }) => {
+  return traffic.flatMap(({ name, firstOkAtMs = -Infinity, lastReadAtMs = Infinity }) => {
     const caveat = (words: string) => ({ text: `${last.text}: ${name} ${words}.`, inconclusive: [name] });
-    if (firstOperationAtMs > last.atMs) {
-      return caveat("had printed no operation yet, and no fault followed. Begin the steps with a sleep");
+    if (firstOkAtMs > last.atMs) {
+      return caveat("had no operation that succeeded yet, and no fault followed. Begin the steps with a sleep");
     }
-    return lastReadAtMs < last.atMs ? caveat("printed no read during or after it. It should go on until SIGTERM") : [];
+    return lastReadAtMs < inEffectAtMs(last, timeline) + stampDelayMs
+      ? caveat("printed no read during or after it. It should go on until SIGTERM")
+      : [];
   });
+}
+
+function inEffectAtMs({ kind, atMs }: StepRow, timeline: RunRecording["timeline"]): number {
+  const event = kind === "fault" ? timeline.find((each) => each.event === "fault" && each.atMs >= atMs) : undefined;
+  return atMs + (event?.tookMs ?? 0);
 }
 
 function hitsPods({ kind, reach }: StepRow): boolean {
@@ -133,8 +158,9 @@ function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
   }];
 }
 
-function earlyPowerLossCaveat([first, ...later]: readonly StepRow[]): Caveat[] {
-  if (!first?.cutsVolumePower || later.some(({ cutsVolumePower }) => cutsVolumePower)) return [];
+function earlyPowerLossCaveat(steps: readonly StepRow[]): Caveat[] {
+  const [first, ...later] = steps.filter(({ cutsVolumePower }) => cutsVolumePower);
+  if (first === undefined || later.length > 0 || first !== steps[0] && first.atMs > writtenBackMs) return [];
   const text = `${first.text}: Unless a volume is strict, all writes before the first step were on its disk, so few ` +
     "were at risk. Begin the steps with a sleep, and use several rounds.";
   return [{ text, inconclusive: [] }];

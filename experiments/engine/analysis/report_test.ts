@@ -7,6 +7,7 @@ import type { RunRecording, Setup, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";
 import { experimentJunit } from "../report/junit.ts";
 import { experimentText } from "../report/text.ts";
+import { caveatsOf } from "./caveats.ts";
 import { type ExperimentReport, reportOf } from "./report.ts";
 import { resultOf } from "./run_result.ts";
 
@@ -175,4 +176,23 @@ Deno.test("a loss of power that directly follows the write-back, and is the only
   const kill = { atMs: 0, kind: "fault", line: 1, text: "kill", cutsVolumePower: true } as const;
   const counts = [[kill], [kill, kill]].map((steps) => reportFor({}, [{ ...recordingOf(0), steps }]).caveats.length);
   assert.deepEqual(counts, [1, 0]);
+});
+
+Deno.test("a client has seen a fault only by a read or an outage after it took effect", () => {
+  const reach = { unaffected: [], sides: 1, sidesWithPods: 1, servingPods: 0, otherPods: 1 };
+  const sound = recordingOf(-1);
+  const isInconclusive = (client: object, step: object = {}) =>
+    caveatsOf({
+      ...sound,
+      traffic: sound.traffic.map((each) => ({ ...each, kind: "pod", ...client })),
+      steps: [{ atMs: 1_000, kind: "fault", line: 1, text: "kill", reach, ...step }],
+      timeline: [{ atMs: 1_001, event: "fault", object: "", cause: "", tookMs: 2_000 }],
+    }).some(({ inconclusive }) => inconclusive.length > 0);
+  assert.deepEqual([3_050, 4_000].map((lastReadAtMs) => isInconclusive({ lastReadAtMs })), [true, false]);
+  const failingAt = (dueMs: number) => ({ requests: [{ dueMs, latencyMs: 5, blockedMs: 5, pod: "", error: "fail" }] });
+  assert.deepEqual([10, 3_000, 60_000].map((ms) => isInconclusive(failingAt(ms), { unrelated: "web" })), [
+    true,
+    false,
+    true,
+  ]);
 });

@@ -1,6 +1,8 @@
 /** Finds the pods that a run's client pods depend on, so that a fault of some other application is no pass. */
 import type { Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
+import type { Traffic } from "../file/types.ts";
 import { objectText } from "../input/objects.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { isClientPod } from "./client_pod.ts";
@@ -24,7 +26,7 @@ export class ClientDependencies {
   }
 
   /** Adds the pods and connections that exist now. */
-  async observe(): Promise<void> {
+  async observe(traffic: readonly Traffic[]): Promise<void> {
     const view = this.#view;
     const pods = view.pods.list().filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && !isDnsPod(pod));
     for (const pod of pods) {
@@ -33,6 +35,8 @@ export class ClientDependencies {
       this.#join([uidOf(pod), ownerUidOf(pod)]);
     }
     for (const workload of view.workloads()) this.#join(view.ownerUidsOf(workload));
+    const named = traffic.flatMap((each) => each.kind === "pod" && each.database ? view.podsOf(each.database) : []);
+    for (const client of this.#clients) for (const pod of named) this.#addNeed(client, uidOf(pod));
     const podsByServiceAddress = new Map<string | undefined, readonly Readonly<Pod>[]>();
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
@@ -53,16 +57,18 @@ export class ClientDependencies {
   /** Returns a sentence if a step hit pods, but not those of the clients or of what they depend on. */
   missOf(sides: readonly HitSide[]): string | undefined {
     const { uids, isKnown } = this.#dependencies();
-    const matters = (pod: Readonly<Pod>) => uids.has(uidOf(pod)) || uids.has(ownerUidOf(pod));
-    const missed = sides.filter(({ pods, hasComponents }) =>
-      !(hasComponents && sides.length > 1) && !pods.some(matters)
+    const matters = (each: Readonly<KubeObject>) => uids.has(uidOf(each)) || uids.has(ownerUidOf(each));
+    const missed = sides.filter(({ objects, hasComponents }) =>
+      !(hasComponents && sides.length > 1) && !objects.some(matters)
     );
-    const [first, ...others] = missed.flatMap(({ pods }) => pods);
+    const [first, ...others] = missed.flatMap(({ objects }) => objects);
     if (first === undefined || sides.length - missed.length >= Math.min(2, sides.length)) return undefined;
-    const hit = objectText("pod", first.metadata) + (others.length > 0 ? ` and ${others.length} more` : "");
-    return isKnown
+    const hit = objectText(first.kind?.toLowerCase() ?? "pod", first.metadata) +
+      (others.length > 0 ? ` and ${others.length} more` : "");
+    const miss = isKnown
       ? `It hit only ${hit}, which no client was seen to depend on`
       : `It hit ${hit}, but the run saw no TCP connection of a client, and cannot tell which pods are the database`;
+    return `${miss}. A client's field database can name them`;
   }
 
   #dependencies(): { readonly uids: ReadonlySet<string>; readonly isKnown: boolean } {
@@ -84,7 +90,7 @@ export class ClientDependencies {
   #connect(client: Readonly<Pod>, server: Readonly<Pod>): void {
     if (isDnsPod(server)) return;
     this.#addNeed(uidOf(client), uidOf(server));
-    if (!repositoriesOf(client).isDisjointFrom(repositoriesOf(server))) this.#addNeed(uidOf(server), uidOf(client));
+    if (repositoryOf(client) === repositoryOf(server)) this.#addNeed(uidOf(server), uidOf(client));
   }
 
   #join([first = "", ...others]: readonly string[]): void {
@@ -99,14 +105,15 @@ export class ClientDependencies {
   }
 }
 
-function uidOf({ metadata }: Readonly<Pod>): string {
+function uidOf({ metadata }: Readonly<KubeObject>): string {
   return metadata?.uid ?? "";
 }
 
-function ownerUidOf(pod: Readonly<Pod>): string {
-  return controllerOf(pod.metadata)?.uid ?? uidOf(pod);
+function ownerUidOf(object: Readonly<KubeObject>): string {
+  return controllerOf(object.metadata)?.uid ?? uidOf(object);
 }
 
-function repositoriesOf({ spec }: Readonly<Pod>): Set<string> {
-  return new Set(spec?.containers?.map(({ image = "" }) => image.replace(/(:[\w.-]+)?(@.*)?$/, "")));
+/** Unrelated pods may have the same sidecar, so only the first container counts. */
+function repositoryOf({ spec }: Readonly<Pod>): string | undefined {
+  return spec?.containers[0]?.image?.replace(/(:[\w.-]+)?(@.*)?$/, "");
 }

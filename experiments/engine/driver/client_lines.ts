@@ -145,8 +145,8 @@ export class ClientHistory {
       return undefined;
     }
     this.registers.push(line);
-    if (line.word === "read") this.lastReadAtMs = atMs;
     const latencyMs = (line.endSeconds - line.startSeconds) * 1_000;
+    if (line.word === "read") this.lastReadAtMs = atMs - latencyMs;
     return { word: line.word === "read" ? "ok" : line.outcome, id: "", detail: "", latencyMs };
   }
 

@@ -93,11 +93,12 @@ export async function startPodTraffic(
         timesItself: history.operations.every(({ latencyMs }) => latencyMs !== undefined),
       };
       const { rows, finalMs } = withSilences(history.rows((id) => lost?.has(id) ?? false), stoppedAtMs);
+      const firstOk = history.operations.find(({ word }) => word === "ok");
       const mayLack = failure !== undefined ? "any" : recording.exitCode === 0 ? "none" : "last";
       return {
         requests: rows,
         client: recording,
-        ...history.operations[0] && { firstOperationAtMs: history.operations[0].atMs },
+        ...firstOk && { firstOkAtMs: firstOk.atMs },
         ...history.lastReadAtMs !== undefined && { lastReadAtMs: history.lastReadAtMs },
         ...history.lacksCheck && { lacksCheck: true },
         ...history.registers && { registers: { lines: history.registers, mayLack } },

@@ -452,8 +452,8 @@ class Run {
     const { platform } = this.#subject;
     await using observing = new PeriodicWork(platform.timers);
     if (this.#variant.traffic.some(({ kind }) => kind === "pod")) {
-      await this.#dependencies.observe();
-      observing.every(dependencyPeriodMs, () => this.#dependencies.observe());
+      await this.#dependencies.observe(this.#variant.traffic);
+      observing.every(dependencyPeriodMs, () => this.#dependencies.observe(this.#variant.traffic));
     }
     let guard = platform.timers.schedule(0, () => {});
     const countRequests = () => {
@@ -530,7 +530,7 @@ class Run {
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
     const originMs = Math.min(this.#originMs, endMs);
-    return finished.map(({ requests: all, firstOperationAtMs, lastReadAtMs, ...rest }, i) => {
+    return finished.map(({ requests: all, firstOkAtMs, lastReadAtMs, ...rest }, i) => {
       const item = must(this.#variant.traffic[i], "an item for each source");
       const { kind, name, rate } = item;
       if (isSentByPod(item)) {
@@ -538,7 +538,7 @@ class Run {
           ...rest,
           kind,
           name,
-          ...firstOperationAtMs !== undefined && { firstOperationAtMs: firstOperationAtMs - originMs },
+          ...firstOkAtMs !== undefined && { firstOkAtMs: firstOkAtMs - originMs },
           ...lastReadAtMs !== undefined && { lastReadAtMs: lastReadAtMs - originMs },
           ...figuresOfPod(item, all, { originMs, quietFromMs: sinceMs, endMs }),
         };

@@ -1,5 +1,6 @@
 /** Finds what a step reaches: the pods behind the traffic, other pods, and what the application depends on. */
 import type { Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { Fault, FaultableCluster } from "../../../cluster/host/faults/mod.ts";
@@ -49,16 +50,16 @@ export function reachOf(sides: readonly (readonly Target[])[], faults: readonly 
   };
 }
 
-/** The pods that a step hits on one side of a fault of the network, or else in all. */
+/** The pods or the workload that a step hits on one side of a fault of the network, or else in all. */
 export interface HitSide {
-  readonly pods: readonly Readonly<Pod>[];
+  readonly objects: readonly Readonly<KubeObject>[];
   readonly hasComponents: boolean;
 }
 
 export function hitSideOf(side: readonly Target[], faults: readonly Fault[], view: ClusterView): HitSide {
   const present = podsOfTargets(side, view);
   return {
-    pods: reachOfVolumeFaults(present, faults)?.hit ?? present,
+    objects: reachOfVolumeFaults(present, faults)?.hit ?? present,
     hasComponents: side.some(({ instances }) => instances.length > 0),
   };
 }

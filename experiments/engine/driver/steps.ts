@@ -135,7 +135,10 @@ export class StepRunner {
       this.#hasClients &&
       (step.kind === "delete" || step.kind === "restart" || step.kind === "scale" || step.kind === "rollback")
     ) {
-      this.hits.set(this.rows.length - 1, [{ pods: this.#context.view.podsOf(step.object), hasComponents: false }]);
+      this.hits.set(this.rows.length - 1, [{
+        objects: [this.#context.view.get(step.object) ?? []].flat(),
+        hasComponents: false,
+      }]);
     }
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.

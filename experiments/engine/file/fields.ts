@@ -169,6 +169,11 @@ export const trafficFields = {
     name: paceFields.name,
     namespace: namespaceField,
     from: fromField,
+    database: {
+      value: "<object>",
+      help: "workload, Service or pod that the client depends on, if its connections do not show that",
+      parse: trimSpaceAndQuotes,
+    },
     check: { value: "<check>", help: "check the reads and writes that the client prints", choices: ["registers"] },
   },
   lease: { lease: named("Lease whose holder must be renewing it"), namespace: namespaceField, ...paceFields },

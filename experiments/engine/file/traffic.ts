@@ -4,7 +4,7 @@ import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { readClientPod, readExactTexts } from "./commands.ts";
 import { type FieldValues, readFields, trafficFields } from "./fields.ts";
-import { parseObjectReference, workloadResources } from "./references.ts";
+import { parseObjectReference, placedResources, workloadResources } from "./references.ts";
 import type { ApplicationTraffic, ClientPod, Traffic } from "./types.ts";
 
 const kinds = Object.keys(trafficFields) as (keyof typeof trafficFields)[];
@@ -58,7 +58,10 @@ function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefine
       let pod: ClientPod | undefined;
       const given = readFields(reader, tree, trafficFields.pod, { pod: (each) => pod = readClientPod(reader, each) });
       const pace = { rate: 50, timeout: 1_000 };
-      return given && pod && { ...given, ...common({ ...given, ...pace }, "client"), kind, pod };
+      const value = tree.kind === "mapping" ? tree.entries.get("database") : undefined;
+      const database = given && value &&
+        reader.value(value, () => parseObjectReference(given.database ?? "", given.namespace, placedResources));
+      return given && pod && { ...given, ...common({ ...given, ...pace }, "client"), kind, pod, database };
     }
     case "lease": {
       const given = readFields(reader, tree, trafficFields.lease);

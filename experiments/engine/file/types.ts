@@ -116,6 +116,7 @@ export interface PodTraffic extends TrafficBase {
   readonly kind: "pod";
   readonly namespace: string;
   readonly pod: ClientPod;
+  readonly database?: ObjectName | undefined;
   readonly check?: "registers" | undefined;
   readonly from: string | undefined;
 }

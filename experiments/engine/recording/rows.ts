@@ -195,9 +195,9 @@ export interface TrafficRecording {
   /** Why the requests are not all that the file asks for. */
   readonly problem?: string;
   readonly client?: ClientRecording;
-  /** When a client pod printed its first operation. */
-  readonly firstOperationAtMs?: number;
-  /** When a client pod printed its last read of a register. */
+  /** When a client pod printed its first operation that succeeded. */
+  readonly firstOkAtMs?: number;
+  /** When a client pod began its last read of a register. */
   readonly lastReadAtMs?: number;
   /** Whether a client pod without `check` printed reads or writes of registers. */
   readonly lacksCheck?: true;
