@@ -28,7 +28,7 @@ const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).ma
 }).filter(({ name, example }) => {
   const unset = example.preparation?.variables.filter((variable) => !Deno.env.get(variable)) ?? [];
   if (unset.length === 0) return true;
-  console.error(`The example ${name} cannot run without ${unset.join(" and ")}: see docs/databases.md`);
+  console.error(`The example ${name} cannot run without ${unset.join(" and ")}: see tests/README.md`);
   if (positionals.length > 0) Deno.exit(2);
   return false;
 });
