@@ -15,7 +15,7 @@ import type { Controller } from "./runner.ts";
 /** The queue key prefix for pods that no Job will count. It cannot clash with a Job's `namespace/name`. */
 const strayPrefix = "stray pod ";
 
-export function jobController(informers: Informers): Controller {
+export function jobController(informers: Informers, batchMs: number = limits.batchDelayMs): Controller {
   const { jobs, pods } = informers;
   const backoffs = new Map<string, JobBackoff>();
 
@@ -45,10 +45,12 @@ export function jobController(informers: Informers): Controller {
         }
       });
       const enqueueOwner = ownerEnqueuer(info.kind, jobs, enqueue);
+      const enqueueOwnerBatched = ownerEnqueuer(info.kind, jobs, (key) => enqueue(key, batchMs));
       watchOwned(pods, (pod) => {
         // Recheck a seemingly orphaned pod after a delay, because its Job may not be in the cache yet.
         if (isStrayNow(pod)) enqueue(strayPrefix + keyOf(pod), limits.orphanPodDelayMs);
-        enqueueOwner(pod);
+        // Upstream counts a pod in the same sync that removes its finalizer, so that step waits for no second batch.
+        (hasTrackingFinalizer(pod) ? enqueueOwnerBatched : enqueueOwner)(pod);
       });
     },
     async sync(key, context) {

@@ -67,6 +67,8 @@ export interface ControllerManagerTimers {
   readonly nodeMonitorGraceMs: number;
   /** The time between the NoExecute taints of two lost nodes in one zone. Defaults to a fifth of the grace period. */
   readonly nodeEvictionIntervalMs?: number;
+  /** How long a Job collects changes of its pods. By default that is as brief as for other owners. */
+  readonly jobBatchMs?: number;
   /** The pod garbage collector's timers. By default they have upstream's ratio to those of the node monitor. */
   readonly podGc?: { readonly periodMs: number; readonly quarantineMs: number };
   /** Returns the multiplier for the grace period of hollow nodes. Defaults to 1. */
@@ -241,7 +243,7 @@ function controllersBySource(
   return {
     "deployment-controller": [deploymentController(informers)],
     "daemonset-controller": [daemonSetController(informers)],
-    "job-controller": [jobController(informers)],
+    "job-controller": [jobController(informers, config.timers.jobBatchMs)],
     "cronjob-controller": [cronJobController(informers, clock)],
     "replicaset-controller": [replicaSetController(informers)],
     "replication-controller": [replicationController(informers)],

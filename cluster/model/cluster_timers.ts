@@ -29,6 +29,7 @@ export interface ClusterTimers {
     readonly podGc: { readonly periodMs: number; readonly quarantineMs: number };
     readonly pressureTransitionMs: number;
   };
+  readonly controllers: { readonly jobBatchMs: number };
   readonly apiServer: { readonly endpointReconcileMs: number };
   readonly balancer: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };
 }

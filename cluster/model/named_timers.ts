@@ -7,7 +7,7 @@ interface NamedTimer {
   write(timers: ClusterTimers, ms: number): ClusterTimers;
 }
 
-function field<Group extends "leaderElection" | "node" | "apiServer" | "balancer">(
+function field<Group extends "leaderElection" | "node" | "controllers" | "apiServer" | "balancer">(
   group: Group,
   name: keyof ClusterTimers[Group],
 ): NamedTimer {
@@ -43,6 +43,7 @@ const namedTimers = {
   nodeEvictionInterval: field("node", "evictionIntervalMs"),
   podEviction: field("node", "podEvictionMs"),
   pressureTransition: field("node", "pressureTransitionMs"),
+  jobBatch: field("controllers", "jobBatchMs"),
   endpointReconcile: field("apiServer", "endpointReconcileMs"),
   balancerHealthPeriod: field("balancer", "healthPeriodMs"),
   balancerHealthTimeout: field("balancer", "healthTimeoutMs"),

@@ -31,6 +31,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       podGc: { periodMs: 1_000, quarantineMs: 3_200 },
       pressureTransitionMs: 30_000,
     },
+    controllers: { jobBatchMs: 20 },
     apiServer: { endpointReconcileMs: 2_000 },
     // A dead apiserver refuses connections and is skipped immediately. Probes are needed only to detect a hung one.
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
@@ -49,6 +50,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       podGc: { periodMs: 2_000, quarantineMs: 9_600 },
       pressureTransitionMs: 30_000,
     },
+    controllers: { jobBatchMs: 20 },
     apiServer: { endpointReconcileMs: 2_000 },
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },
   },
@@ -66,6 +68,7 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       podGc: { periodMs: 20_000, quarantineMs: 40_000 },
       pressureTransitionMs: 300_000,
     },
+    controllers: { jobBatchMs: 1_000 },
     apiServer: { endpointReconcileMs: 10_000 },
     balancer: { healthPeriodMs: 1_000, healthTimeoutMs: 3_000 },
   },

@@ -34,6 +34,7 @@ export function startControllerManagerInstance(
       nodeMonitorPeriodMs: timers.node.monitorPeriodMs,
       nodeMonitorGraceMs: timers.node.monitorGraceMs,
       nodeEvictionIntervalMs: timers.node.evictionIntervalMs,
+      jobBatchMs: timers.controllers.jobBatchMs,
       podGc: timers.node.podGc,
       hollowSlowness: () => hollowSlowdownFactor(currentSpec()),
       podEvictionMs: timers.node.podEvictionMs,
