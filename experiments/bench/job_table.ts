@@ -19,6 +19,10 @@ export interface JobTable {
   readonly arrivedMs: Float64Array;
   readonly startedMs: Float64Array;
   readonly endedMs: Float64Array;
+  /** The running time of the job's longest pod, which is all that the job would take if none of its pods waited. */
+  readonly longestPodMs: Float64Array;
+  /** The bound of the slowdown, in the replay's time. */
+  readonly slowdownBoundMs: number;
   readonly preempted: ReadonlySet<number>;
   /** The pods' requests times their running times, without destroyed work and wasted room. */
   readonly cpuTime: Float64Array;
@@ -27,7 +31,7 @@ export interface JobTable {
   readonly endMs: number;
 }
 
-export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: JobProgress): JobTable {
+export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: JobProgress, speed: number): JobTable {
   const column = () => new Float64Array(jobs.count);
   const table = {
     log: jobs,
@@ -35,6 +39,8 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     arrivedMs: column(),
     startedMs,
     endedMs: column(),
+    longestPodMs: column(),
+    slowdownBoundMs: limits.slowdownBoundMs / speed,
     preempted: new Set<number>(),
     cpuTime: column(),
     gpuTime: column(),
@@ -51,6 +57,7 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     table.endedMs[job] = Math.max(table.endedMs[job] ?? 0, log.endedMs[row] ?? NaN);
     if (log.preempted.has(row)) table.preempted.add(job);
     const runMs = workedMs[row] ?? 0;
+    table.longestPodMs[job] = Math.max(table.longestPodMs[job] ?? 0, runMs);
     table.cpuTime[job] = (table.cpuTime[job] ?? 0) + runMs * jobs.cpuOfPod(row);
     table.gpuTime[job] = (table.gpuTime[job] ?? 0) + runMs * jobs.gpuMilliOfPod(row);
   }
@@ -65,6 +72,10 @@ export function outcomeOf({ log, startedMs, endedMs, preempted }: JobTable, job:
   return !Number.isNaN(endedMs[job]) ? "finished" : preempted.has(job) ? "preempted" : "never ended";
 }
 
-export function boundedSlowdown(waitMs: number, runMs: number): number {
-  return Math.max(1, (waitMs + runMs) / Math.max(runMs, limits.slowdownBoundMs));
+export function boundedSlowdown(
+  { longestPodMs, slowdownBoundMs }: JobTable,
+  job: number,
+  completionMs: number,
+): number {
+  return Math.max(1, completionMs / Math.max(longestPodMs[job] ?? 0, slowdownBoundMs));
 }

@@ -14,6 +14,8 @@ export interface RunRecording {
   /** The output of the commands of a scheduler file, by their names. */
   readonly logs?: ReadonlyMap<string, string> | undefined;
   readonly live?: LiveFigures;
+  /** Whether somebody's program took part in the scheduling. */
+  readonly isExternal?: boolean;
   /** A run has it if it followed its measured pods as jobs. */
   readonly jobs?: JobLog | undefined;
   /** The answer to a question about a cluster, which alone decides whether such a run is green. */

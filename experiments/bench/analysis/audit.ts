@@ -6,8 +6,9 @@ import { createHash } from "node:crypto";
 import type { JobLog } from "../job_log.ts";
 import type { JobProgress } from "../job_table.ts";
 import * as limits from "../limits.ts";
-import type { PodLog } from "../pod_log.ts";
+import type { PodLog, RunRecording } from "../pod_log.ts";
 import type { RunAudit, WorkAccount } from "../report/job_types.ts";
+import { forbiddenBindings } from "./forbidden_nodes.ts";
 import { overfullNodes } from "./overfull_nodes.ts";
 
 /** A running time is a difference of two times, and so may fall short of its duration by a rounding error. */
@@ -15,11 +16,10 @@ const toleranceMs = 0.01;
 const shownViolations = 3;
 
 export function auditRun(
-  log: PodLog,
-  jobs: JobLog | undefined,
-  checksNodes: boolean,
+  { log, jobs, answer, isExternal }: RunRecording,
 ): { audit: RunAudit; progress: JobProgress | null } {
-  const overfull = checksNodes && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];
+  // A question starts from a cluster as it is, whose nodes may be overfull already.
+  const overfull = answer === undefined && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];
   if (jobs === undefined) {
     return { audit: { violations: overfull, work: null, splitGangs: [], finishedDigest: null }, progress: null };
   }
@@ -30,7 +30,12 @@ export function auditRun(
     else ledger.end(row);
   });
   const audit = ledger.close();
-  return { audit: { ...audit, violations: [...overfull, ...audit.violations] }, progress: ledger.progress };
+  // The built-in scheduler skips a filter only if the user's configuration says so.
+  const forbidden = isExternal ? forbiddenBindings(log).slice(0, shownViolations) : [];
+  return {
+    audit: { ...audit, violations: [...overfull, ...forbidden, ...audit.violations] },
+    progress: ledger.progress,
+  };
 }
 
 interface Gang {

@@ -3,6 +3,7 @@ import { prng } from "../../../base/prng.ts";
 import { nodeWith, podWith } from "../input/shapes.ts";
 import { JobLog } from "../job_log.ts";
 import { PodLog } from "../pod_log.ts";
+import { conclusionsOf } from "../report/conclusion.ts";
 import { bench } from "../test_run.ts";
 import { finishedRun } from "./run_result.ts";
 import { summarize } from "./summary.ts";
@@ -11,6 +12,8 @@ const cheats = {
   overfill: /too little cpu/,
   "run half a gang": /gang was not whole/,
   "invent a node": /no node of the workload/,
+  "ignore the GPU model": /although its node affinity or GPU model/,
+  "ignore a taint": /although it does not tolerate reserved/,
   "end early": /before it had run/,
   "drop a victim": /not submitted again/,
   "finish twice": /were submitted, but/,
@@ -21,10 +24,11 @@ type Conduct = keyof typeof cheats | "honest" | "starve" | "hold half a gang" | 
 function generatedRun(seed: number, conduct: Conduct) {
   const random = prng(seed);
   const amounts = { cpu: 1_000, memory: 0, gpuMilli: 0 };
-  const pod = podWith(amounts);
+  const pod = podWith(amounts, conduct === "ignore the GPU model" ? { models: ["A100"] } : {});
   const log = new PodLog({ name: "", operations: [] });
   const jobs = new JobLog(0);
-  for (let i = 0; i < 5; i++) log.addNode(nodeWith(`n${i}`, amounts));
+  const taints = conduct === "ignore a taint" ? [{ key: "reserved", effect: "NoSchedule" }] : [];
+  for (let i = 0; i < 5; i++) log.addNode({ ...nodeWith(`n${i}`, amounts), spec: { taints } });
   const gangs = Array.from({ length: 2 + random.int(6) }, (_, job) => {
     const durationMs = 1_000 * (2 + random.int(50));
     const minimum = 2 + random.int(4);
@@ -55,7 +59,7 @@ function generatedRun(seed: number, conduct: Conduct) {
   log.finish(nowMs);
   const identity = { run: 1, workload: "w", scheduler: conduct, seed };
   return {
-    ...finishedRun(identity, { log, jobs, problems: [] }, { mayLeavePods: true }),
+    ...finishedRun(identity, { log, jobs, problems: [], isExternal: true }, { mayLeavePods: true }),
     chosen: { name: `j${chosen}`, size: gangs[chosen]?.rows.length },
   };
 }
@@ -128,4 +132,18 @@ Deno.test("every policy finishes exactly the work of generated traces with gangs
     }
   }
   assert.ok(destroyed > 0);
+});
+
+Deno.test("--speed changes no slowdown, and the wait of pods beyond a gang's minimum is no running time", async () => {
+  for (let seed = 1; seed <= 5; seed++) {
+    const random = prng(seed);
+    const size = 2 + random.int(7);
+    const files = {
+      "pods.csv": `name,cpu,nodes,min_pods,arrival,duration\na,${size},${size},1,0,${10 + random.int(500)}`,
+    };
+    const options = { nodes: 1, nodeShape: { cpu: 1_000 }, policy: ["fcfs", "sjf"], speed: 1 + random.int(2_000) };
+    const { report } = await bench(files, options);
+    assert.equal(report.runs[0]?.jobs?.boundedSlowdown.mean?.toFixed(2), size.toFixed(2), `seed ${seed}`);
+    assert.match(conclusionsOf(report)[0]?.sentences[0] ?? "", /mean completion time/);
+  }
 });

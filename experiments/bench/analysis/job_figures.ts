@@ -11,11 +11,16 @@ export function distributionOf(values: Float64Array): Distribution {
 /** The values of which `JobTimes` has the distributions. */
 export type JobSamples = Readonly<Record<keyof JobTimes, number[]>>;
 
-function addSample(samples: JobSamples, waitMs: number, runMs: number | null): void {
+function addSample(
+  samples: JobSamples,
+  waitMs: number,
+  runMs: number | null,
+  slowdownOf: (completionMs: number) => number,
+): void {
   samples.waitMs.push(waitMs);
   if (runMs === null) return;
   samples.completionMs.push(waitMs + runMs);
-  samples.boundedSlowdown.push(boundedSlowdown(waitMs, runMs));
+  samples.boundedSlowdown.push(slowdownOf(waitMs + runMs));
 }
 
 function timesOf({ waitMs, completionMs, boundedSlowdown }: JobSamples): JobTimes {
@@ -35,6 +40,7 @@ type Counts = Record<
   | "unplaceable"
   | "neverStarted"
   | "unfinished"
+  | "elastic"
   | "withoutEstimate"
   | "pastEstimate"
   | "held"
@@ -52,6 +58,7 @@ class Tally {
     unplaceable: 0,
     neverStarted: 0,
     unfinished: 0,
+    elastic: 0,
     withoutEstimate: 0,
     pastEstimate: 0,
     held: 0,
@@ -72,10 +79,12 @@ class Tally {
     const recordedMs = table.log.recordedWaitsMs[job] ?? NaN;
     if (outcome === "never started") counts.neverStarted++;
     else {
-      addSample(this.replayed, startedMs - arrivedMs, runMs);
-      if (!Number.isNaN(recordedMs)) addSample(this.recorded, recordedMs, runMs);
+      const slowdownOf = (completionMs: number) => boundedSlowdown(table, job, completionMs);
+      addSample(this.replayed, startedMs - arrivedMs, runMs, slowdownOf);
+      if (!Number.isNaN(recordedMs)) addSample(this.recorded, recordedMs, runMs, slowdownOf);
       if (runMs === null) counts.unfinished++;
     }
+    if ((table.pods[job] ?? 0) > (table.log.minimums.get(job) ?? 1)) counts.elastic++;
     const estimateMs = table.log.estimatesMs[job] ?? NaN;
     if (Number.isNaN(estimateMs)) counts.withoutEstimate++;
     else if ((runMs ?? 0) > estimateMs + toleranceMs) counts.pastEstimate++;
@@ -108,6 +117,7 @@ class Tally {
     const perRun = (name: keyof Counts) => this.#counts[name] / tables.length;
     return {
       jobs: perRun("jobs"),
+      elastic: perRun("elastic"),
       tooLarge: perRun("tooLarge"),
       unplaceable: perRun("unplaceable"),
       neverStarted: perRun("neverStarted"),

@@ -29,9 +29,13 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
 
 export function finishedRun(
   identity: RunIdentity,
-  { log, jobs: jobLog, problems: reported, live, answer }: RunRecording,
-  { mayLeavePods = false, resultName = identity.workload }: Pick<Workload, "mayLeavePods" | "resultName">,
+  recording: RunRecording,
+  { mayLeavePods = false, resultName = identity.workload, speed = 1 }: Pick<
+    Workload,
+    "mayLeavePods" | "resultName" | "speed"
+  >,
 ): FinishedRun {
+  const { log, jobs: jobLog, problems: reported, live, answer } = recording;
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
   const unbound = rows.filter((row) => log.nodes[row] === "");
   const waitsMs = Float64Array.from(rows, (row) => log.waitMsOf(row));
@@ -53,10 +57,9 @@ export function finishedRun(
     ? [`${unbound.length} of ${rows.length} pods never got a node${why}`]
     : [];
   const { usage } = log;
-  // A question starts from a cluster as it is, whose nodes may be overfull already.
-  const { audit, progress } = auditRun(log, jobLog, answer === undefined);
+  const { audit, progress } = auditRun(recording);
   const problems = [...new Set([...reported, ...audit.violations])];
-  const jobs = jobLog?.hasEnds && progress !== null ? jobTableOf(jobLog, log, progress) : null;
+  const jobs = jobLog?.hasEnds && progress !== null ? jobTableOf(jobLog, log, progress, speed) : null;
   // A plot would otherwise show an earlier row for all the time of a row that was thinned out.
   const lastsLong = (i: number) =>
     (usage.rows[i + 1]?.[0] ?? 0) - (usage.rows[i]?.[0] ?? 0) > log.endMs / limits.plotPoints;

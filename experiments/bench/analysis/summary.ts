@@ -69,6 +69,9 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
   const ofJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
     figure(name, unit, ({ jobs }) => jobs && of(jobs));
   const jobTimes = [
+    ...runs.some(({ jobs }) => jobs?.elastic)
+      ? [ofJobs("mean completion time", "ms", ({ completionMs }) => completionMs.mean)]
+      : [],
     ofJobs("mean wait", "ms", ({ waitMs }) => waitMs.mean),
     ofJobs("longest wait", "ms", ({ waitMs }) => waitMs.max),
     ofJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),

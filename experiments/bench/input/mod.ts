@@ -182,7 +182,14 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
       { ...creation, pods: paced(chosen, { ...options, rate, loadFactor }, seed), collectMetrics: true },
     ];
     const mayLeavePods = isTrace || options.inflate !== undefined;
-    return { name, operations, mayLeavePods, hasGangs: groups.length > 0, ...parts && { context: parts.context } };
+    return {
+      name,
+      operations,
+      mayLeavePods,
+      speed: options.speed,
+      hasGangs: groups.length > 0,
+      ...parts && { context: parts.context },
+    };
   };
   const name = input?.file ?? "plain pods";
   const factors = [...new Set([options.loadFactor ?? 1].flat())].sort((a, b) => a - b);

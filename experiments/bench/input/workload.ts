@@ -13,6 +13,8 @@ export interface Workload {
   readonly operations: readonly Operation[];
   /** Whether measured pods that never get a node are a result, as in a trace, and not a failure. */
   readonly mayLeavePods?: boolean;
+  /** The factor by which `--speed` has shortened its times. */
+  readonly speed?: number | undefined;
   readonly hasGangs?: boolean;
   /** The namespaces, owners and Services that exist from the start. No controller acts on them. */
   readonly context?: readonly KubeObject[];

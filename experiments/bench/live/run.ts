@@ -85,6 +85,8 @@ export async function runLive(
         port: undefined,
         // With the default timers, a scheduler that is merely busy could lose its Lease.
         timers: "network",
+        // A queue that waits for Jobs to end would look better here than on Kubernetes without that delay.
+        ...definition !== undefined && { timerOverrides: ["jobBatch=1s"] },
         ...allInOne && { allInOne },
         ...workload.context !== undefined && { controllers: ["*", ...podControllers.map((name) => `-${name}`)] },
         ...featureGates.length > 0 && { featureGates },
@@ -146,6 +148,7 @@ export async function runLive(
       log,
       jobs,
       notes,
+      isExternal: own !== undefined,
       logs: scheduler?.logs(),
       problems: [...own?.ended.aborted ? [errorMessage(own.ended.reason)] : [], ...violations.slice(0, 3)],
       live: {

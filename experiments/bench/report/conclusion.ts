@@ -19,6 +19,10 @@ const tradeOffs = ["longest wait", "mean bounded slowdown", "makespan", "p99 to 
 /** The kind of workload decides the figure, and not the size of a difference, so that the most flattering is not picked. */
 function headlineOf(runs: readonly BenchRun[]): Headline {
   const headline = (figure: string, words: string, unit: Unit, of: Headline["of"]) => ({ figure, words, unit, of });
+  // A scheduler could start each gang's minimum at once, and starve the rest.
+  if (runs.some(({ jobs }) => jobs?.elastic)) {
+    return headline("mean completion time", "mean completion time", "ms", ({ jobs }) => jobs && jobs.completionMs.mean);
+  }
   if (runs.some(({ jobs }) => jobs)) {
     return headline("mean wait", "mean wait", "ms", ({ jobs }) => jobs && jobs.waitMs.mean);
   }

@@ -94,7 +94,7 @@ function jobCells(table: JobTable, job: number): (string | number)[] {
     rounded(arrivedMs),
     rounded(startedMs),
     rounded(endedMs),
-    outcome === "finished" ? rounded(boundedSlowdown(startedMs - arrivedMs, endedMs - startedMs)) : "",
+    outcome === "finished" ? rounded(boundedSlowdown(table, job, endedMs - arrivedMs)) : "",
     rounded(log.estimatesMs[job]),
     rounded(log.heldUntilMs.get(job)),
     rounded(log.recordedWaitsMs[job]),

@@ -24,6 +24,8 @@ export interface JobFigures extends JobTimes {
   readonly neverStarted: number;
   /** These started, but did not run to their end. */
   readonly unfinished: number;
+  /** These have more pods than their minimum, and so may go on waiting after their start. */
+  readonly elastic: number;
   /** These have no estimate of their own, so a queue policy sees their real duration. */
   readonly withoutEstimate: number;
   /** These ran for longer than their estimates. */

@@ -72,7 +72,7 @@ export function figureTable(report: BenchReport, summaries: readonly BenchSummar
     .map((at) => row(`${isLive ? "created to bound" : "wait"}, ${at}`, ({ waitMs }) => valueText(waitMs[at], "ms")));
   const stages = stageNames.filter((stage) => summaries.some(({ stagesMs }) => stage in stagesMs)).map((stage) =>
     row(
-      `${stage}, p50 and p99`,
+      `${stage === "podCreation" ? "pod creation" : stage}, p50 and p99`,
       ({ stagesMs: { [stage]: times } }) =>
         times ? `${valueText(times.p50, "ms")}, ${valueText(times.p99, "ms")}` : "-",
     )
