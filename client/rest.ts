@@ -149,8 +149,12 @@ function createClient(transport: Transport, options: RestOptions, acceptSuffix: 
       const list = await call("GET", path, { isList: true }) as Partial<ObjectList<T>>;
       return { items: (list.items ?? []).map((item) => withTypeMeta(info, item)), metadata: list.metadata ?? {} };
     },
-    async create<T extends KubeObject>(info: ResourceInfo, object: T, { ignoresResult = false } = {}): Promise<T> {
-      const path = pathOf(info, object.metadata?.namespace);
+    async create<T extends KubeObject>(
+      info: ResourceInfo,
+      object: T,
+      { ignoresResult = false, isStrict = false } = {},
+    ): Promise<T> {
+      const path = pathOf(info, object.metadata?.namespace) + (isStrict ? "?fieldValidation=Strict" : "");
       const created = await call("POST", path, { body: withTypeMeta(info, object), ignoresResult });
       return ignoresResult ? object : created as T;
     },

@@ -72,11 +72,14 @@ export interface RestClient {
   forAccount?(account: string): RestClient;
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;
   list<T extends KubeObject>(info: ResourceInfo, options?: ListOptions): Promise<ObjectList<T>>;
-  /** With `ignoresResult`, this saves decoding the created object and resolves to `object` itself. */
+  /**
+   * With `ignoresResult`, this saves decoding the created object and resolves to `object` itself. With `isStrict`, the
+   * server refuses unknown fields instead of dropping them.
+   */
   create<T extends KubeObject>(
     info: ResourceInfo,
     object: T,
-    options?: { readonly ignoresResult?: boolean },
+    options?: { readonly ignoresResult?: boolean; readonly isStrict?: boolean },
   ): Promise<T>;
   /** Updates an object, or a subresource such as `status`, with its resourceVersion as the precondition. */
   update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T>;

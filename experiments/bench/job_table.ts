@@ -23,6 +23,8 @@ export interface JobTable {
   readonly longestPodMs: Float64Array;
   /** The bound of the slowdown, in the replay's time. */
   readonly slowdownBoundMs: number;
+  /** When each row of the log of pods got and left its node. */
+  readonly stays: Pick<PodLog, "boundMs" | "endedMs">;
   readonly preempted: ReadonlySet<number>;
   /** The pods' requests times their running times, without destroyed work and wasted room. */
   readonly cpuTime: Float64Array;
@@ -40,6 +42,7 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     startedMs,
     endedMs: column(),
     longestPodMs: column(),
+    stays: { boundMs: log.boundMs, endedMs: log.endedMs },
     slowdownBoundMs: limits.slowdownBoundMs / speed,
     preempted: new Set<number>(),
     cpuTime: column(),

@@ -85,6 +85,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   if (cases.length * contenders.length * repeat > limits.maxRuns) {
     throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
   }
+  checkSharedGpus(contenders, cases, seed);
   const planned = planRuns(cases, contenders, seed, repeat);
   const sampler = new LoadSampler(hostPlatform.disk, Deno.pid);
   const machineAtStart = virtual
@@ -244,6 +245,20 @@ function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[],
           seed: firstSeed + i,
         })),
     ).flat()
+  );
+}
+
+/** @throws CliError if a live scheduler would get more room than a simulated policy beside it */
+function checkSharedGpus(contenders: readonly Contender[], cases: readonly BenchCase[], seed: number): void {
+  const simulated = contenders.find(({ isSimulated }) => isSimulated);
+  if (simulated === undefined) return;
+  const pods = cases.flatMap(({ workloadFor }) => samplePods(workloadFor(seed), Infinity));
+  if (pods.every((pod) => demandOf(pod).gpuMilli % 1_000 === 0)) return;
+  throw usageError(
+    `${
+      simulated.label ?? simulated.name
+    } puts each share of a GPU on one device, but a live cluster pools a node's GPUs, so the two cannot be compared`,
+    { hint: "leave out the policy, or give a trace of whole GPUs" },
   );
 }
 

@@ -158,17 +158,20 @@ async function listGangs(client: RestClient, gangs: RecordedGangs) {
 
 /**
  * Returns the pods in the order of their arrival. A queue holds back a job's pods, and that wait is its decision, so
- * they arrive when the job was submitted. A pod that was created after one of them had ended is a later one.
+ * they arrive when the job was submitted. A pod that was created after one of them had ended begins another attempt.
  */
 function arrivalsOf(lives: readonly PodLife[], gangs: RecordedGangs) {
-  const firstEndsMs = new Map<string, number>();
+  const attempts = new Map<string, { number: number; firstEndMs: number }>();
   return lives.toSorted((a, b) => a.createdMs - b.createdMs).map(
     ({ reference, createdMs, endedMs = Infinity, row }) => {
       const gang = gangs.gangOf(reference);
-      if (gang?.submittedMs === undefined) return { row, gang, arrivedMs: createdMs };
-      const firstEndMs = firstEndsMs.get(gang.name) ?? Infinity;
-      firstEndsMs.set(gang.name, Math.min(firstEndMs, endedMs));
-      return { row, gang, arrivedMs: createdMs < firstEndMs ? Math.min(createdMs, gang.submittedMs) : createdMs };
+      if (gang === undefined) return { row, gang, arrivedMs: createdMs, isRetry: false };
+      const attempt = attempts.getOrInsert(gang.name, { number: 1, firstEndMs: Infinity });
+      if (createdMs >= attempt.firstEndMs) Object.assign(attempt, { number: attempt.number + 1, firstEndMs: Infinity });
+      if (endedMs > createdMs) attempt.firstEndMs = Math.min(attempt.firstEndMs, endedMs);
+      return attempt.number === 1
+        ? { row, gang, arrivedMs: Math.min(createdMs, gang.submittedMs ?? Infinity), isRetry: false }
+        : { row, gang: { ...gang, name: `${gang.name}/${attempt.number}` }, arrivedMs: createdMs, isRetry: true };
     },
   ).sort((a, b) => a.arrivedMs - b.arrivedMs);
 }
@@ -242,7 +245,10 @@ export async function recordTrace(
   const podRows = arrivals.map(({ row, arrivedMs, gang }) => row(originMs, arrivedMs, gang));
   const unknown = new Set(arrivals.flatMap(({ gang }) => gang && gang.minPods === undefined ? gang.name : [])).size;
   const withoutPods = gangs.countWithoutPods(Array.from(lives.values(), ({ reference }) => reference));
+  const retries = new Set(arrivals.filter(({ isRetry }) => isRetry).map(({ gang }) => gang?.name)).size;
   const notes = [
+    retries > 0 &&
+    `later attempts of gangs, as after a preemption, each of which replays as a job of its own: ${retries}`,
     unknown > 0 && `gangs with an unknown minimum, which need all their pods in a replay: ${unknown}`,
     refused.size > 0 &&
     `gangs and queues may be missing, because these could not be listed: ${[...refused].join(", ")}`,

@@ -25,18 +25,28 @@ interface Job {
   readonly namespace: string;
   readonly size: number;
   readonly minPods: number;
+  /** The number of pods that failed before the others were created. */
+  readonly failed?: number;
 }
 
 /** Each job is submitted at the second of its index, and its pods are created 100 s later. */
 function record(jobs: readonly Job[], isForbidden = false) {
-  const served = jobs.flatMap(({ system, namespace, size, minPods }, i) => {
+  const served = jobs.flatMap(({ system, namespace, size, minPods, failed = 0 }, i) => {
     const name = `j${i}`;
     const [path, spec, marks] = spellings[system](name, minPods);
     const shared = { namespace, ownerReferences: [{ kind: "Job", name, uid: name, controller: true }] };
     const pods = Array.from({ length: size }, (_, k) => ({
       path: "v1/pods",
-      metadata: { ...shared, ...marks, name: `${name}-${k}`, uid: `${name}-${k}`, creationTimestamp: at(100 + i) },
+      metadata: {
+        ...shared,
+        ...marks,
+        name: `${name}-${k}`,
+        uid: `${name}-${k}`,
+        creationTimestamp: at(k < failed ? 50 : 100 + i),
+      },
       spec: { containers: [] },
+      ...k < failed &&
+        { status: { phase: "Failed", containerStatuses: [{ state: { terminated: { finishedAt: at(60) } } }] } },
     }));
     return [{ path, metadata: { ...shared, name, creationTimestamp: at(i) }, spec }, ...pods];
   });
@@ -96,4 +106,10 @@ Deno.test("a PodGroup that is created again under its name is another gang", () 
   const [, , marks] = spellings.volcano("g", 1);
   const pods = [5, 15].map((time) => ({ metadata: { ...marks, namespace: "a", creationTimestamp: at(time) } }));
   assert.deepEqual(pods.map((pod) => gangs.gangOf(gangReferenceOf(pod))?.name), ["a.g", "a.g#2"]);
+});
+
+Deno.test("the pods that replace a gang's victims are another attempt, and no larger gang", async () => {
+  const { files, notes } = await record([{ system: "coscheduling", namespace: "a", size: 4, minPods: 2, failed: 2 }]);
+  assert.deepEqual(files["pods.csv"].match(/a\.j0[^,]*/g), ["a.j0", "a.j0", "a.j0/2", "a.j0/2"]);
+  assert.match(notes.join(), /later attempts.*: 1/);
 });

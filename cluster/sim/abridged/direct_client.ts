@@ -50,8 +50,12 @@ function clientOn(connection: ReturnType<ApiLink["connect"]>, caller: Caller, re
       if (!isDirect(info) || !isWholeAndCurrent) return requests.list(info, options);
       return connection.call(false, () => objects().list(info, options) as ObjectList<T>);
     },
-    create<T extends KubeObject>(info: ResourceInfo, object: T, options = {}): Promise<T> {
-      if (!isDirect(info)) return requests.create(info, object, options);
+    create<T extends KubeObject>(
+      info: ResourceInfo,
+      object: T,
+      options: Parameters<RestClient["create"]>[2] = {},
+    ): Promise<T> {
+      if (!isDirect(info) || options.isStrict) return requests.create(info, object, options);
       return connection.call(true, () => objects().create(caller, info, object)) as Promise<T>;
     },
     update<T extends KubeObject>(info: ResourceInfo, object: T, subresource?: string): Promise<T> {

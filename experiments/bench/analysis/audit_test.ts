@@ -111,7 +111,7 @@ Deno.test("every policy finishes exactly the work of generated traces with gangs
         return [
           `j${job}-${i}`,
           cpu,
-          arrival + random.int(3),
+          arrival + random.int(i < minimum ? 3 : 300),
           duration,
           priority,
           ...size > 1 ? [`g${job}`, minimum] : ["", ""],

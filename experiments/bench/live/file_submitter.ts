@@ -31,7 +31,8 @@ export async function fileSubmitter(
   plan: JobPlan,
   target: LiveTarget,
 ): Promise<Submitter> {
-  const writer = new ObjectWriter(target, file.startTimeoutMs);
+  // A misspelt field would be dropped, and the scheduler blamed for what it was never told.
+  const writer = new ObjectWriter(target, file.startTimeoutMs, { isStrict: true });
   // The reader has checked that each template is an object.
   const objectsOf = (field: "setup" | "queue" | "job", scope: Scope) =>
     renderList(file[field], scope, field) as KubeObject[];

@@ -15,10 +15,12 @@ const refusalMs = 10_000;
 export class ObjectWriter {
   readonly #deps: WriterDeps;
   readonly #timeoutMs: number;
+  readonly #isStrict: boolean;
   readonly #resources = new Map<string, ResourceInfo>();
 
   /** @param timeoutMs how long a webhook or the API may be unreachable */
-  constructor(deps: WriterDeps, timeoutMs: number) {
+  constructor(deps: WriterDeps, timeoutMs: number, { isStrict = false } = {}) {
+    this.#isStrict = isStrict;
     this.#deps = deps;
     this.#timeoutMs = timeoutMs;
   }
@@ -52,11 +54,14 @@ export class ObjectWriter {
     const { name = "", namespace = defaultNamespace, ...metadata } = given.metadata ?? {};
     const target = { name, ...info.namespaced && { namespace } };
     const object = { ...given, metadata: { ...metadata, ...target } };
-    await this.#retrying(`cannot create ${given.kind} ${name}`, () =>
-      client.create(info, object).catch((error) => {
-        if (!isAlreadyExists(error)) throw error;
-        return client.patch(info, target, "merge", object);
-      }));
+    await this.#retrying(
+      `cannot create ${given.kind} ${name}`,
+      () =>
+        client.create(info, object, { isStrict: this.#isStrict }).catch((error) => {
+          if (!isAlreadyExists(error)) throw error;
+          return client.patch(info, target, "merge", object);
+        }),
+    );
     return () => client.delete(info, name, target.namespace, { propagationPolicy: "Background" }).catch(nullIfNotFound);
   }
 

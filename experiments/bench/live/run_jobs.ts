@@ -12,6 +12,7 @@ import * as limits from "../limits.ts";
 import { PodLog } from "../pod_log.ts";
 import { durationText } from "../report/tables.ts";
 import { queueNameOf, taskKeyOf } from "../scheduler_file/scopes.ts";
+import { variablesIn } from "../scheduler_file/template.ts";
 import type { FileScheduler } from "./file_scheduler.ts";
 import { awaitWebhooks, fileSubmitter } from "./file_submitter.ts";
 import { runVirtually, virtualProblem } from "../virtual/run.ts";
@@ -69,6 +70,9 @@ export async function runJobs(
     `Kubernetes ${features.version} has no PodGroups here, so only a --scheduler-file can tell a scheduler about gangs.`,
     file?.podTemplate === "job.template" && hasUnequalPods(plan) &&
     `${file.name} has one pod template for a job, so the unequal pods of a gang all request as much as the largest.`,
+    file && plan.jobs.some(({ pods, minimum }) => pods.size > minimum) &&
+    !variablesIn([file.job, file.pod]).some((name) => name.includes(".minimum")) &&
+    `${file.name} is not told that some gangs can start with fewer pods, because its file does not use $(job.minimum).`,
     file?.admitted && !recording.sawAdmission && recording.log.stagesMs.binding.length > 0 &&
     `No job of ${file.name} ever matched the field admitted of its file, so its admission counts until a pod exists.`,
   ].filter((note) => typeof note === "string");

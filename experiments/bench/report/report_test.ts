@@ -124,3 +124,15 @@ Deno.test("beginDirectory() removes an earlier benchmark's plots, and no other p
     await Deno.remove(directory, { recursive: true });
   }
 });
+
+Deno.test("the plot of shares follows the pods of a gang that runs in two parts", async () => {
+  const inputs = { "pods.csv": "user,cpu,nodes,min_pods,arrival,duration\nann,3,3,1,0,100\nbob,1,1,1,1,100" };
+  const { files } = await bench(inputs, { nodes: 2, nodeShape: { cpu: 1_000 }, policy: ["fcfs"] });
+  const bands = files["plot-shares-1.svg"]?.split("\n").filter((line) => line.endsWith('Z"/>')) ?? [];
+  assert.deepEqual(bands.map((band) => band.match(/[ V]10H/g)?.length), [100, 50]);
+});
+
+Deno.test("a simulated policy is not set beside a live scheduler on shares of GPUs", async () => {
+  const live = { virtual: false, policy: ["fcfs"], schedulerCommand: ["false"], nodeShape: { gpuMilli: 8_000 } };
+  await assert.rejects(bench({ "pods.csv": "gpu,duration\n0.6,1" }, live), /cannot be compared/);
+});

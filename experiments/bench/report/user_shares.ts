@@ -1,4 +1,4 @@
-/** Plots the share of the cluster that each user's jobs have over time. */
+/** Plots the share of the cluster that each user's pods hold over time. */
 import type { JobTable } from "../job_table.ts";
 import type { FilePlot } from "./svg_plot.ts";
 import { timeUnitFor } from "./tables.ts";
@@ -29,13 +29,15 @@ export function sharePlots(bySchedulers: ReadonlyMap<string, readonly JobTable[]
 
   function percentsOf(tables: readonly JobTable[]): Float64Array {
     const percents = new Float64Array(names.length * intervals);
-    for (const table of tables) {
-      for (const [job, user] of table.log.users.entries()) {
-        const from = (table.startedMs[job] ?? NaN) / stepMs;
-        const to = (table.endedMs[job] || table.endMs) / stepMs;
+    for (const { log, stays, endMs, capacity } of tables) {
+      for (let row = log.firstRow; row < stays.boundMs.length; row++) {
+        const endedMs = stays.endedMs[row] ?? NaN;
+        const from = (stays.boundMs[row] ?? NaN) / stepMs;
+        const to = (Number.isNaN(endedMs) ? endMs : endedMs) / stepMs;
         if (!(to > from)) continue;
-        const percent = 100 * (table[time][job] ?? 0) / ((to - from) * stepMs) / table.capacity[resource] /
-          tables.length;
+        const request = resource === "cpu" ? log.cpuOfPod(row) : log.gpuMilliOfPod(row);
+        const percent = 100 * request / capacity[resource] / tables.length;
+        const user = log.users[log.jobOf(row)] ?? "";
         const offset = (bands.get(user) ?? named.length) * intervals;
         for (let i = Math.floor(from); i < Math.min(to, intervals); i++) {
           percents[offset + i] = (percents[offset + i] ?? 0) + percent * (Math.min(to, i + 1) - Math.max(from, i));
@@ -56,7 +58,7 @@ export function sharePlots(bySchedulers: ReadonlyMap<string, readonly JobTable[]
       id: `shares-${place + 1}`,
       title: `Each user's share over time, under ${scheduler}`,
       isStacked: true,
-      x: { label: "time", unit },
+      x: { label: `time under ${scheduler}`, unit },
       y: { label: `share of the ${words}`, unit: "%" },
       series: names.map((name, band) => ({ name, points: pointsOf(band) })),
     };

@@ -1,9 +1,11 @@
 /** Reads the file of `--scheduler-file`, and finds its mistakes before any cluster starts. */
 import { dirname, resolve } from "node:path";
 import process from "node:process";
+import { decodeTyped, TypeMismatchError } from "../../../api/codec/mod.ts";
 import { parseYaml, YamlSyntaxError } from "../../../api/codec/yaml.ts";
 import { isRecord } from "../../../api/json_value.ts";
 import { PatchError } from "../../../api/patch/errors.ts";
+import { pods } from "../../../api/resources.ts";
 import { treeOfValue } from "../../../base/validation/document.ts";
 import { ConfigReader } from "../../../base/validation/reader.ts";
 import * as shape from "../../../base/validation/shapes.ts";
@@ -142,7 +144,9 @@ export function parseSchedulerFile(
   try {
     checkTemplates(file);
   } catch (cause) {
-    throw cause instanceof PatchError ? new ValueError(`pod: ${cause.message}`) : cause;
+    throw cause instanceof PatchError || cause instanceof TypeMismatchError
+      ? new ValueError(`pod: ${cause.message}`)
+      : cause;
   }
   return file;
 }
@@ -179,7 +183,8 @@ function checkNames({ variables, ports, files, commands, webhooks, builtInSchedu
 function sampleVariables({ variables, ports, directory }: SchedulerFile): Record<string, string | number> {
   return {
     ...variables,
-    ...Object.fromEntries([...ownVariables, ...ports].map((name) => [name, name])),
+    ...Object.fromEntries(ownVariables.map((name) => [name, name])),
+    ...Object.fromEntries(ports.map((name) => [name, 1])),
     FILE_DIR: directory,
   };
 }
@@ -190,7 +195,10 @@ function checkTemplates(file: SchedulerFile): void {
   for (const [name, content] of file.files) render(content, scopes.cluster, `files.${name}`);
   renderList(file.setup, scopes.cluster, "setup");
   renderList(file.queue, scopes.ofQueue(job), "queue");
-  renderList(file.job, scopes.ofJob({ ...job, job, pods: [benchmarkPod()] }, (pod) => pod).scope, "job");
+  const { scope, templateOf } = scopes.ofJob({ ...job, job, pods: [benchmarkPod()] }, (pod) => pod);
+  renderList(file.job, scope, "job");
+  const { unknownFields } = decodeTyped(templateOf(benchmarkPod()), pods.type);
+  if (unknownFields.length > 0) throw new ValueError(`pod: ${unknownFields.join(", ")}`);
   const shared = file.job.findIndex((each) =>
     isRecord(each) && isRecord(each.metadata) && !variablesIn(each.metadata.name).includes("job.name")
   );

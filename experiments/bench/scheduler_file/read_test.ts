@@ -33,6 +33,7 @@ Deno.test("a scheduler file's mistakes are refused with their place, before anyt
     [`${least}job: [{ ${object}, a: $(task.size) }]`, /\$for: task/],
     [`${least}queue: [{ ${object} }]`, /no variable \$\(job.name\) here/],
     [`${least}pod: { spec: { containers: [{ image: a }] } }`, /^ValueError: pod: /],
+    [`${least}pod: { metadata: { lables: { a: b } } }`, /pod: unknown field "metadata.lables"/],
     [`${least}install: [${hook}]`, /calls the Service s/],
     [`${least}install: [absent.yaml]`, /no file .*absent.yaml/],
   ] as const;

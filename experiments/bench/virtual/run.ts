@@ -352,7 +352,7 @@ class VirtualRun {
     if (this.#log.isWaiting(pod.row)) this.#settle(pod);
     this.jobs?.clock.finished(pod.row);
     // The scheduler forgets a finished pod, and would wait for it before it placed the rest of its gang.
-    if (pod.info.group !== null && this.jobs?.queue === null) {
+    if (pod.info.group !== null && this.jobs !== null) {
       this.#quorums.set(pod.info.group, this.jobs.clock.neededFor(pod.row));
     }
     this.#scheduler.remove(pod.info);
