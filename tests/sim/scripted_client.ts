@@ -34,9 +34,9 @@ export const steady: Script = { tick: (n) => [`ok ${n}`], readBack: found };
 
 /** Serves the script's output as the log of every pod. */
 function scriptedTransport({ transport, client, platform: { clock, timers } }: Subject, script: Script): Transport {
-  const log: string[] = [];
+  const logs = new Map<string, string[]>();
   const stamped = (texts: string[]) => texts.map((text) => `${new Date(clock.now()).toISOString()} ${text}\n`);
-  async function* follow(signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
+  async function* follow(log: string[], signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
     for (let ticks = 0, isAsked = false; !isAsked; ticks++) {
       await timers.sleep(100, signal);
       const { items } = await client.list<Pod>(pods, { labelSelector: "sauropod.dev/client" });
@@ -48,8 +48,9 @@ function scriptedTransport({ transport, client, platform: { clock, timers } }: S
   }
   return async (path, request) => {
     if (!path.includes("/log?")) return await transport(path, request);
+    const log = logs.getOrInsert(path.slice(0, path.indexOf("?")), []);
     const isFirst = path.includes("follow=true") && log.length === 0;
-    return new Response(isFirst ? ReadableStream.from(follow(request.signal)) : log.join(""));
+    return new Response(isFirst ? ReadableStream.from(follow(log, request.signal)) : log.join(""));
   };
 }
 

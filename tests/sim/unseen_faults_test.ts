@@ -5,7 +5,7 @@ import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
 import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
-import { run, steady } from "./scripted_client.ts";
+import { run, type Script, steady } from "./scripted_client.ts";
 import { withManifest } from "./virtual_experiment.ts";
 
 interface Role {
@@ -124,4 +124,25 @@ Deno.test("a file can name its database, and scaling another workload is no test
     "green",
     "inconclusive",
   ]);
+});
+
+Deno.test("a fault of one client's database says nothing about the writes of another's, nor does a chance failure", async () => {
+  const failing = {
+    ...steady,
+    tick: (n: number) => [`ok ${n}`, ...n > 25 && n % 10 === 0 && n < 60 ? ["fail x"] : []],
+  };
+  const verdictsWith = (script: Script, ...databases: string[]) =>
+    withManifest([deployment("db"), deployment("web")], async (file) => {
+      const { report } = await run(script, {
+        cluster: { controlPlanes: 1, workers: 1, manifests: [file] },
+        traffic: databases.map((name) => ({ name, pod: { image: "a" }, database: `deployment/${name}` })),
+        steps: [{ restart: "deployment/web" }, { sleep: "6s" }],
+        expect: { lost: 0, gap: "1m" },
+      });
+      const verdicts = report.expectations.map(({ traffic, figure, verdict }) => `${traffic} ${figure} ${verdict}`);
+      return [...report.runs[0]?.problems ?? [], ...verdicts.filter((each) => !each.endsWith("green"))];
+    });
+  assert.deepEqual(await verdictsWith(failing, "db"), ["db lost inconclusive"]);
+  assert.deepEqual(await verdictsWith(steady, "db", "web"), ["db lost inconclusive"]);
+  assert.match((await verdictsWith(steady, "typo")).join(), /the database of typo, deployment\/typo, has no pod/);
 });

@@ -8,8 +8,11 @@ export interface VolumeLoss {
 
 /** Lets an experiment decide, and learn, what the crash-test volumes lose. */
 export interface VolumePowerControl {
-  /** Makes every write so far durable, except on strict volumes. @throws CliError if a volume does not respond */
-  writeBack(): Promise<void>;
+  /**
+   * Makes every write so far durable, except on strict volumes.
+   * @returns the volumes that are strict because an earlier release serves them @throws CliError if one does not respond
+   */
+  writeBack(): Promise<string[]>;
   /** Seeds the next loss of power of these nodes. @returns a function that reads the losses once it has happened */
   prepareLoss(seedsByNode: ReadonlyMap<string, number>): Promise<() => Promise<readonly VolumeLoss[]>>;
 }

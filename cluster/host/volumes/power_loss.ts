@@ -23,10 +23,11 @@ export function createVolumePowerControl(
 ): VolumePowerControl {
   const { disk } = platform;
 
-  async function writeBack({ name, directory, server }: ServedVolume): Promise<void> {
+  /** @returns the volume's name if an earlier release serves it */
+  async function writeBack({ name, directory, server }: ServedVolume): Promise<string[]> {
     // The server of a strict volume writes nothing back, and nor does one of an earlier release.
     const { writesBack } = parseObjectOrEmpty(await readTextIfPresent(`${directory}/${serverFiles.process}`, disk));
-    if (writesBack !== true) return;
+    if (writesBack !== true) return writesBack === undefined ? [name] : [];
     const request = `${directory}/${serverFiles.writeBackRequest}`;
     await writeTextAtomic(request, "");
     signalProcess(server.pid, writeBackSignal);
@@ -36,6 +37,7 @@ export function createVolumePowerControl(
       () => !exists(request) || !isAlive(server),
     );
     if (!isDone) throw notReadyError(`The server of the volume ${name} does not respond`);
+    return [];
   }
 
   async function lossOf({ name, directory, podUids }: ServedVolume): Promise<VolumeLoss> {
@@ -45,7 +47,7 @@ export function createVolumePowerControl(
 
   return {
     async writeBack() {
-      await Promise.all((await listServedVolumes(clusterDirectory, disk)).map(writeBack));
+      return (await Promise.all((await listServedVolumes(clusterDirectory, disk)).map(writeBack))).flat();
     },
     async prepareLoss(seedsByNode) {
       const volumes = (await listServedVolumes(clusterDirectory, disk)).filter(({ node }) => seedsByNode.has(node));

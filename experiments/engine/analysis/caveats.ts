@@ -6,6 +6,8 @@ export interface Caveat {
   readonly text: string;
   /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
   readonly inconclusive: readonly string[];
+  /** A client whose outages were measured, but whose lost writes and stale reads say nothing about the steps. */
+  readonly untestedData?: string;
   /** Whether the user's own checks, too, say nothing about the step. */
   readonly coversChecks?: true;
   /** An outage that this traffic's requests leave out: one of clients inside the cluster, or a client pod's silence. */
@@ -94,7 +96,16 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     timeline.some(({ event }) => event === "affected") && outages.some(({ toMs }) => toMs > (steps[0]?.atMs ?? 0)) ||
     steps.filter(hitsOnlyUnrelatedPods).some(causedOutage);
   const wasReached = wasNoticed || steps.some((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
-  return steps.flatMap((step): Caveat[] => {
+  const isAimedAtPods = steps.some((step) => hitsPods(step) || step.reach?.sidesWithPods);
+  const untested = clients.filter(({ name }) =>
+    wasReached && isAimedAtPods && !steps.some((step) => hitsClient(step, name))
+  )
+    .map(({ name }): Caveat => ({
+      text: `No step hit ${name} or its database, so none put its data at risk.`,
+      inconclusive: [],
+      untestedData: name,
+    }));
+  const ofSteps = steps.flatMap((step): Caveat[] => {
     const { text, reach } = step;
     const what = missOf(step);
     if (what === undefined) return [];
@@ -105,15 +116,16 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
   });
+  return [...ofSteps, ...untested];
 }
 
 /** A client that began after the last fault, or stopped reading before it, has not seen what it did. */
 function absentClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
-  const hitting = steps.filter((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
-  // An apply or a scale may disturb no pod, and so cannot make up for a fault that the client has missed.
-  const last = hitting.findLast(({ kind }) => kind !== "apply" && kind !== "scale") ?? hitting.at(-1);
-  if (last === undefined) return [];
   return traffic.flatMap(({ name, firstOkAtMs = -Infinity, lastReadAtMs = Infinity }) => {
+    const hitting = steps.filter((step) => hitsClient(step, name));
+    // An apply or a scale may disturb no pod, and so cannot make up for a fault that the client has missed.
+    const last = hitting.findLast(({ kind }) => kind !== "apply" && kind !== "scale") ?? hitting.at(-1);
+    if (last === undefined) return [];
     const caveat = (words: string) => ({ text: `${last.text}: ${name} ${words}.`, inconclusive: [name] });
     if (firstOkAtMs > last.atMs) {
       return caveat("had no operation that succeeded yet, and no fault followed. Begin the steps with a sleep");
@@ -131,6 +143,10 @@ function inEffectAtMs({ kind, atMs }: StepRow, timeline: RunRecording["timeline"
 
 function hitsPods({ kind, reach }: StepRow): boolean {
   return reach ? reach.servingPods + reach.otherPods > 0 && !reach.separatesNothing : workloadSteps.includes(kind);
+}
+
+function hitsClient(step: StepRow, name: string): boolean {
+  return hitsPods(step) && step.unrelated === undefined && !step.missedClients?.includes(name);
 }
 
 function hitsOnlyUnrelatedPods(step: StepRow): boolean {

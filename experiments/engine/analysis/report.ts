@@ -256,8 +256,8 @@ function linearizabilityOf(group: Group, runs: readonly RunResult[]): Expectatio
   const names = group.variant.traffic.filter(checksRegisters).map(({ name }) => name);
   const answers = runs.filter(({ variant }) => variant === group.name).map(({ linearizable }) => linearizable);
   const worst = answers.includes(false) ? 1 : answers.length > 0 && answers.every(Boolean) ? 0 : null;
-  const isUntested = caveatsOfGroup(group, runs).some(({ inconclusive }) =>
-    inconclusive.some((name) => names.includes(name))
+  const isUntested = caveatsOfGroup(group, runs).some(({ inconclusive, untestedData = "" }) =>
+    [...inconclusive, untestedData].some((name) => names.includes(name))
   );
   const verdict = worst === 1 ? "red" : worst === null || isUntested ? "inconclusive" : "green";
   const caveats = caveatTexts(group, runs);
@@ -299,6 +299,7 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
     const results = [...resultsOf(group, name, all).values()];
     const losses = clientsOf(name).map(({ lost }) => lost ?? Infinity);
     const isUntested = caveatsOfGroup(group, all.runs).some(({ inconclusive }) => inconclusive.includes(name));
+    const hasUntestedData = caveatsOfGroup(group, all.runs).some(({ untestedData }) => untestedData === name);
     const unmeasuredMs = Math.max(
       0,
       ...caveatsOfGroup(group, all.runs).map(({ unmeasured }) =>
@@ -315,7 +316,8 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
       const isKnown = figure !== "outage" && figure !== "outageSum" ||
         results.every(({ hasRecovered }) => hasRecovered);
       const holds = isKnown && worst !== null && worst <= limit;
-      const verdict = !holds ? "red" : isUntested || isMissedInside ? "inconclusive" : "green";
+      const provesNothing = isUntested || isMissedInside || figure === "lost" && hasUntestedData;
+      const verdict = !holds ? "red" : provesNothing ? "inconclusive" : "green";
       return { variant: group.name, traffic: name, figure, limit, worst, ok: verdict === "green", verdict, caveats };
     });
   });

@@ -2,8 +2,10 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
-import type { Traffic } from "../file/types.ts";
+import { notReadyError } from "../../../cluster/system/portable.ts";
+import type { PodTraffic } from "../file/types.ts";
 import { objectText } from "../input/objects.ts";
+import type { StepRow } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { isClientPod } from "./client_pod.ts";
 import { type ClusterView, isDnsPod } from "./cluster_view.ts";
@@ -17,7 +19,8 @@ export class ClientDependencies {
   readonly #view: ClusterView;
   /** For the UID of a pod, a Service or an owner of pods, the UIDs of those that it needs. */
   readonly #needs = new Map<string, Set<string>>();
-  readonly #clients = new Set<string>();
+  /** The clients, by the UIDs of their pods. */
+  readonly #clients = new Map<string, PodTraffic>();
   readonly #applicationPods = new Set<string>();
 
   constructor(subject: Pick<Subject, "podPeers">, view: ClusterView) {
@@ -25,18 +28,29 @@ export class ClientDependencies {
     this.#view = view;
   }
 
+  /** @throws CliError if the client names a database that has no pod */
+  addClient(podUid: string, traffic: PodTraffic): void {
+    const { name, database } = traffic;
+    if (database !== undefined && this.#view.podsOf(database).length === 0) {
+      throw notReadyError(
+        `the database of ${name}, ${objectText(database.resource.slice(0, -1), database)}, has no pod`,
+      );
+    }
+    this.#clients.set(podUid, traffic);
+  }
+
   /** Adds the pods and connections that exist now. */
-  async observe(traffic: readonly Traffic[]): Promise<void> {
+  async observe(): Promise<void> {
     const view = this.#view;
     const pods = view.pods.list().filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && !isDnsPod(pod));
     for (const pod of pods) {
-      if (isClientPod(pod)) this.#clients.add(uidOf(pod));
-      else if (pod.metadata?.namespace !== "kube-system") this.#applicationPods.add(uidOf(pod));
+      if (!isClientPod(pod) && pod.metadata?.namespace !== "kube-system") this.#applicationPods.add(uidOf(pod));
       this.#join([uidOf(pod), ownerUidOf(pod)]);
     }
     for (const workload of view.workloads()) this.#join(view.ownerUidsOf(workload));
-    const named = traffic.flatMap((each) => each.kind === "pod" && each.database ? view.podsOf(each.database) : []);
-    for (const client of this.#clients) for (const pod of named) this.#addNeed(client, uidOf(pod));
+    for (const [client, { database }] of this.#clients) {
+      for (const pod of database ? view.podsOf(database) : []) this.#addNeed(client, uidOf(pod));
+    }
     const podsByServiceAddress = new Map<string | undefined, readonly Readonly<Pod>[]>();
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
@@ -54,15 +68,24 @@ export class ClientDependencies {
     }
   }
 
-  /** Returns a sentence if a step hit pods, but not those of the clients or of what they depend on. */
-  missOf(sides: readonly HitSide[]): string | undefined {
+  /** Returns for which clients a step hit only pods that they do not depend on. */
+  missesOf(sides: readonly HitSide[]): Pick<StepRow, "unrelated" | "missedClients"> {
+    if (sides.length === 0) return {};
+    const unrelated = this.#missOfAll(sides);
+    if (unrelated !== undefined) return { unrelated };
+    const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uids: this.#closureOf([uid]) }));
+    const missedClients = clients.filter(({ uids }) => {
+      // The clients of one database are judged together, and one without a seen connection with all others.
+      const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids)).flatMap((other) => [...other.uids]);
+      return uids.size > 1 && hitInVain(sides, new Set(shared)).length > 0;
+    }).map(({ name }) => name);
+    return missedClients.length > 0 ? { missedClients } : {};
+  }
+
+  #missOfAll(sides: readonly HitSide[]): string | undefined {
     const { uids, isKnown } = this.#dependencies();
-    const matters = (each: Readonly<KubeObject>) => uids.has(uidOf(each)) || uids.has(ownerUidOf(each));
-    const missed = sides.filter(({ objects, hasComponents }) =>
-      !(hasComponents && sides.length > 1) && !objects.some(matters)
-    );
-    const [first, ...others] = missed.flatMap(({ objects }) => objects);
-    if (first === undefined || sides.length - missed.length >= Math.min(2, sides.length)) return undefined;
+    const [first, ...others] = hitInVain(sides, uids);
+    if (first === undefined) return undefined;
     const hit = objectText(first.kind?.toLowerCase() ?? "pod", first.metadata) +
       (others.length > 0 ? ` and ${others.length} more` : "");
     const miss = isKnown
@@ -72,7 +95,7 @@ export class ClientDependencies {
   }
 
   #dependencies(): { readonly uids: ReadonlySet<string>; readonly isKnown: boolean } {
-    const uids = this.#closureOf(this.#clients);
+    const uids = this.#closureOf(this.#clients.keys());
     if (uids.size > this.#clients.size) return { uids, isKnown: true };
     // Without a connection to go by, the database is known only if the cluster has no other application.
     const sole = this.#closureOf(this.#applicationPods.values().take(1));
@@ -103,6 +126,15 @@ export class ClientDependencies {
   #addNeed(uid: string, needed: string): void {
     this.#needs.set(uid, (this.#needs.get(uid) ?? new Set<string>()).add(needed));
   }
+}
+
+/** Returns what a step hit instead, if it hit none of `uids` or lay between no two of them. */
+function hitInVain(sides: readonly HitSide[], uids: ReadonlySet<string>): Readonly<KubeObject>[] {
+  const matters = (each: Readonly<KubeObject>) => uids.has(uidOf(each)) || uids.has(ownerUidOf(each));
+  const missed = sides.filter(({ objects, hasComponents }) =>
+    !(hasComponents && sides.length > 1) && !objects.some(matters)
+  );
+  return sides.length - missed.length >= Math.min(2, sides.length) ? [] : missed.flatMap(({ objects }) => objects);
 }
 
 function uidOf({ metadata }: Readonly<KubeObject>): string {

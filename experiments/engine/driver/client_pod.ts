@@ -101,6 +101,10 @@ export class RunningClient {
     return this.#context.view.pods.get(`${this.#request.namespace}/${this.#name}`);
   }
 
+  get uid(): string | undefined {
+    return this.#pod?.metadata?.uid;
+  }
+
   get #exit(): ContainerStateTerminated | undefined {
     return this.#pod?.status?.containerStatuses?.[0]?.state?.terminated;
   }

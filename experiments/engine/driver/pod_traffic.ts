@@ -57,6 +57,7 @@ export async function startPodTraffic(
 
   return {
     name: traffic.name,
+    podUid: client.uid,
     get count() {
       // A client that prints `has` without end must meet the limit too.
       return Math.max(history.operations.length, history.foundCount);

@@ -211,10 +211,11 @@ class Run {
       setup,
       durationMs: end.atMs - originMs,
       traffic,
-      steps: this.#steps.rows.map((row, i) => {
-        const unrelated = this.#dependencies.missOf(this.#steps.hits.get(i) ?? []);
-        return { ...row, atMs: row.atMs - originMs, ...unrelated !== undefined && { unrelated } };
-      }).slice(this.#setupRows),
+      steps: this.#steps.rows.map((row, i) => ({
+        ...row,
+        atMs: row.atMs - originMs,
+        ...this.#dependencies.missesOf(this.#steps.hits.get(i) ?? []),
+      })).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
@@ -261,7 +262,9 @@ class Run {
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
     for (const [i, each] of this.#variant.traffic.entries()) {
-      this.#sources.push(await this.#startTraffic(each, i, { model, clients }));
+      const source = await this.#startTraffic(each, i, { model, clients });
+      this.#sources.push(source);
+      if (each.kind === "pod") this.#dependencies.addClient(source.podUid ?? "", each);
     }
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
@@ -284,7 +287,11 @@ class Run {
       if (beats > 1) await platform.timers.sleep(periodMs * (this.#options.seed % beats), this.#signal);
     }
     // A real deployment was installed long before its first fault.
-    await cluster.volumePower?.writeBack();
+    for (const name of await cluster.volumePower?.writeBack() ?? []) {
+      this.#caveats.push(
+        `An earlier release mounted the volume ${name}, so it is strict until its pod is created again.`,
+      );
+    }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
     this.#timeline.onEvent = (event) => {
@@ -452,8 +459,8 @@ class Run {
     const { platform } = this.#subject;
     await using observing = new PeriodicWork(platform.timers);
     if (this.#variant.traffic.some(({ kind }) => kind === "pod")) {
-      await this.#dependencies.observe(this.#variant.traffic);
-      observing.every(dependencyPeriodMs, () => this.#dependencies.observe(this.#variant.traffic));
+      await this.#dependencies.observe();
+      observing.every(dependencyPeriodMs, () => this.#dependencies.observe());
     }
     let guard = platform.timers.schedule(0, () => {});
     const countRequests = () => {

@@ -3,6 +3,8 @@ import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
 /** One item of `traffic` while it runs. Times are those of the monotonic clock. */
 export interface TrafficSource {
   readonly name: string;
+  /** The UID of a client pod. */
+  readonly podUid?: string | undefined;
   /** The number of requests so far. */
   readonly count: number;
   /** The server that last acknowledged a write of a client pod, or "" if it named none. */

@@ -163,6 +163,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly cutsVolumePower?: true;
   /** Says which pods it hit, if the client pods depend on none of them. */
   readonly unrelated?: string;
+  /** The client pods whose database it missed, although it hit that of another. */
+  readonly missedClients?: readonly string[];
 }
 
 export interface StepReach {
