@@ -9,6 +9,7 @@ import type { FieldReader } from "./field_reader.ts";
 import type { TraceFormat } from "./formats/format.ts";
 import { generic } from "./formats/generic.ts";
 import { traceFormats } from "./formats/mod.ts";
+import { GangMinimums } from "./gang_minimums.ts";
 import { JobAttempts } from "./job_attempts.ts";
 import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
 import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
@@ -109,6 +110,7 @@ function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean
   const restartsIndex = table.indexOf(table.format.restartsTitle);
   let components = 0;
   let overruns = 0;
+  const minimums = new GangMinimums();
   table.forEach((cells, start, end) => {
     const times = timesOf(cells);
     if (times === null) return "jobs that never ran";
@@ -132,6 +134,7 @@ function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean
     const whole = isIdentified && !kind.group ? table.format.componentOf?.exec(name)?.[0] : undefined;
     if (whole !== undefined) components++;
     usable.countRow(kind);
+    minimums.add(kind, kind.group ? size * copies : size);
     rows.add({
       name,
       user: user.text(cells),
@@ -164,6 +167,7 @@ function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean
     ...reading.warnings,
     ...hasOverruns ? [`Jobs that lasted far beyond their time limit: ${overruns}. ${overrunHint}`] : [],
     ...attempts.warnings(),
+    ...minimums.warnings(),
     ...ofNodes.warnings,
   ];
   const notes = [

@@ -61,6 +61,9 @@ interface Member {
 }
 
 const pollMs = 20;
+const resubmissionNote =
+  "Where a live scheduler gets plain pods, those that still waited when the rest of their gang had " +
+  "finished were submitted again as a smaller gang, and so lost their place in its queue.";
 
 export class JobRun {
   readonly #target: JobTarget;
@@ -233,6 +236,7 @@ export class JobRun {
   #submitIfNeeded(job: ActiveJob, row: number): boolean {
     const minimum = this.#clock.neededFor(row);
     if (job.submitted?.minimum === minimum || job.onNodes.size > 0 || job.waiting.size === 0) return false;
+    if (job.submitted !== undefined && !this.#notes.includes(resubmissionNote)) this.#notes.push(resubmissionNote);
     for (const member of job.waiting) this.#withdraw(member);
     this.#runInBackground(job.submitted?.remove?.());
     this.#submit(job, minimum);
