@@ -38,3 +38,12 @@ Deno.test("an apply step is inconclusive if all its objects, or its faults of Ch
   assert.match(await outcomeOf(settings, fault), /^inconclusive .*step is { delete: /);
   assert.equal(await outcomeOf(settings, custom), "green");
 });
+
+Deno.test("an apply step does not make up for a fault that missed", async () => {
+  const settings = [objectOf("v1", "ConfigMap", "a")];
+  const { verdict } = await withManifest(
+    settings,
+    (apply) => reportAfter([{ apply }, { kill: "worker-3", for: "1s" }]),
+  );
+  assert.equal(verdict, "inconclusive");
+});

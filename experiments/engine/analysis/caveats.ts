@@ -96,12 +96,13 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     timeline.some(({ event }) => event === "affected") && outages.some(({ toMs }) => toMs > (steps[0]?.atMs ?? 0)) ||
     steps.filter(hitsOnlyUnrelatedPods).some(causedOutage);
   const wasReached = wasNoticed || steps.some((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
-  const isAimedAtPods = steps.some((step) => hitsPods(step) || step.reach?.sidesWithPods);
+  // An apply may disturb no pod, and so cannot make up for faults that have missed.
+  const aimed = steps.filter((step) => step.kind !== "apply" && (hitsPods(step) || step.reach?.sidesWithPods));
   const untested = clients.filter(({ name }) =>
-    wasReached && isAimedAtPods && !steps.some((step) => hitsClient(step, name))
+    wasReached && aimed.length > 0 && !aimed.some((step) => hitsClient(step, name))
   )
     .map(({ name }): Caveat => ({
-      text: `No step hit ${name} or its database, so none put its data at risk.`,
+      text: `No fault hit ${name} or its database, so none put its data at risk.`,
       inconclusive: [],
       untestedData: name,
     }));

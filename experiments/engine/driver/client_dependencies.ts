@@ -73,11 +73,11 @@ export class ClientDependencies {
     if (sides.length === 0) return {};
     const unrelated = this.#missOfAll(sides);
     if (unrelated !== undefined) return { unrelated };
-    const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uids: this.#closureOf([uid]) }));
+    const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uid, uids: this.#closureOf([uid]) }));
     const missedClients = clients.filter(({ uids }) => {
-      // The clients of one database are judged together, and one without a seen connection with all others.
-      const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids)).flatMap((other) => [...other.uids]);
-      return uids.size > 1 && hitInVain(sides, new Set(shared)).length > 0;
+      // A fault of one client counts for all clients of its database. One without a seen connection may use any.
+      const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids)).map(({ uid }) => uid);
+      return uids.size > 1 && hitInVain(sides, uids.union(new Set(shared))).length > 0;
     }).map(({ name }) => name);
     return missedClients.length > 0 ? { missedClients } : {};
   }
