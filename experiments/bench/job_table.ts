@@ -19,8 +19,8 @@ export interface JobTable {
   readonly arrivedMs: Float64Array;
   readonly startedMs: Float64Array;
   readonly endedMs: Float64Array;
-  /** The running time of the job's longest pod, which is all that the job would take if none of its pods waited. */
-  readonly longestPodMs: Float64Array;
+  /** The time that the job would take if none of its pods waited. */
+  readonly idealMs: Float64Array;
   /** The bound of the slowdown, in the replay's time. */
   readonly slowdownBoundMs: number;
   /** When each row of the log of pods got and left its node. */
@@ -41,7 +41,7 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     arrivedMs: column(),
     startedMs,
     endedMs: column(),
-    longestPodMs: column(),
+    idealMs: column(),
     stays: { boundMs: log.boundMs, endedMs: log.endedMs },
     slowdownBoundMs: limits.slowdownBoundMs / speed,
     preempted: new Set<number>(),
@@ -50,6 +50,8 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     capacity: { cpu: log.usage.capacity[0], gpuMilli: log.usage.capacity[2] },
     endMs: log.endMs,
   };
+  /** For the rows of pods beyond a minimum, how long after their job they first arrived. */
+  const delaysMs = new Map<number, number>();
   for (let row = jobs.firstRow; row < log.count; row++) {
     const job = jobs.jobOf(row);
     if (!jobs.replaced.has(row)) {
@@ -60,7 +62,12 @@ export function jobTableOf(jobs: JobLog, log: PodLog, { startedMs, workedMs }: J
     table.endedMs[job] = Math.max(table.endedMs[job] ?? 0, log.endedMs[row] ?? NaN);
     if (log.preempted.has(row)) table.preempted.add(job);
     const runMs = workedMs[row] ?? 0;
-    table.longestPodMs[job] = Math.max(table.longestPodMs[job] ?? 0, runMs);
+    const victim = jobs.replaced.get(row);
+    const delayMs = victim === undefined
+      ? (log.arrivedMs[row] ?? 0) - (table.arrivedMs[job] ?? 0)
+      : delaysMs.get(victim) ?? 0;
+    if (delayMs > 0) delaysMs.set(row, delayMs);
+    table.idealMs[job] = Math.max(table.idealMs[job] ?? 0, delayMs + runMs);
     table.cpuTime[job] = (table.cpuTime[job] ?? 0) + runMs * jobs.cpuOfPod(row);
     table.gpuTime[job] = (table.gpuTime[job] ?? 0) + runMs * jobs.gpuMilliOfPod(row);
   }
@@ -76,9 +83,9 @@ export function outcomeOf({ log, startedMs, endedMs, preempted }: JobTable, job:
 }
 
 export function boundedSlowdown(
-  { longestPodMs, slowdownBoundMs }: JobTable,
+  { idealMs, slowdownBoundMs }: JobTable,
   job: number,
   completionMs: number,
 ): number {
-  return Math.max(1, completionMs / Math.max(longestPodMs[job] ?? 0, slowdownBoundMs));
+  return Math.max(1, completionMs / Math.max(idealMs[job] ?? 0, slowdownBoundMs));
 }

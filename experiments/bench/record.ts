@@ -85,6 +85,8 @@ interface PodLife {
   /** The part of the life before the origin is cut off. */
   readonly row: (originMs: number, arrivedMs: number, gang: RecordedGang | undefined) => Row;
   readonly reference: GangReference;
+  /** When it failed or its deletion began, unless it had succeeded by then. */
+  readonly interruptedMs: number | undefined;
   readonly nodeName: string;
   readonly isPinned: boolean;
   readonly createdMs: number;
@@ -127,6 +129,8 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
     nodeName,
     isPinned,
     reference,
+    interruptedMs: before?.interruptedMs ??
+      (pod.status?.phase === "Succeeded" ? undefined : deletionBeganMs(pod, seenMs) ?? endedMs),
     row(originMs, arrivedMs, gang) {
       const queue = gang?.queue ?? reference.queue;
       // A pod does not say who created it, and a namespace or a queue is what a cluster is shared by.
@@ -135,6 +139,13 @@ function lifeOf(pod: Readonly<Pod>, before: PodLife | undefined, seenMs: number 
       return { cells, others, last: [tolerations, gang?.minPods ?? "", user, queue] };
     },
   };
+}
+
+function deletionBeganMs({ metadata }: Readonly<Pod>, seenMs: number | undefined): number | undefined {
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata ?? {};
+  return deletionTimestamp === undefined
+    ? undefined
+    : seenMs ?? Date.parse(deletionTimestamp) - 1_000 * deletionGracePeriodSeconds;
 }
 
 /** Lists the gangs of each system that the cluster has. A user who may read only pods and nodes still gets a trace. */
@@ -158,19 +169,24 @@ async function listGangs(client: RestClient, gangs: RecordedGangs) {
 
 /**
  * Returns the pods in the order of their arrival. A queue holds back a job's pods, and that wait is its decision, so
- * they arrive when the job was submitted. A pod that was created after one of them had ended begins another attempt.
+ * they arrive when the job was submitted. A pod that was created after one of them had ended is a later one, and after
+ * one was interrupted it begins another attempt.
  */
 function arrivalsOf(lives: readonly PodLife[], gangs: RecordedGangs) {
-  const attempts = new Map<string, { number: number; firstEndMs: number }>();
+  const attempts = new Map<string, { number: number; firstEndMs: number; interruptedMs: number }>();
   return lives.toSorted((a, b) => a.createdMs - b.createdMs).map(
-    ({ reference, createdMs, endedMs = Infinity, row }) => {
+    ({ reference, createdMs, endedMs = Infinity, interruptedMs = Infinity, row }) => {
       const gang = gangs.gangOf(reference);
       if (gang === undefined) return { row, gang, arrivedMs: createdMs, isRetry: false };
-      const attempt = attempts.getOrInsert(gang.name, { number: 1, firstEndMs: Infinity });
-      if (createdMs >= attempt.firstEndMs) Object.assign(attempt, { number: attempt.number + 1, firstEndMs: Infinity });
-      if (endedMs > createdMs) attempt.firstEndMs = Math.min(attempt.firstEndMs, endedMs);
+      const attempt = attempts.getOrInsert(gang.name, { number: 1, firstEndMs: Infinity, interruptedMs: Infinity });
+      if (createdMs >= attempt.interruptedMs) {
+        Object.assign(attempt, { number: attempt.number + 1, interruptedMs: Infinity });
+      }
+      if (interruptedMs > createdMs) attempt.interruptedMs = Math.min(attempt.interruptedMs, interruptedMs);
+      const arrivedMs = createdMs < attempt.firstEndMs ? Math.min(createdMs, gang.submittedMs ?? Infinity) : createdMs;
+      attempt.firstEndMs = Math.min(attempt.firstEndMs, endedMs);
       return attempt.number === 1
-        ? { row, gang, arrivedMs: Math.min(createdMs, gang.submittedMs ?? Infinity), isRetry: false }
+        ? { row, gang, arrivedMs, isRetry: false }
         : { row, gang: { ...gang, name: `${gang.name}/${attempt.number}` }, arrivedMs: createdMs, isRetry: true };
     },
   ).sort((a, b) => a.arrivedMs - b.arrivedMs);

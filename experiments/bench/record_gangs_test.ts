@@ -25,29 +25,32 @@ interface Job {
   readonly namespace: string;
   readonly size: number;
   readonly minPods: number;
-  /** The number of pods that failed before the others were created. */
-  readonly failed?: number;
+  /** How the first two pods were before the others were created. */
+  readonly earlier?: "Failed" | "Succeeded" | "terminating";
 }
 
 /** Each job is submitted at the second of its index, and its pods are created 100 s later. */
 function record(jobs: readonly Job[], isForbidden = false) {
-  const served = jobs.flatMap(({ system, namespace, size, minPods, failed = 0 }, i) => {
+  const served = jobs.flatMap(({ system, namespace, size, minPods, earlier }, i) => {
     const name = `j${i}`;
     const [path, spec, marks] = spellings[system](name, minPods);
     const shared = { namespace, ownerReferences: [{ kind: "Job", name, uid: name, controller: true }] };
-    const pods = Array.from({ length: size }, (_, k) => ({
-      path: "v1/pods",
-      metadata: {
+    const deletion = earlier === "terminating" && { deletionTimestamp: at(360), deletionGracePeriodSeconds: 300 };
+    const end = !deletion &&
+      { status: { phase: earlier, containerStatuses: [{ state: { terminated: { finishedAt: at(60) } } }] } };
+    const pods = Array.from({ length: size }, (_, k) => {
+      const metadata = {
         ...shared,
         ...marks,
         name: `${name}-${k}`,
         uid: `${name}-${k}`,
-        creationTimestamp: at(k < failed ? 50 : 100 + i),
-      },
-      spec: { containers: [] },
-      ...k < failed &&
-        { status: { phase: "Failed", containerStatuses: [{ state: { terminated: { finishedAt: at(60) } } }] } },
-    }));
+        creationTimestamp: at(100 + i),
+      };
+      const pod = { path: "v1/pods", metadata, spec: { containers: [] } };
+      return earlier && k < 2
+        ? { ...pod, ...end, metadata: { ...metadata, ...deletion, creationTimestamp: at(50) } }
+        : pod;
+    });
     return [{ path, metadata: { ...shared, name, creationTimestamp: at(i) }, spec }, ...pods];
   });
   const client = createRestClient((url) => {
@@ -109,7 +112,10 @@ Deno.test("a PodGroup that is created again under its name is another gang", () 
 });
 
 Deno.test("the pods that replace a gang's victims are another attempt, and no larger gang", async () => {
-  const { files, notes } = await record([{ system: "coscheduling", namespace: "a", size: 4, minPods: 2, failed: 2 }]);
-  assert.deepEqual(files["pods.csv"].match(/a\.j0[^,]*/g), ["a.j0", "a.j0", "a.j0/2", "a.j0/2"]);
-  assert.match(notes.join(), /later attempts.*: 1/);
+  for (const earlier of ["Failed", "terminating", "Succeeded"] as const) {
+    const { files, notes } = await record([{ system: "coscheduling", namespace: "a", size: 4, minPods: 2, earlier }]);
+    const later = earlier === "Succeeded" ? "a.j0" : "a.j0/2";
+    assert.deepEqual(files["pods.csv"].match(/a\.j0[^,]*/g), ["a.j0", "a.j0", later, later]);
+    assert.equal(/later attempts.*: 1/.test(notes.join()), earlier !== "Succeeded");
+  }
 });

@@ -31,7 +31,12 @@ export async function onKubernetes(workload: Workload, seed: number, file: Sched
   const { ended } = scheduler;
   const options = { seed, concurrency, schedulerName: file.schedulerName, signal: ended, asJobs: { scheduler } };
   const { log, jobs, violations } = await measureWorkload(cluster, workload, options);
-  return { log, jobs, problems: [...ended.aborted ? [errorMessage(ended.reason)] : [], ...violations] };
+  return {
+    log,
+    jobs,
+    isExternal: true,
+    problems: [...ended.aborted ? [errorMessage(ended.reason)] : [], ...violations],
+  };
 }
 
 export function underFcfs(workload: Workload, seed: number): Promise<RunRecording> {

@@ -147,3 +147,8 @@ Deno.test("--speed changes no slowdown, and the wait of pods beyond a gang's min
     assert.match(conclusionsOf(report)[0]?.sentences[0] ?? "", /mean completion time/);
   }
 });
+
+Deno.test("a gang's pod that arrives late and does not wait is no slowdown", async () => {
+  const rows = "cpu,group,min_pods,arrival,duration\n1,g,1,0,10\n1,g,1,1000,10";
+  assert.equal((await bench({ "pods.csv": rows }, { nodes: 2 })).report.runs[0]?.jobs?.boundedSlowdown.mean, 1);
+});

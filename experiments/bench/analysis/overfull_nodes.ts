@@ -29,7 +29,7 @@ export function overfullNodes(log: PodLog): string[] {
       free.set(resource, left);
       // A pod that came with its node's name was no decision of the scheduler.
       if (left >= 0 || !isBinding || pod.spec?.nodeName) continue;
-      found.getOrInsert(node, `the node ${node} has too little ${resource} for ${log.names[row]}`);
+      found.getOrInsert(node, `${node} has too little ${resource} for ${log.names[row]}`);
     }
   });
   return [...found.values()];

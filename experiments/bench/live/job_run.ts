@@ -236,7 +236,9 @@ export class JobRun {
   #submitIfNeeded(job: ActiveJob, row: number): boolean {
     const minimum = this.#clock.neededFor(row);
     if (job.submitted?.minimum === minimum || job.onNodes.size > 0 || job.waiting.size === 0) return false;
-    if (job.submitted !== undefined && !this.#notes.includes(resubmissionNote)) this.#notes.push(resubmissionNote);
+    if (job.waiting.values().some(({ pod }) => pod) && !this.#notes.includes(resubmissionNote)) {
+      this.#notes.push(resubmissionNote);
+    }
     for (const member of job.waiting) this.#withdraw(member);
     this.#runInBackground(job.submitted?.remove?.());
     this.#submit(job, minimum);
