@@ -87,6 +87,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   }
   checkSharedGpus(contenders, cases, seed);
   const planned = planRuns(cases, contenders, seed, repeat);
+  const runWarnings = new Set<string>();
   const sampler = new LoadSampler(hostPlatform.disk, Deno.pid);
   const machineAtStart = virtual
     ? null
@@ -143,6 +144,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     finished.push(run);
     if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
     notes.push(...recording.notes ?? []);
+    for (const warning of recording.warnings ?? []) runWarnings.add(`${label}: ${warning}`);
     if (out !== undefined) {
       await appendRun(out, run, recording.log, kinds);
       for (const [name, text] of recording.logs ?? []) {
@@ -204,7 +206,10 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
         ...question ? [] : notesOn(shown.map(({ result }) => result), contenders, options),
       ]),
     ],
-    warnings: warningsOf({ machine, options: flags, runs, schedulers, tables: input.tables ?? [] }),
+    warnings: [
+      ...warningsOf({ machine, options: flags, runs, schedulers, tables: input.tables ?? [] }),
+      ...runWarnings,
+    ],
     loads: input.loads ?? [],
     tables: input.tables ?? [],
     summaries,

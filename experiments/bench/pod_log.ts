@@ -11,6 +11,7 @@ export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
   readonly notes?: readonly string[];
+  readonly warnings?: readonly string[];
   /** The output of the commands of a scheduler file, by their names. */
   readonly logs?: ReadonlyMap<string, string> | undefined;
   readonly live?: LiveFigures;

@@ -22,9 +22,9 @@ export class GangMinimums {
     const unequal = gangs.filter(({ minimums }) => minimums.size > 1).length;
     return [
       ...tooFew > 0
-        ? [`Gangs with fewer pods than their min_pods, which start with those that they have: ${tooFew}.`]
+        ? [`Gangs with fewer pods than their min_pods: ${tooFew}. Each starts with the pods that it has.`]
         : [],
-      ...unequal > 0 ? [`Gangs whose rows differ in min_pods, of which the largest counts: ${unequal}.`] : [],
+      ...unequal > 0 ? [`Gangs whose rows differ in min_pods: ${unequal}. Each gets its largest value.`] : [],
     ];
   }
 }

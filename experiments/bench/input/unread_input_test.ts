@@ -166,7 +166,7 @@ Deno.test("a scheduler_perf file that enables the gates of gangs and waits for i
 
 Deno.test("a minimum that a gang cannot reach, or on which its rows disagree, gets a warning", () => {
   const warningsOf = (rows: string) => read(`cpu,group,min_pods\n${rows}`).reading.warnings.join();
-  assert.match(warningsOf("1,a,5\n1,a,5"), /^Gangs with fewer pods.*: 1.$/);
-  assert.match(warningsOf("1,a,1\n1,a,2"), /^Gangs whose rows differ.*: 1.$/);
+  assert.match(warningsOf("1,a,5\n1,a,5"), /^Gangs with fewer pods[^:]*: 1\./);
+  assert.match(warningsOf("1,a,1\n1,a,2"), /^Gangs whose rows differ[^:]*: 1\./);
   assert.equal(warningsOf("1,a,2\n1,a,"), "");
 });

@@ -31,6 +31,8 @@ export interface JobTarget extends LiveTarget {
 export interface JobRecording extends LiveRecording {
   readonly jobs: JobLog;
   readonly notes: readonly string[];
+  /** These say how the scheduler's jobs differed from the workload's. */
+  readonly warnings: readonly string[];
   readonly sawAdmission: boolean;
 }
 
@@ -61,9 +63,6 @@ interface Member {
 }
 
 const pollMs = 20;
-const resubmissionNote =
-  "Where a live scheduler gets plain pods, those that still waited when the rest of their gang had " +
-  "finished were submitted again as a smaller gang, and so lost their place in its queue.";
 
 export class JobRun {
   readonly #target: JobTarget;
@@ -92,6 +91,7 @@ export class JobRun {
   #waitingCount = 0;
   #boundCount = 0;
   #sawAdmission = false;
+  #resubmissions = 0;
 
   /** @param setUp the recording of the nodes and of the pods that were there first, which the run continues */
   constructor(target: JobTarget, plan: JobPlan, setUp: Pick<LiveRecording, "log" | "rows">) {
@@ -154,6 +154,9 @@ export class JobRun {
       rows: this.#rows,
       violations,
       notes: this.#notes,
+      warnings: this.#resubmissions === 0 ? [] : [
+        `Gangs whose last pods were submitted again after the others had finished, and lost their place in the queue: ${this.#resubmissions}.`,
+      ],
       sawAdmission: this.#sawAdmission,
     };
   }
@@ -236,9 +239,7 @@ export class JobRun {
   #submitIfNeeded(job: ActiveJob, row: number): boolean {
     const minimum = this.#clock.neededFor(row);
     if (job.submitted?.minimum === minimum || job.onNodes.size > 0 || job.waiting.size === 0) return false;
-    if (job.waiting.values().some(({ pod }) => pod) && !this.#notes.includes(resubmissionNote)) {
-      this.#notes.push(resubmissionNote);
-    }
+    if (job.waiting.values().some(({ pod }) => pod)) this.#resubmissions++;
     for (const member of job.waiting) this.#withdraw(member);
     this.#runInBackground(job.submitted?.remove?.());
     this.#submit(job, minimum);

@@ -30,7 +30,7 @@ export interface MeasureOptions
   readonly asJobs?: JobOptions | undefined;
 }
 
-export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "jobs" | "notes">> {
+export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "jobs" | "notes" | "warnings">> {
   /** The CPU seconds that each process spent while pods were measured. */
   readonly spentSeconds: ReadonlyMap<string, number>;
 }

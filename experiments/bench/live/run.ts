@@ -134,11 +134,15 @@ export async function runLive(
     const timedBy = own === undefined ? spec : undefined;
     const cluster = { client, platform, features: featuresOf(spec), timedBy, cpuSeconds: cpu };
     const onProgress = (bound: number) => onStatus(`${bound} pods are bound`);
-    const { log, jobs, notes = [], originMs, violations, spentSeconds } = await measureWorkload(cluster, workload, {
-      ...target,
-      onProgress,
-      asJobs: followsJobs ? { scheduler, warmUp: options.warmUp } : undefined,
-    });
+    const { log, jobs, notes = [], warnings = [], originMs, violations, spentSeconds } = await measureWorkload(
+      cluster,
+      workload,
+      {
+        ...target,
+        onProgress,
+        asJobs: followsJobs ? { scheduler, warmUp: options.warmUp } : undefined,
+      },
+    );
     const pauses = (await readPauses(spec.name, processes.values(), platform)).set("bench", ownPauses);
     // The jobs of a file's scheduler wait for its queues and its period, which no pause of the cluster explains.
     if (scheduler === undefined) log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
@@ -148,6 +152,7 @@ export async function runLive(
       log,
       jobs,
       notes,
+      warnings,
       isExternal: own !== undefined,
       logs: scheduler?.logs(),
       problems: [...own?.ended.aborted ? [errorMessage(own.ended.reason)] : [], ...violations.slice(0, 3)],

@@ -68,15 +68,18 @@ export async function runJobs(
     ...recording.notes,
     workload.hasGangs && file === undefined && !hasPodGroups &&
     `Kubernetes ${features.version} has no PodGroups here, so only a --scheduler-file can tell a scheduler about gangs.`,
-    file?.podTemplate === "job.template" && hasUnequalPods(plan) &&
-    `${file.name} has one pod template for a job, so the unequal pods of a gang all request as much as the largest.`,
-    file && plan.jobs.some(({ pods, minimum }) => pods.size > minimum) &&
-    !variablesIn([file.job, file.pod]).some((name) => name.includes(".minimum")) &&
-    `${file.name} is not told that some gangs can start with fewer pods, because its file does not use $(job.minimum).`,
     file?.admitted && !recording.sawAdmission && recording.log.stagesMs.binding.length > 0 &&
     `No job of ${file.name} ever matched the field admitted of its file, so its admission counts until a pod exists.`,
   ].filter((note) => typeof note === "string");
-  return { ...recording, notes, violations: [...setUp.violations, ...recording.violations] };
+  const warnings = [
+    ...recording.warnings,
+    file?.podTemplate === "job.template" && hasUnequalPods(plan) &&
+    "Its file has one pod template for a job, so the unequal pods of a gang all request as much as the largest.",
+    file && plan.jobs.some(({ pods, minimum }) => pods.size > minimum) &&
+    !variablesIn([file.job, file.pod]).some((name) => name.includes(".minimum")) &&
+    "It is not told that some gangs can start with fewer pods, because its file does not use $(job.minimum).",
+  ].filter((warning) => typeof warning === "string");
+  return { ...recording, notes, warnings, violations: [...setUp.violations, ...recording.violations] };
 }
 
 function hasUnequalPods({ jobs }: JobPlan): boolean {

@@ -129,7 +129,9 @@ function absentClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     if (last === undefined) return [];
     const caveat = (words: string) => ({ text: `${last.text}: ${name} ${words}.`, inconclusive: [name] });
     if (firstOkAtMs > last.atMs) {
-      return caveat("had no operation that succeeded yet, and no fault followed. Begin the steps with a sleep");
+      return caveat(
+        "had no operation that succeeded yet, and no fault of its database followed. Begin the steps with a sleep",
+      );
     }
     return lastReadAtMs < inEffectAtMs(last, timeline) + stampDelayMs
       ? caveat("printed no read during or after it. It should go on until SIGTERM")
