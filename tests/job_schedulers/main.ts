@@ -123,8 +123,6 @@ const checks = new Map([
 ]);
 
 try {
-  const missing = requires(...upstreamPrograms());
-  if (missing !== null) throw usageError(`Cannot compare with Kubernetes: ${missing}`);
   if (seeds.length < 2) throw usageError("JOB_SEEDS must be at least 2");
   const chosen = await Promise.all((Deno.args.length > 0 ? Deno.args : [...checks.keys()]).map(async (name) => {
     const check = checks.get(name);
@@ -133,6 +131,8 @@ try {
     }
     return { ...check, name, file: await exampleFile(check.example) };
   }));
+  const missing = requires(...upstreamPrograms());
+  if (missing !== null) throw usageError(`Cannot compare with Kubernetes: ${missing}`);
   for (const { name, passes, file } of chosen) {
     const hasPassed = await passes(file);
     console.log(`${name}: ${hasPassed ? "passed" : "FAILED"}`);

@@ -1,7 +1,14 @@
 import assert from "node:assert/strict";
 import { versionRangeText } from "../../cluster/options/mod.ts";
 import { isAccepted, sauropodCalls } from "./calls.ts";
-import { lists, runByTutorial, runOnTutorialCluster, runWithOtherArguments, tutorials } from "./openings.ts";
+import {
+  lists,
+  runByTutorial,
+  runOnTutorialCluster,
+  runWithOtherArguments,
+  tutorials,
+  tutorialsWithOtherPrograms,
+} from "./openings.ts";
 import { consoleBlocks, pageNames, readPage } from "./pages.ts";
 import { specialCommands, withoutComment } from "./special_commands.ts";
 
@@ -43,7 +50,10 @@ Deno.test("the first command shown on each manual page is still run by the test 
 });
 
 Deno.test("every tutorial is run as a whole, and each command that needs help there is still on its page", () => {
-  assert.deepEqual(pageNames().filter((name) => name.includes("tutorial") && !tutorials.includes(name)), []);
+  assert.deepEqual(
+    pageNames().filter((name) => name.includes("tutorial") && !tutorials.includes(name)),
+    tutorialsWithOtherPrograms,
+  );
   const pages = ["../README.md", ...tutorials];
   // Only console blocks are run.
   assert.deepEqual(pages.filter((name) => /^```(sh|bash|shell)$/m.test(readPage(name))), []);

@@ -13,6 +13,9 @@ export const tutorials: readonly string[] = [
   "survey-tutorial.md",
 ];
 
+/** These tutorials need programs that CI does not have, so it runs their command with a small scheduler of our own. */
+export const tutorialsWithOtherPrograms: readonly string[] = ["job-schedulers-tutorial.md"];
+
 /** That test also runs the first block of these pages as it is written, in this order, on the cluster of how-it-works.md. */
 export const runOnTutorialCluster: readonly string[] = [
   "api.md",
@@ -59,6 +62,8 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "demo.md": ["tests/soak/demo_tour_test.ts", '"demo", "--url"'],
   "explore.md": ["tests/long/operator_test.ts", '"explore"'],
   "getting-started.md": ["tests/long/packed.ts", '"npm pack --quiet"'],
+  "job-schedulers.md": ["tests/long/bench_jobs_test.ts", '"--policy=easy", fileFlag('],
+  "job-schedulers-tutorial.md": ["tests/long/bench_jobs_test.ts", '"--policy=easy", fileFlag('],
   "images.md": ["tests/long/image_build_test.ts", '"image", "build"'],
   "ingress.md": ["tests/long/addons_test.ts", "addons enable ingress"],
   "kind.md": ["tests/long/kind_test.ts", '"kind", "create", "cluster"'],

@@ -78,6 +78,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:broken": { args: ["--only", "none"], prints: /There is no fault "none".*healthy/s, exitCodes: [2] },
   // The shortest run of this task builds an image of 600 MB, so it only loads its examples and refuses another.
   "soak:databases": { args: ["none"], prints: /There is no example "none".*sentinel/s, exitCodes: [2] },
+  // This task needs Volcano and Kueue, so it only loads its checks and refuses another.
+  "soak:job-schedulers": { args: ["none"], prints: /There is no check none.*volcano/s, exitCodes: [2] },
   // Each of its tests takes minutes, so they are only loaded. tests/long/machines_test.ts uses the same machines.
   "soak:machines": { ...onlyLoaded, needsRoot: true },
   // Two words always select a row, because every pair is in one.
