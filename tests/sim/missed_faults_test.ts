@@ -47,3 +47,8 @@ Deno.test("an apply step does not make up for a fault that missed", async () => 
   );
   assert.equal(verdict, "inconclusive");
 });
+
+Deno.test("scaling the database up does not make up for a fault that missed", async () => {
+  const { verdict } = await reportAfter([{ scale: "deployment/db", replicas: 3 }, { kill: "worker-3", for: "1s" }]);
+  assert.equal(verdict, "inconclusive");
+});

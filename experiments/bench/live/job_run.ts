@@ -91,7 +91,7 @@ export class JobRun {
   #waitingCount = 0;
   #boundCount = 0;
   #sawAdmission = false;
-  #resubmissions = 0;
+  readonly #resubmitted = new Set<ActiveJob>();
 
   /** @param setUp the recording of the nodes and of the pods that were there first, which the run continues */
   constructor(target: JobTarget, plan: JobPlan, setUp: Pick<LiveRecording, "log" | "rows">) {
@@ -154,8 +154,8 @@ export class JobRun {
       rows: this.#rows,
       violations,
       notes: this.#notes,
-      warnings: this.#resubmissions === 0 ? [] : [
-        `Gangs whose last pods were submitted again after the others had finished, and lost their place in the queue: ${this.#resubmissions}.`,
+      warnings: this.#resubmitted.size === 0 ? [] : [
+        `Gangs whose last pods were submitted again after the others had finished, and lost their place in the queue: ${this.#resubmitted.size}.`,
       ],
       sawAdmission: this.#sawAdmission,
     };
@@ -239,7 +239,7 @@ export class JobRun {
   #submitIfNeeded(job: ActiveJob, row: number): boolean {
     const minimum = this.#clock.neededFor(row);
     if (job.submitted?.minimum === minimum || job.onNodes.size > 0 || job.waiting.size === 0) return false;
-    if (job.waiting.values().some(({ pod }) => pod)) this.#resubmissions++;
+    if (job.waiting.values().some(({ pod }) => pod)) this.#resubmitted.add(job);
     for (const member of job.waiting) this.#withdraw(member);
     this.#runInBackground(job.submitted?.remove?.());
     this.#submit(job, minimum);

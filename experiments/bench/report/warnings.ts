@@ -37,9 +37,11 @@ function busyWarnings({ machine }: Facts): string[] {
 function speedWarnings({ options, schedulers, runs }: Facts): string[] {
   const speed = Number(options.speed ?? 1);
   if (speed <= 1) return [];
+  // The run that finished the most jobs says the most about the trace.
+  const [jobs] = runs.flatMap(({ jobs }) => jobs ?? []).sort((a, b) => b.completionMs.count - a.completionMs.count);
+  if (!jobs?.completionMs.count) return [];
   return schedulers.flatMap(({ name, label = name, periodMs }) => {
-    const jobs = runs.find(({ scheduler, live, jobs }) => scheduler === name && live && jobs?.completionMs.count)?.jobs;
-    if (!jobs) return [];
+    if (!runs.some(({ scheduler, live }) => scheduler === name && live)) return [];
     const runningMs = Math.max(0, (jobs.completionMs.mean ?? 0) - (jobs.waitMs.mean ?? 0));
     const ms = periodMs ?? assumedPeriodMs;
     if (ms <= maxPeriodShare * runningMs) return [];

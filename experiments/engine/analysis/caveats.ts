@@ -96,8 +96,10 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     timeline.some(({ event }) => event === "affected") && outages.some(({ toMs }) => toMs > (steps[0]?.atMs ?? 0)) ||
     steps.filter(hitsOnlyUnrelatedPods).some(causedOutage);
   const wasReached = wasNoticed || steps.some((step) => hitsPods(step) && !hitsOnlyUnrelatedPods(step));
-  // An apply may disturb no pod, and so cannot make up for faults that have missed.
-  const aimed = steps.filter((step) => step.kind !== "apply" && (hitsPods(step) || step.reach?.sidesWithPods));
+  // An apply or a scale may disturb no pod, and so cannot make up for faults that have missed.
+  const atPods = steps.filter((step) => step.kind !== "apply" && (hitsPods(step) || step.reach?.sidesWithPods));
+  const faults = atPods.filter(({ kind }) => kind !== "scale");
+  const aimed = faults.length > 0 ? faults : atPods;
   const untested = clients.filter(({ name }) =>
     wasReached && aimed.length > 0 && !aimed.some((step) => hitsClient(step, name))
   )
