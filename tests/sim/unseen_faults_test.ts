@@ -146,3 +146,23 @@ Deno.test("a fault of one client's database says nothing about the writes of ano
   assert.deepEqual(await verdictsWith(steady, "db", "web"), ["db lost inconclusive"]);
   assert.match((await verdictsWith(steady, "typo")).join(), /the database of typo, deployment\/typo, has no pod/);
 });
+
+Deno.test("a client with its database's image is no replica, so its other dependencies stay its own", async () => {
+  const pod = { image: "pooler:1" };
+  const { report } = await run(steady, {
+    traffic: [{ name: "a", pod }, { name: "b", pod, database: "pod/other" }],
+    steps: [{ delete: "pod/other" }, { settle: "1s" }],
+  }, {
+    replace: (subject) => ({ podPeers: peersIn(subject, "servers") }),
+    prepare: (client) =>
+      Promise.all(
+        ["pooler", "other"].map((name) =>
+          client.create<Pod>(pods, {
+            metadata: { name, namespace: "default" },
+            spec: { containers: [{ name, ...pod }] },
+          })
+        ),
+      ),
+  });
+  assert.deepEqual(report.expectations.map(({ verdict }) => verdict), ["inconclusive", "green"]);
+});

@@ -113,7 +113,10 @@ export class ClientDependencies {
   #connect(client: Readonly<Pod>, server: Readonly<Pod>): void {
     if (isDnsPod(server)) return;
     this.#addNeed(uidOf(client), uidOf(server));
-    if (repositoryOf(client) === repositoryOf(server)) this.#addNeed(uidOf(server), uidOf(client));
+    // A client pod often has the image of its database, for the tools in it.
+    if (!isClientPod(client) && repositoryOf(client) === repositoryOf(server)) {
+      this.#addNeed(uidOf(server), uidOf(client));
+    }
   }
 
   #join([first = "", ...others]: readonly string[]): void {
