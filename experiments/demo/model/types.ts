@@ -1,0 +1,80 @@
+/** What the console and the page can ask of the modelled containers and their network (docs/demo-images.md). */
+import type { Pod, PodTemplateSpec } from "../../../api/gen/types.ts";
+import type { Process, Program } from "../shell/types.ts";
+
+export interface LogLine {
+  /** The time on the simulation's wall clock. */
+  readonly atMs: number;
+  /** The text ends with its line break, if the program wrote one. */
+  readonly text: string;
+}
+
+/** One instance of a container, running or ended. */
+export interface ContainerHandle {
+  readonly isRunning: boolean;
+  /** Resolves with the exit code. */
+  readonly exited: Promise<number>;
+  /** Returns standard output and standard error so far. A container that is not modelled says so in its log. */
+  log(): readonly LogLine[];
+  /** Calls `onLine` for each further line, and resolves when the container has ended or `signal` aborts. */
+  follow(onLine: (line: LogLine) => void, signal: AbortSignal): Promise<void>;
+  /**
+   * Runs a command in the container, and returns its exit code.
+   * @throws Error with the runtime's message if the executable is missing, or if the container is not modelled
+   */
+  exec(command: readonly string[], streams: Streams): Promise<number>;
+}
+
+export type Streams = Pick<Process, "stdin" | "stdout" | "stderr" | "signal">;
+
+export interface HttpRequest {
+  readonly method: string;
+  /** The path includes the query. */
+  readonly path: string;
+  /** The names are in lower case. */
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+export interface HttpResponse {
+  readonly status: number;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: string;
+}
+
+/** Why a request has no response. With `notModelled`, the message is a sentence for the user. */
+export interface NetworkFailure {
+  readonly failure: "unknownHost" | "refused" | "timeout" | "unreachable" | "emptyReply" | "notModelled";
+  readonly message: string;
+}
+
+export type HttpResult = HttpResponse | NetworkFailure;
+
+export interface RequestOptions extends Partial<HttpRequest> {
+  /** The pod that sends the request. The default is the terminal, which reaches all addresses but has no cluster DNS. */
+  readonly from?: Readonly<Pod> | undefined;
+  /** The default is 5 s. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+export interface Model {
+  /** The terminal's `curl`, `wget`, `nslookup` and `nc`. */
+  readonly programs: Readonly<Record<string, Program>>;
+  /** Finds an instance by the `containerID` of a container's status, or of its `lastState` for `logs --previous`. */
+  container(containerID: string | undefined): ContainerHandle | undefined;
+  /** Whether the apiserver would reach the node's kubelet, as `logs` and `exec` need. */
+  isReachable(node: string): boolean;
+  /** Sends an HTTP request in virtual time. @param host a name, or the IP of a pod, Service, node or load balancer */
+  request(host: string, port: number, options?: RequestOptions): Promise<HttpResult>;
+  /**
+   * Serves a port of the terminal's localhost until disposal, as `kubectl proxy` and `port-forward` do.
+   * @returns null if the port is in use
+   */
+  listen(port: number, handler: (request: HttpRequest) => Promise<HttpResult>): Disposable | null;
+  /**
+   * Returns a sentence with the words "not modelled" for each such part of a pod or a template. For a pod that has run,
+   * they include what its containers met on the way. It changes nothing in the simulation.
+   */
+  notModelled(pod: Readonly<Pod | PodTemplateSpec>): string[];
+}
