@@ -10,8 +10,10 @@ const runtimeDetector = "platform/runtime.ts";
 /** Returns the first global of Deno or Node that a module's code names, or null. */
 export function hostGlobalIn(source: string): string | null {
   const code = source.replace(/"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\*[^]*?\*\/|(?<![:\\])\/\/.*/g, "");
+  // The programs of the demo's shell have a parameter of that name.
+  const unshadowed = /\bprocess: Process\b|\(process\) =>/.test(code) ? code.replaceAll("process.", "") : code;
   return /\b(Deno(?=\??\.\w|\[| as |[,;)])|Buffer(?=\.\w)|process(?=\.(env|argv|cwd|getBuiltinModule)\b))/
-    .exec(code)?.[1] ?? null;
+    .exec(unshadowed)?.[1] ?? null;
 }
 
 /**

@@ -98,6 +98,8 @@ export interface PlayerView {
   readonly isPaused: boolean;
   readonly speed: number;
   readonly terminal: readonly TerminalEntry[];
+  /** It is `$`, or the prompt of a container's shell. */
+  readonly prompt: string;
 }
 
 export interface TerminalEntry {

@@ -7,7 +7,7 @@ export {
   type World,
   type WorldOptions,
 } from "./world.ts";
-export { installTripwires, TripwireError, type Tripwires } from "./tripwires.ts";
+export { installTripwires, serveAmbientFrom, TripwireError, type Tripwires } from "./tripwires.ts";
 export { createSimAuthority, readSimCertificate, type SimAuthority } from "./identity.ts";
 export { BytesRequest } from "../bytes_response.ts";
 export { SuspendableTime } from "./suspendable_time.ts";

@@ -1,3 +1,5 @@
+import type { Platform } from "../mod.ts";
+
 /** Thrown when simulated code uses a nondeterministic global API. */
 export class TripwireError extends Error {
   override readonly name = "TripwireError";
@@ -6,6 +8,21 @@ export class TripwireError extends Error {
 export interface Tripwires extends Disposable {
   /** Restores the original globals. Idempotent. */
   restore(): void;
+}
+
+// deno-lint-ignore sauropod/no-module-state -- The globals that this serves belong to the whole process too.
+let ambient: Pick<Platform, "clock" | "random"> | undefined;
+
+/**
+ * Makes `Date` and `Math.random` answer from a simulated platform, wherever the tripwires would make them throw. This is
+ * for a library that cannot be handed a platform. It holds until the next call.
+ */
+export function serveAmbientFrom(platform: typeof ambient): void {
+  ambient = platform;
+}
+
+function ambientNow(what: string): number {
+  return Math.floor(ambient?.clock.now() ?? trip(what));
 }
 
 function trip(what: string): never {
@@ -27,12 +44,12 @@ function replaceProperty(target: object, key: string, replacement: unknown): () 
 function guardedDate(RealDate: DateConstructor): DateConstructor {
   function Guarded(...args: unknown[]): Date {
     if (new.target === undefined) return trip("Date()");
-    if (args.length === 0) return trip("new Date()");
+    if (args.length === 0) args.push(ambientNow("new Date()"));
     return Reflect.construct(RealDate, args, new.target === Guarded ? RealDate : new.target) as Date;
   }
   Guarded.prototype = RealDate.prototype;
   return Object.assign(Guarded, {
-    now: () => trip("Date.now()"),
+    now: () => ambientNow("Date.now()"),
     parse: RealDate.parse,
     UTC: RealDate.UTC,
   }) as unknown as DateConstructor;
@@ -45,7 +62,7 @@ function guardedDate(RealDate: DateConstructor): DateConstructor {
 export function installTripwires(): Tripwires {
   const restores = [
     replaceProperty(globalThis, "Date", guardedDate(Date)),
-    replaceProperty(Math, "random", () => trip("Math.random()")),
+    replaceProperty(Math, "random", () => ambient?.random.next() ?? trip("Math.random()")),
     replaceProperty(performance, "now", () => trip("performance.now()")),
     replaceProperty(crypto, "randomUUID", () => trip("crypto.randomUUID()")),
     replaceProperty(crypto, "getRandomValues", () => trip("crypto.getRandomValues()")),

@@ -15,6 +15,7 @@ import { SimNetwork } from "./network.ts";
 import { createSimProcesses, type SimProgram } from "./processes.ts";
 import { Scheduler } from "./scheduler.ts";
 import { createSimStreams } from "./streams.ts";
+import { serveAmbientFrom } from "./tripwires.ts";
 
 export interface WorldOptions {
   /** Any safe integer. The seed and the driver's actions fully determine the run. */
@@ -315,5 +316,7 @@ class SimWorld implements World {
 
 /** Creates a deterministic simulation. Drive it with `run`, `runUntil` or `complete`, one call at a time. */
 export function createWorld(options: WorldOptions): World {
+  // The platform of an earlier world must not hide an ambient effect in this one.
+  serveAmbientFrom(undefined);
   return new SimWorld(options);
 }

@@ -72,7 +72,6 @@ import { readDumpText } from "../../experiments/engine/input/dumps/cluster_info.
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
 import { Arguments } from "../../experiments/demo/console/arguments.ts";
 import { CommandError } from "../../experiments/demo/console/types.ts";
-import { splitCommandLine } from "../../experiments/demo/console/words.ts";
 import { preStopLength } from "../../kubelet/portable.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
 import { openTrace } from "../../experiments/bench/input/trace.ts";
@@ -302,7 +301,7 @@ const texts: readonly Target[] = [
     textOf([" ", "a", "'a b'", '"a"', "'", '"', "\\", "#", "|", "\n", "-n", "-A", "--all", "--", "="]),
     (line) => {
       const forms = { namespace: { short: "-n", value: "<name>" }, all: { short: "-A" } };
-      const words = splitCommandLine(line);
+      const words = line.split(" ");
       ok(new Arguments(words, forms, { name: "a", code: 1 }).operands.length <= words.length);
     },
     [CommandError],

@@ -14,6 +14,7 @@ import {
   builtPageDirectory,
   builtSiteDirectory,
   pageDirectory,
+  workerEntry,
   workerPrelude,
 } from "../../cluster/host/addons/dashboard_page.ts";
 import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts";
@@ -89,13 +90,13 @@ async function build(root: string): Promise<string> {
   const pageLicences = await licencesOf(`${root}/${pageDirectory}`, pageImports);
   await write("vendor/LICENSES.txt", licences);
   await write(`${builtPageDirectory}.LICENSES.txt`, pageLicences);
-  const preludeEdges = edgesOf(await readGraph(root, [workerPrelude]), root);
-  const preludeLicences = await licencesOf(root, runtimeImports(settings, preludeEdges));
+  const workerEdges = edgesOf(await readGraph(root, [workerEntry, workerPrelude]), root);
+  const workerLicences = await licencesOf(root, runtimeImports(settings, workerEdges));
   const site = new Map(await buildSite());
   // A site is published without the package, so it carries the licences of everything that it bundles.
   site.set(
     "LICENSES.txt",
-    new Uint8Array(gzipSync([read("LICENSE"), licences, pageLicences, preludeLicences].join("\n\n"))),
+    new Uint8Array(gzipSync([read("LICENSE"), pageLicences, workerLicences].join("\n\n"))),
   );
   for (const [name, gzipped] of site) await write(`${builtSiteDirectory}/${name}.gz`, gzipped);
   // Fails if anything that is started would need a download.

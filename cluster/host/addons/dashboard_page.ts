@@ -3,7 +3,7 @@ import { isCompiled } from "../../../platform/program/mod.ts";
 import { downloadTimeoutMs, failedError, runWithTimeout } from "../../system/mod.ts";
 import { ownProgram } from "../../directory/mod.ts";
 import { must } from "../../../base/assert.ts";
-import { concatBytes, utf8 } from "../../../base/bytes.ts";
+import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { baseName } from "../../../base/paths.ts";
 
 /** The page is a separate Deno project, so that `up` does not download its dependencies, such as the editor. */
@@ -16,7 +16,7 @@ const entries = ["main.tsx", "census_worker.ts"];
 const styles = ["theme", "layout", "controls", "map", "stage", "demo"];
 
 /** The Web Worker that runs the simulator for the virtual demo. */
-const workerEntry = "experiments/demo/browser/worker.ts";
+export const workerEntry = "experiments/demo/browser/worker.ts";
 
 /** Safari cannot parse `using`, and `deno bundle` takes no target, so esbuild rewrites the bundles in place. */
 const lowerSyntaxArgs = [
@@ -67,7 +67,16 @@ export async function buildWorker(entry = workerEntry): Promise<PageFiles> {
   const prelude = await bundleForBrowser("the simulator", project, [workerPrelude]);
   const name = baseName(entry).replace(/\.ts$/, ".js");
   files.set(name, concatBytes([utf8('import"./prelude.js";'), must(files.get(name), "the entry has a bundle")]));
-  return await gzipped([...files, ...prelude]);
+  return await gzipped([...withZlibStandIn(files), ...prelude]);
+}
+
+/** The shell imports `node:zlib` for commands that the demo does not offer, and no browser could load that. */
+function withZlibStandIn(files: PageFiles): PageFiles {
+  const standIn = "export const constants = {}, gunzipSync = undefined, gzipSync = undefined;";
+  const rewritten = [...files].map(([name, bytes]) =>
+    [name, utf8(fromUtf8(bytes).replaceAll('from"node:zlib"', 'from"./zlib.js"'))] as const
+  );
+  return new Map([...rewritten, ["zlib.js", utf8(standIn)]]);
 }
 
 /** Returns the bundles by their names. @param project a directory with a deno.json */

@@ -195,7 +195,6 @@ consoleTest("what the console does not have is refused, and changes nothing", as
       "kubectl get pods -o jsonpath={.items}",
       "kubectl --context other delete deploy web",
       "kubectl delete deploy web --dry-run=client",
-      "kubectl delete deploy web | cat",
       "chaos run leader-kill",
       "chaos disk-full store-0",
       "chaos kill store-0",
@@ -204,7 +203,7 @@ consoleTest("what the console does not have is refused, and changes nothing", as
   ) {
     const { code, text } = await shell.run(line);
     ok(code !== 0, line);
-    match(text, /needs the installed version/, line);
+    match(text, /is not (available|modelled) in this console/, line);
   }
   shell.files.set("bad.yaml", "a: [");
   shell.files.set(

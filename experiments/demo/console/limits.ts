@@ -1,5 +1,5 @@
-/** The longest command line, in characters. */
-export const maxLineLength = 4_096;
+/** The longest command, in characters, with its here-documents. */
+export const maxLineLength = 100_000;
 /** A command prints at most this many lines and characters, and then says that the rest is left out. */
 export const maxOutputLines = 2_000;
 export const maxOutputLength = 200_000;

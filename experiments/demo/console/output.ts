@@ -1,27 +1,26 @@
 import { escapeForTerminal } from "../../../base/printable.ts";
 import { maxOutputLength, maxOutputLines } from "./limits.ts";
 
-/** Wraps `print` for one command, so that its output is bounded and has no control characters. */
-export function boundedPrinter(print: (text: string) => void): (text: string) => void {
+/** Wraps `write` for one stream of a command, so that its output is bounded and has no control characters. */
+export function boundedWriter(write: (text: string) => void): (text: string) => void {
   let linesLeft = maxOutputLines;
   let lengthLeft = maxOutputLength;
   let isCut = false;
   return (text) => {
-    if (isCut) return;
-    const lines: string[] = [];
-    for (const line of text.split("\n")) {
-      const escaped = escapeForTerminal(line);
+    if (isCut || text === "") return;
+    let kept = "";
+    for (const line of text.replaceAll("\r\n", "\n").split(/(?<=\n)/)) {
+      const escaped = line.replace(/[^\t\n]+/g, (part) => escapeForTerminal(part));
       isCut = linesLeft === 0 || escaped.length > lengthLeft;
       if (isCut) {
-        lines.push(
-          `The rest is left out: a command prints at most ${maxOutputLines} lines and ${maxOutputLength} characters here.`,
-        );
+        kept +=
+          `The rest is left out: a command prints at most ${maxOutputLines} lines and ${maxOutputLength} characters here.\n`;
         break;
       }
-      linesLeft--;
+      if (line.endsWith("\n")) linesLeft--;
       lengthLeft -= escaped.length;
-      lines.push(escaped);
+      kept += escaped;
     }
-    print(lines.join("\n"));
+    write(kept);
   };
 }

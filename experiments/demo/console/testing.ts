@@ -1,6 +1,7 @@
 import { ClusterView } from "../../engine/driver/cluster_view.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
-import { runCommand } from "./mod.ts";
+import type { Model } from "../model/types.ts";
+import { Terminal } from "./mod.ts";
 
 export interface Outcome {
   readonly code: number;
@@ -12,17 +13,18 @@ export class TestConsole implements Disposable {
   readonly subject: Subject;
   readonly view: ClusterView;
   readonly files = new Map<string, string>();
+  readonly terminal: Terminal;
 
-  constructor(subject: Subject) {
+  constructor(subject: Subject, model?: Model) {
     this.subject = subject;
     this.view = new ClusterView(subject);
+    this.terminal = new Terminal({ subject, view: this.view, model }, this.files);
   }
 
   async run(line: string, signal = new AbortController().signal): Promise<Outcome> {
-    const lines: string[] = [];
-    const { subject, view, files } = this;
-    const code = await runCommand(line, { subject, view, files, signal, print: (text) => lines.push(text) });
-    return { code, text: lines.join("\n") };
+    let text = "";
+    const code = await this.terminal.run(line, { signal, write: (more) => text += more });
+    return { code, text: text.replace(/\n$/, "") };
   }
 
   /** Returns the output of a command. @throws Error if it fails */

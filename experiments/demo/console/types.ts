@@ -1,18 +1,48 @@
 import type { ClusterView } from "../../engine/driver/cluster_view.ts";
 import type { ContainerTimes } from "../../engine/file/types.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
+import type { Model } from "../model/types.ts";
+import type { Process, Streams } from "../shell/types.ts";
 
-export interface ConsoleContext {
+/** The cluster to which a terminal is connected. */
+export interface ConsoleTarget {
   readonly subject: Subject;
   readonly view: ClusterView;
-  /** The texts of the manifests that `-f` can name. */
-  readonly files: ReadonlyMap<string, string>;
   /** The times of the simulated containers that `apply` creates. The default is that of an experiment file. */
   readonly containers?: ContainerTimes;
+  /** The containers and their network. Only the page's cluster has them. */
+  readonly model?: Model | undefined;
+}
+
+/** Everything that one run of kubectl or chaos can use. */
+export interface ConsoleContext extends ConsoleTarget {
+  /** The command's process, with its raw streams, its directory and the terminal's file system. */
+  readonly process: Process;
+  /** The texts of the terminal's files. `get` and `has` take any path, and the keys are relative where possible. */
+  readonly files: ReadonlyMap<string, string>;
+  /** The settings that `kubectl config` changes, which last as long as the terminal. */
+  readonly kubeconfig: { namespace?: string };
+  readonly stdin: string;
   /** Ends the command, as Ctrl-C does. */
   readonly signal: AbortSignal;
-  /** Gets one or more whole lines of standard output or standard error, without the last line break. */
+  /** Prints one or more whole lines on standard output. The text lacks the last line break. */
   print(text: string): void;
+  /** Does the same on standard error. */
+  printError(text: string): void;
+  /** Prints the text on standard output as it is. */
+  write(text: string): void;
+  /** Sends the lines that are typed from now on to a shell in a container, until that has ended. */
+  enter(shell: RemoteShell): void;
+}
+
+export interface RemoteShell {
+  /** The terminal reads this again after each line. */
+  readonly prompt: string;
+  /** Whether the shell or its container has ended. A line that is only `exit` ends it in any case. */
+  readonly hasExited?: boolean;
+  run(line: string, streams: Streams): Promise<number>;
+  /** The terminal calls this once, when the shell has ended. */
+  close(streams: Streams): void | Promise<void>;
 }
 
 /** Ends a command. The message is printed as it is. */

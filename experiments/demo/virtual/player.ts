@@ -172,14 +172,14 @@ export class Player {
     const { post } = this.#deps;
     const session = this.#session;
     if (session === null) return;
-    const { script, files, atMs, terminal } = session;
+    const { script, files, atMs, terminal, prompt } = session;
     const state = [script, ...files.values()];
     if (state.length !== this.#posted.length || state.some((each, i) => each !== this.#posted[i])) {
       this.#posted = state;
       post({ kind: "script", script, files: [...files] });
     }
     this.#endMs = Math.max(this.#endMs, atMs);
-    const player = { atMs, endMs: this.#endMs, isPaused: this.#isPaused, speed: this.#speed, terminal };
+    const player = { atMs, endMs: this.#endMs, isPaused: this.#isPaused, speed: this.#speed, terminal, prompt };
     post({ kind: "view", plane: session.view(), player });
   }
 }

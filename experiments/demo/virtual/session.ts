@@ -12,9 +12,10 @@ import type { ControlPlaneView } from "../../../addons/dashboard/types.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { describeFaults } from "../../../cluster/host/faults/mod.ts";
 import { CliError } from "../../../cluster/system/portable.ts";
+import { installTripwires } from "../../../platform/sim/portable.ts";
 import { StepRunner } from "../../engine/driver/steps.ts";
 import { type VirtualSubject, virtualSubject } from "../../engine/subjects/virtual.ts";
-import type { runCommand } from "../console/mod.ts";
+import type { Terminal } from "../console/mod.ts";
 import type { SitePlan } from "../plan.ts";
 import { Story } from "../story.ts";
 import type { StoryRecorder } from "../story_traffic.ts";
@@ -32,7 +33,7 @@ const snapshotEntries = 1_000;
 const maxTerminalEntries = 30;
 /** The account lists only the commands that can change the cluster. */
 const actingCommand =
-  /^\s*(kubectl\s.*\b(apply|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
+  /^\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
 
 export class Session {
   readonly subject: VirtualSubject;
@@ -47,6 +48,7 @@ export class Session {
   /** How many of the script's actions have been carried out. */
   #doneCount = 0;
   #interrupt = new AbortController();
+  #console: Terminal | undefined;
 
   private constructor(plan: SitePlan, script: Script, subject: VirtualSubject, recorder?: StoryRecorder) {
     this.#plan = plan;
@@ -96,6 +98,10 @@ export class Session {
     return this.story.isHeld || this.story.narrator.incident !== null || this.isCommandRunning;
   }
 
+  get prompt(): string {
+    return this.#console?.prompt ?? "$";
+  }
+
   get isCommandRunning(): boolean {
     return this.terminal.some(({ exitCode }) => exitCode === null);
   }
@@ -106,16 +112,22 @@ export class Session {
     for (;;) {
       const next = this.script.actions[this.#doneCount];
       const stopMs = Math.min(Math.ceil(untilMs), next?.atMs ?? Infinity, scriptLimits.atMs);
-      if (await world.runUntil(isOver, this.#originMs + stopMs)) {
+      if (await this.#runUntil(isOver, stopMs)) {
         const wholeMs = Math.min(stopMs, Math.ceil(world.nowMs - this.#originMs));
-        return void await world.runUntil(() => false, this.#originMs + wholeMs);
+        return void await this.#runUntil(() => false, wholeMs);
       }
       if (next === undefined || next.atMs > stopMs) return;
       // Code is loaded while the world stands still, since the time that it takes is not the same in each run.
-      const run = next.kind === "command" ? (await import("../console/mod.ts")).runCommand : undefined;
+      const loaded = next.kind === "command" ? (await import("../console/mod.ts")).Terminal : undefined;
       const id = ++this.#doneCount;
-      world.schedule(0, () => this.#perform(next, id, run));
+      world.schedule(0, () => this.#perform(next, id, loaded));
     }
+  }
+
+  async #runUntil(isOver: () => boolean, atMs: number): Promise<boolean> {
+    // The shell reads the global clock, which must then be the simulation's.
+    using _tripwires = installTripwires();
+    return await this.subject.world.runUntil(isOver, this.#originMs + atMs);
   }
 
   /** Adds an action for the next millisecond, in the place of those that the script had planned. @throws RangeError */
@@ -129,29 +141,31 @@ export class Session {
     this.script = { ...this.script, actions: [...this.script.actions.slice(0, this.#doneCount), timed] };
   }
 
-  #perform(action: TimedAction, id: number, run: typeof runCommand | undefined): void {
+  #perform(action: TimedAction, id: number, LoadedTerminal: typeof Terminal | undefined): void {
     if (action.kind === "file") this.files.set(action.name, action.text);
-    if (action.kind === "command" && run !== undefined) void this.#runCommand(action.line, id, run);
+    if (action.kind === "command" && LoadedTerminal !== undefined) {
+      const target = { subject: this.subject, view: this.story.view, containers: this.#plan.containers };
+      void this.#runCommand(action.line, id, this.#console ??= new LoadedTerminal(target, this.files));
+    }
     if (action.kind === "interrupt") {
       this.#interrupt.abort();
       this.#interrupt = new AbortController();
     }
   }
 
-  async #runCommand(line: string, id: number, run: typeof runCommand): Promise<void> {
-    const { subject, story: { view, narrator }, files } = this;
+  async #runCommand(line: string, id: number, terminal: Terminal): Promise<void> {
+    const { subject, story: { narrator } } = this;
     const change = (changed: (entry: TerminalEntry) => Partial<TerminalEntry>) => {
       this.terminal = this.terminal.map((each) => each.id === id ? { ...each, ...changed(each) } : each);
     };
-    const print = (text: string) => change(({ output }) => ({ output: `${output}${text}\n` }));
+    const write = (text: string) => change(({ output }) => ({ output: output + text }));
     this.terminal = [...this.terminal.slice(1 - maxTerminalEntries), { id, line, output: "", exitCode: null }];
     if (actingCommand.test(line)) {
       narrator.say(subject.platform.clock.monotonic(), { sentence: "command", values: [line], tone: "plain" });
       narrator.disturb(subject.platform.clock.monotonic());
     }
-    const context = { subject, view, files, print, containers: this.#plan.containers, signal: this.#interrupt.signal };
-    const exitCode = await run(line, context).catch((error) => {
-      print(errorMessage(error));
+    const exitCode = await terminal.run(line, { write, signal: this.#interrupt.signal }).catch((error) => {
+      write(`${errorMessage(error)}\n`);
       return 1;
     });
     change(() => ({ exitCode }));

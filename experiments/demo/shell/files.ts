@@ -1,0 +1,104 @@
+/** The file system as one run of just-bash sees it: a host's files, devices for output, and the commands in /bin. */
+import { type FileContent, type FsStat, InMemoryFs } from "just-bash";
+import { fromLatin1, fromUtf8 } from "../../../base/bytes.ts";
+import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
+import { maxBytes } from "./limits.ts";
+import type { FileSystem, Host, Streams } from "./types.ts";
+
+/** These files pass their text to the streams at once, whereas just-bash returns other output when a script ends. */
+export const outputDevices = { 1: "/dev/.stdout", 2: "/dev/.stderr" } as const;
+
+export function newFileSystem(
+  platform: Host["platform"],
+  files: Readonly<Record<string, FileContent>> = {},
+): InMemoryFs {
+  serveAmbientFrom(platform);
+  return new InMemoryFs(files, { maxTotalBytes: maxBytes });
+}
+
+/** Returns the name of a program in one of the system's directories, and any other text unchanged. */
+export function withoutSystemDirectory(path: string): string {
+  return path.replace(/^(\/usr(\/local)?)?\/s?bin\/(?=[^/]+$)/, "");
+}
+
+const commandStat: FsStat = {
+  isFile: true,
+  isDirectory: false,
+  isSymbolicLink: false,
+  mode: 0o755,
+  size: 0,
+  mtime: new Date(0),
+};
+
+const errorTexts: Readonly<Record<string, string>> = {
+  ENOENT: "No such file or directory",
+  EROFS: "Read-only file system",
+  EACCES: "Permission denied",
+  EISDIR: "Is a directory",
+  ENOTDIR: "Not a directory",
+  ENOSPC: "No space left on device",
+};
+
+/** Replaces the errors of a file system, such as `EROFS: read-only, open '/a'`, by the C library's words. */
+export function withSystemErrorTexts(text: string): string {
+  return text.replace(/\b(E[A-Z]{4,6}): [^\n]*/g, (whole, code: string) => errorTexts[code] ?? whole);
+}
+
+export function shellFiles(files: FileSystem, streams: Streams, isCommand: (name: string) => boolean): FileSystem {
+  const devices = new Map<string, (text: string) => void>([
+    [outputDevices[1], (text) => streams.stdout(text)],
+    [outputDevices[2], (text) => streams.stderr(text)],
+    ["/dev/null", () => {}],
+  ]);
+  const isBuiltIn = (path: string) => devices.has(path) || isCommand(/^(?:\/usr)?\/bin\/(.+)/.exec(path)?.[1] ?? "");
+
+  // The in-memory file system would create a missing directory.
+  const requireDirectoryOf = (path: string) => files.stat(files.resolvePath(path, ".."));
+
+  function writer(method: "writeFile" | "appendFile"): FileSystem["writeFile"] {
+    return async (path, content, options) => {
+      const device = devices.get(path);
+      if (device === undefined) {
+        await requireDirectoryOf(path);
+        return await files[method](path, content, options);
+      }
+      if (content.length === 0) return;
+      if (typeof content !== "string") return device(fromUtf8(content));
+      device(options === "binary" ? decodeBytes(content) : content);
+    };
+  }
+
+  // The optional methods are left out. With some, just-bash would fill /bin, /dev and /proc with files of its own.
+  return {
+    writeFile: writer("writeFile"),
+    appendFile: writer("appendFile"),
+    exists: async (path) => isBuiltIn(path) || await files.exists(path),
+    stat: async (path) => isBuiltIn(path) ? commandStat : await files.stat(path),
+    readFile: async (path, options) => devices.has(path) ? "" : await files.readFile(path, options),
+    readFileBuffer: async (path) => devices.has(path) ? new Uint8Array() : await files.readFileBuffer(path),
+    cp: (from, to, options) => requireDirectoryOf(to).then(() => files.cp(from, to, options)),
+    mv: (from, to) => requireDirectoryOf(to).then(() => files.mv(from, to)),
+    chmod: files.chmod.bind(files),
+    getAllPaths: files.getAllPaths.bind(files),
+    link: files.link.bind(files),
+    lstat: files.lstat.bind(files),
+    mkdir: files.mkdir.bind(files),
+    readdir: files.readdir.bind(files),
+    readlink: files.readlink.bind(files),
+    realpath: files.realpath.bind(files),
+    resolvePath: files.resolvePath.bind(files),
+    rm: files.rm.bind(files),
+    symlink: files.symlink.bind(files),
+    utimes: files.utimes.bind(files),
+  };
+}
+
+/** Decodes one of just-bash's strings of bytes. Some of its commands pass text as such, which is returned unchanged. */
+export function decodeBytes(bytes: string): string {
+  if (/[\u0100-\uffff]/.test(bytes)) return bytes;
+  try {
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(fromLatin1(bytes));
+  } catch {
+    return bytes;
+  }
+}

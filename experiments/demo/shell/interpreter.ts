@@ -1,0 +1,284 @@
+/** Runs one script in just-bash, and passes the commands that just-bash does not run itself to the host. */
+import { Bash, type CommandName, type ExecResult, type ResolvedCommandContext as CommandContext } from "just-bash";
+import { must } from "../../../base/assert.ts";
+import { errorMessage } from "../../../base/errors.ts";
+import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
+import { decodeBytes, shellFiles, withSystemErrorTexts } from "./files.ts";
+import { maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
+import { notModelledCode, type Run } from "./programs.ts";
+import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
+import { builtIns, unsupportedSyntax } from "./support.ts";
+import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
+import type { Dialect, FileSystem, Process } from "./types.ts";
+
+/** An interactive shell keeps this from one line to the next. */
+export interface ShellState {
+  /** These include the exported variables, and the aliases. */
+  readonly variables: Readonly<Record<string, string>>;
+  readonly exported: Readonly<Record<string, string>>;
+  readonly functions: ReadonlyMap<string, FunctionDefinition>;
+  readonly cwd: string;
+}
+
+/** The use of resources by one command and all its descendants. */
+export interface Usage {
+  second: number;
+  commandsInSecond: number;
+  backgroundJobs: number;
+}
+
+export interface InterpreterOptions {
+  /** The shell's own process. The state replaces its environment and its directory. */
+  readonly process: Process;
+  readonly dialect: Dialect;
+  readonly state: ShellState;
+  /** The utilities that just-bash runs, and the names of those that `run` takes over or adds. */
+  readonly utilities: readonly CommandName[];
+  readonly programNames: readonly string[];
+  readonly run: Run;
+  readonly usage: Usage;
+  /** The arguments of a `set` that runs first. */
+  readonly settings?: readonly string[];
+  readonly execsLast?: boolean;
+}
+
+const saveCommand = "__save";
+const interruptedCode = 130;
+/** A script that passes a limit of just-bash ends with this code. */
+const limitExceededCode = 126;
+const aliasPrefix = "BASH_ALIAS_";
+
+/** A script may run for days, so its rate is limited instead of its totals. A finite time would set a real timer. */
+const executionLimits = {
+  maxCommandCount: Infinity,
+  maxLoopIterations: 1_000_000,
+  maxWorkUnits: Infinity,
+  maxInputBytes: Infinity,
+  maxExecutionTimeMs: Infinity,
+  maxExtensionCleanupTimeMs: Infinity,
+  maxStringLength: maxBytes,
+};
+
+/** These words of just-bash mean that it lacks something, which the real utility may well have. */
+const unsupportedUse = /(invalid|unrecognized|unknown) (option|predicate|command)|not (supported|implemented)/i;
+
+export class Interpreter {
+  /** The state after the last statement. It is absent if the script ended earlier. */
+  finalState: ShellState | undefined;
+  /** Whether the script ended by `exit` or `exec`. */
+  hasExited = false;
+  readonly #options: InterpreterOptions;
+  readonly #process: Process;
+  readonly #stop = new AbortController();
+  readonly #files: FileSystem;
+  readonly #functions: Map<string, FunctionDefinition>;
+  readonly #rewriter = new Rewriter((name) => this.#isInterpreted(name));
+  readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
+  readonly #jobs = new Set<Promise<unknown>>();
+  #mayExit = false;
+  /** For how long the commands in a pipe or a function have slept since a command outside them ran. */
+  #sleptMs = 0;
+
+  constructor(options: InterpreterOptions) {
+    const { process, state, utilities, programNames } = options;
+    const { spawns, jobs } = this.#rewriter;
+    this.#options = options;
+    this.#process = { ...process, signal: AbortSignal.any([process.signal, this.#stop.signal]) };
+    this.#functions = new Map(state.functions);
+    const commands = this.#commands = new Map<
+      string,
+      (args: string[], context: CommandContext) => Promise<ExecResult>
+    >();
+    for (const name of utilities) commands.set(name, (args, context) => this.#runUtility(name, args, context));
+    // The text of `eval` and `source` is not rewritten, so it calls programs by their names.
+    for (const name of programNames) commands.set(name, (args, context) => this.#spawn([name, ...args], context));
+    commands.set(
+      internalCommands.spawn,
+      ([index, ...argv], context) => this.#spawn(argv, context, spawns[Number(index)]),
+    );
+    commands.set(internalCommands.background, async ([index], context) => {
+      this.#startJob(must(jobs[Number(index)], "the rewriter has recorded the job"), context);
+      return silent(0);
+    });
+    commands.set(internalCommands.wait, () => Promise.all(this.#jobs).then(() => silent(0)));
+    commands.set(saveCommand, async (_args, context) => {
+      this.finalState = this.#stateOf(context);
+      return silent(Number(context.env.get("?") ?? 0));
+    });
+    this.#files = shellFiles(process.host.files, process, (name) => commands.has(name) || /^(un)?alias$/.test(name));
+  }
+
+  /** Runs a script to its end, and resolves to its exit code. Call it once. */
+  async run(source: string | BackgroundJob): Promise<number> {
+    const { process, state, utilities } = this.#options;
+    serveAmbientFrom(process.host.platform);
+    const bash = new Bash({
+      fs: this.#files,
+      cwd: state.cwd,
+      env: state.exported,
+      commands: [...utilities, "alias", "unalias"],
+      customCommands: [...this.#commands].map(([name, execute]) => ({ name, execute })),
+      coverage: { hit: (feature) => feature.startsWith("bash:cmd:") && this.#countCommand() },
+      executionLimits,
+      // This option would replace the globals of the whole simulator while a script runs.
+      defenseInDepth: false,
+    });
+    let isFirst = true;
+    bash.registerTransformPlugin({
+      name: "sauropod",
+      transform: ({ ast }) => {
+        // Later scripts are the commands of utilities such as xargs, which collect the output.
+        if (!isFirst) return { ast };
+        isFirst = false;
+        return { ast: typeof source === "string" ? this.#prepare({ script: ast }) : this.#prepare(source) };
+      },
+    });
+    const options = { env: state.variables, stdin: process.stdin, rawScript: true, signal: this.#process.signal };
+    const result = await bash.exec(typeof source === "string" ? source : ":", options).catch((error) => ({
+      ...silent(1),
+      stderr: `${process.name}: ${withSystemErrorTexts(errorMessage(error))}\n`,
+    }));
+    if (process.signal.aborted) return interruptedCode;
+    if (this.#stop.signal.aborted) return notModelledCode;
+    if (result.stdout !== "") process.stdout(result.stdout);
+    if (result.exitCode === limitExceededCode && this.finalState === undefined) {
+      process.notModelled("a script of this size");
+    }
+    if (result.stderr !== "") process.stderr(result.stderr.replace(/^bash:/gm, () => `${process.name}:`));
+    this.hasExited = this.#mayExit && this.finalState === undefined;
+    return result.exitCode;
+  }
+
+  #prepare({ script: own, ...routing }: Partial<BackgroundJob> & { readonly script: Script }): Script {
+    const { dialect, settings, execsLast = false } = this.#options;
+    const inherited = [...this.#functions.values()].map(statementOf);
+    const script: Script = structuredClone({ ...own, statements: [...inherited, ...own.statements] });
+    for (const node of nodesOf(script)) {
+      if (node.type === "FunctionDef") this.#functions.set(node.name, structuredClone(node));
+      if (node.type !== "SimpleCommand") continue;
+      const name = literalOf(node.name) ?? "";
+      this.#mayExit ||= name === "exit" || name === "exec";
+      // An alias of plain words is expanded here, so that its program can print while it runs.
+      const alias = this.#options.state.variables[aliasPrefix + name] ?? "";
+      const [first, ...rest] = /^[\w =./-]+$/.test(alias) ? alias.trim().split(/ +/).map(wordOf) : [];
+      if (first !== undefined) Object.assign(node, { name: first, args: [...rest, ...node.args] });
+      else if (alias !== "") this.#giveUp("an alias that is more than a list of words");
+    }
+    const unsupported = unsupportedSyntax(script, dialect);
+    if (unsupported !== undefined) this.#giveUp(unsupported);
+    this.#rewriter.rewrite(script, { ...routing, execsLast });
+    if (settings !== undefined) script.statements.unshift(statementOf(commandOf("set", ...settings.map(wordOf))));
+    script.statements.push(statementOf(commandOf(saveCommand)));
+    return script;
+  }
+
+  #isInterpreted(name: string): boolean {
+    if (builtIns.has(name) || this.#functions.has(name)) return true;
+    return this.#commands.has(name) && !this.#options.programNames.includes(name);
+  }
+
+  #giveUp(what: string): void {
+    if (!this.#stop.signal.aborted) this.#process.notModelled(what);
+    this.#stop.abort();
+  }
+
+  #countCommand(): void {
+    const { usage } = this.#options;
+    const second = Math.floor(this.#process.host.platform.clock.monotonic() / 1_000);
+    usage.commandsInSecond = second === usage.second ? usage.commandsInSecond + 1 : 1;
+    usage.second = second;
+    if (usage.commandsInSecond > maxCommandsPerSecond) {
+      this.#giveUp(
+        `a script that runs more than ${maxCommandsPerSecond} commands in a second, as a loop without sleep does`,
+      );
+    }
+  }
+
+  #stateOf({ env, exportedEnv, cwd }: CommandContext): ShellState {
+    const exported = { ...exportedEnv };
+    // Only just-bash exports this before the first `cd`.
+    if (exported["OLDPWD"] === exported["PWD"]) delete exported["OLDPWD"];
+    return { variables: Object.fromEntries(env), exported, cwd, functions: new Map(this.#functions) };
+  }
+
+  async #runUtility(name: string, args: string[], context: CommandContext): Promise<ExecResult> {
+    const original = must(context.origCommand, "just-bash has the utility");
+    if (name === "echo" && this.#options.dialect === "dash") {
+      // The echo of dash always expands escapes, and has only the option -n.
+      return await original(args[0] === "-n" ? ["-ne", args.slice(1).join(" ")] : ["-ne", `${args.join(" ")}\n`]);
+    }
+    // The library would use the time zone of the visitor's machine.
+    const result = await original(name === "date" && !context.env.has("TZ") ? ["-u", ...args] : args);
+    if (name !== "xargs" && unsupportedUse.test(result.stderr)) {
+      this.#process.notModelled(`the command ${[name, ...args].join(" ")}`);
+      return silent(notModelledCode);
+    }
+    return { ...result, stderr: withSystemErrorTexts(result.stderr) };
+  }
+
+  #startJob(job: BackgroundJob, context: CommandContext): void {
+    const { dialect, utilities, programNames, run, usage } = this.#options;
+    if (usage.backgroundJobs >= maxBackgroundJobs) {
+      return this.#giveUp(`a script with more than ${maxBackgroundJobs} background jobs`);
+    }
+    usage.backgroundJobs++;
+    const process = { ...this.#process, stdin: "", isInit: false };
+    const state = this.#stateOf(context);
+    const running = new Interpreter({ process, state, dialect, utilities, programNames, run, usage }).run(job)
+      .finally(() => {
+        usage.backgroundJobs--;
+        this.#jobs.delete(running);
+      });
+    this.#jobs.add(running);
+  }
+
+  async #spawn([name, ...args]: readonly string[], context: CommandContext, spawn?: Spawn): Promise<ExecResult> {
+    if (name === undefined) return silent(0);
+    const process = this.#process;
+    const { timers, clock } = process.host.platform;
+    const reportDelay = () =>
+      process.notModelled("output that passes through a pipe, a function or a file before its command has ended");
+    const held = { 1: "", 2: "" };
+    let delay: { cancel(): void } | undefined;
+    let written = Promise.resolve();
+    const write = (fd: 1 | 2, text: string): void => {
+      const path = spawn?.outputs[fd];
+      if (path !== undefined) {
+        written = written.then(() => this.#files.appendFile(path, text)).catch(() => this.#giveUp("a full disk"));
+      } else if (held[fd].length > maxBytes) this.#giveUp(`more than ${maxBytes} bytes in a pipe`);
+      else {
+        held[fd] += text;
+        delay ??= timers.schedule(maxOutputDelayMs, reportDelay);
+      }
+    };
+    const startedAtMs = clock.monotonic();
+    const isHeldSleep = name === "sleep" && spawn?.outputs[1] === undefined;
+    if (isHeldSleep && this.#sleptMs <= maxOutputDelayMs) {
+      delay = timers.schedule(maxOutputDelayMs - this.#sleptMs, reportDelay);
+    }
+    try {
+      const exitCode = await this.#options.run({
+        ...process,
+        name,
+        args,
+        env: this.#stateOf(context).exported,
+        cwd: context.cwd,
+        stdin: decodeBytes(String(context.stdin)),
+        isInit: process.isInit && spawn?.replacesShell === true,
+        stdout: (text) => write(1, text),
+        stderr: (text) => write(2, text),
+      });
+      await written;
+      // Few programs read their input, and a loop over `read` must keep the rest of it.
+      return { stdout: held[1], stderr: held[2], exitCode, stdoutKind: "text", internalStdinConsumed: 0 };
+    } finally {
+      delay?.cancel();
+      if (isHeldSleep) this.#sleptMs += clock.monotonic() - startedAtMs;
+      else if (spawn?.outputs[1] !== undefined) this.#sleptMs = 0;
+    }
+  }
+}
+
+function silent(exitCode: number): ExecResult {
+  return { stdout: "", stderr: "", exitCode };
+}

@@ -1,0 +1,47 @@
+import assert from "node:assert/strict";
+import { typeLines } from "./testing.ts";
+import type { Program } from "./types.ts";
+
+const watch: Program = async ({ stdout, host, signal }) => {
+  stdout("seen\n");
+  await host.platform.timers.sleep(3_600_000, signal);
+  return 0;
+};
+
+Deno.test("a script that never ends prints as it goes, or reports that it cannot", async () => {
+  const loop = "while true; do echo é; sleep 25; done";
+  const printing = [
+    [loop, "é\né\né\n"],
+    [`sh -c '${loop}'`, "é\né\né\n"],
+    [`${loop} >/work/log 2>&1 & sleep 1; tail -f log`, "é\né\né\n"],
+    [`printf '#!/bin/sh\\n${loop}' >run; chmod +x run; ./run`, "é\né\né\n"],
+    ["watch", "seen\n"],
+    ["w", "seen\n"],
+    ["watch >/dev/null", ""],
+  ] as const;
+  for (const [line, stdout] of printing) {
+    const outcome = await typeLines(["alias w='watch -w'", line], { programs: { watch } });
+    assert.deepEqual(outcome, { code: null, stdout, stderr: "", notModelled: [] }, line);
+  }
+  for (const line of [`${loop} | cat`, `f() { ${loop}; }; f`, "watch | grep seen", "eval watch"]) {
+    assert.match((await typeLines([line], { programs: { watch } })).notModelled.join(), /through a pipe/, line);
+  }
+});
+
+Deno.test("what the shell lacks is reported, even where errors are discarded", async () => {
+  const lines = [
+    ...["while :; do :; done", "f() { f & f & }; f; sleep 1", "echo 'sh a' >a; sh a", "f() { f; }; f"],
+    ...["trap : TERM", "curl example.org", "ls -Z", "time ls", "echo $$", "a=(1)"],
+  ];
+  for (const line of lines) {
+    const { code, notModelled } = await typeLines([`{ ${line}; } 2>/dev/null`]);
+    assert.ok(notModelled.length > 0 && code !== null, line);
+  }
+});
+
+Deno.test("dates and random numbers are those of the simulation", async () => {
+  const lines = ["date; sleep 5; timeout 2 sleep 9; echo $?; date +%T; echo $RANDOM"];
+  const { stdout } = await typeLines(lines);
+  assert.match(stdout, /^Thu Jan {2}1 00:00:00 UTC 2026\n124\n00:00:07\n\d+\n$/);
+  assert.equal((await typeLines(lines)).stdout, stdout);
+});

@@ -1,0 +1,61 @@
+/** Lists what the shell runs. Everything else is reported as not modelled. */
+import type { CommandName } from "just-bash";
+import { literalOf, nodesOf, type Script, type SyntaxNode } from "./syntax.ts";
+import type { Dialect } from "./types.ts";
+
+/** The utilities of just-bash that BusyBox and Debian both have. */
+// deno-fmt-ignore
+export const utilities: readonly CommandName[] = [
+  "awk", "base64", "basename", "cat", "chmod", "cp", "cut", "date", "dirname", "echo", "egrep", "expr", "false",
+  "fgrep", "find", "grep", "head", "ln", "ls", "mkdir", "mv", "printf", "pwd", "readlink", "rm", "rmdir", "sed", "seq",
+  "sort", "tac", "tail", "tee", "touch", "tr", "true", "uniq", "wc", "xargs",
+];
+
+/** A workstation has these as well. */
+export const workstationUtilities: readonly CommandName[] = ["jq"];
+
+// deno-fmt-ignore
+export const builtIns: ReadonlySet<string> = new Set([
+  ".", ":", "[", "alias", "break", "cd", "continue", "eval", "exit", "export", "let", "local", "read", "return", "set",
+  "shift", "source", "test", "unalias", "unset",
+]);
+
+/** Real shells have these built in, so no host lacks them. */
+// deno-fmt-ignore
+export const otherBuiltIns: ReadonlySet<string> = new Set([
+  "bg", "builtin", "command", "complete", "declare", "fg", "getopts", "hash", "history", "jobs", "kill", "readonly",
+  "shopt", "trap", "type", "ulimit", "umask",
+]);
+
+/** Returns what a script has that would not run as in the real shell. */
+export function unsupportedSyntax(script: Script, dialect: Dialect): string | undefined {
+  return nodesOf(script).values().map((node) => unsupported(node, dialect)).find((each) => each !== undefined);
+}
+
+function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
+  switch (node.type) {
+    case "Pipeline":
+      return node.timed ? "the keyword time" : undefined;
+    case "ParameterExpansion":
+      if (["$", "!", "PPID", "UID"].includes(node.parameter)) return `the variable $${node.parameter}`;
+      return dialect === "dash" && node.parameter === "RANDOM" ? "$RANDOM in Debian's sh" : undefined;
+    case "SimpleCommand": {
+      const name = literalOf(node.name) ?? "";
+      if (node.assignments.some(({ array }) => array !== null)) return "an array of the shell";
+      if (dialect === "dash" && ["source", "let"].includes(name)) return `${name} in Debian's sh`;
+      return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;
+    }
+    case "Redirection":
+      if (dialect === "dash" && node.operator.startsWith("&")) return `${node.operator} in Debian's sh`;
+      return dialect !== "bash" && node.operator === "<<<" ? "<<< in sh" : undefined;
+    case "ConditionalCommand":
+      return dialect === "dash" ? "[[ in Debian's sh" : undefined;
+    case "BraceExpansion":
+    case "CStyleFor":
+    case "ArithmeticCommand":
+    case "ProcessSubstitution":
+      return dialect === "bash" ? undefined : "bash's own syntax, such as {1..3} or ((i++)), in sh";
+    default:
+      return undefined;
+  }
+}
