@@ -44,23 +44,35 @@ export function withSystemErrorTexts(text: string): string {
   return text.replace(/\b(E[A-Z]{4,6}): [^\n]*/g, (whole, code: string) => errorTexts[code] ?? whole);
 }
 
-export function shellFiles(files: FileSystem, streams: Streams, isCommand: (name: string) => boolean): FileSystem {
+interface FileHooks extends Pick<Streams, "stdout" | "stderr"> {
+  isCommand(name: string): boolean;
+  /** The target of a redirection could not be created. */
+  onFailedOpen(): void;
+}
+
+export function shellFiles(files: FileSystem, { stdout, stderr, isCommand, onFailedOpen }: FileHooks): FileSystem {
   const devices = new Map<string, (text: string) => void>([
-    [outputDevices[1], (text) => streams.stdout(text)],
-    [outputDevices[2], (text) => streams.stderr(text)],
+    [outputDevices[1], stdout],
+    [outputDevices[2], stderr],
     ["/dev/null", () => {}],
   ]);
   const isBuiltIn = (path: string) => devices.has(path) || isCommand(/^(?:\/usr)?\/bin\/(.+)/.exec(path)?.[1] ?? "");
 
   // The in-memory file system would create a missing directory.
-  const requireDirectoryOf = (path: string) => files.stat(files.resolvePath(path, ".."));
+  const requireDirectoryOf = (path: string) =>
+    files.stat(files.resolvePath(path, "..")).catch((cause) => {
+      throw new Error(`ENOENT: no such directory, open '${path}'`, { cause });
+    });
 
   function writer(method: "writeFile" | "appendFile"): FileSystem["writeFile"] {
     return async (path, content, options) => {
       const device = devices.get(path);
       if (device === undefined) {
-        await requireDirectoryOf(path);
-        return await files[method](path, content, options);
+        return await requireDirectoryOf(path).then(() => files[method](path, content, options)).catch((error) => {
+          // A redirection opens its file by writing no bytes to it.
+          if (content === "" && options === "binary") onFailedOpen();
+          throw error;
+        });
       }
       if (content.length === 0) return;
       if (typeof content !== "string") return device(fromUtf8(content));

@@ -10,6 +10,7 @@ import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./re
 import { builtIns, unsupportedSyntax } from "./support.ts";
 import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
 import type { Dialect, FileSystem, Process } from "./types.ts";
+import { runUtility, silent } from "./utilities.ts";
 
 /** An interactive shell keeps this from one line to the next. */
 export interface ShellState {
@@ -43,6 +44,7 @@ export interface InterpreterOptions {
 }
 
 const saveCommand = "__save";
+const statusCommand = "__status";
 const interruptedCode = 130;
 /** A script that passes a limit of just-bash ends with this code. */
 const limitExceededCode = 126;
@@ -59,9 +61,6 @@ const executionLimits = {
   maxStringLength: maxBytes,
 };
 
-/** These words of just-bash mean that it lacks something, which the real utility may well have. */
-const unsupportedUse = /(invalid|unrecognized|unknown) (option|predicate|command)|not (supported|implemented)/i;
-
 export class Interpreter {
   /** The state after the last statement. It is absent if the script ended earlier. */
   finalState: ShellState | undefined;
@@ -76,6 +75,7 @@ export class Interpreter {
   readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
   readonly #jobs = new Set<Promise<unknown>>();
   #mayExit = false;
+  #isOneCommand = false;
   /** For how long the commands in a pipe or a function have slept since a command outside them ran. */
   #sleptMs = 0;
 
@@ -89,7 +89,9 @@ export class Interpreter {
       string,
       (args: string[], context: CommandContext) => Promise<ExecResult>
     >();
-    for (const name of utilities) commands.set(name, (args, context) => this.#runUtility(name, args, context));
+    for (const name of utilities) {
+      commands.set(name, (args, context) => runUtility({ ...process, name, args }, options.dialect, context));
+    }
     // The text of `eval` and `source` is not rewritten, so it calls programs by their names.
     for (const name of programNames) commands.set(name, (args, context) => this.#spawn([name, ...args], context));
     commands.set(
@@ -101,11 +103,17 @@ export class Interpreter {
       return silent(0);
     });
     commands.set(internalCommands.wait, () => Promise.all(this.#jobs).then(() => silent(0)));
+    commands.set(statusCommand, async ([code]) => silent(Number(code)));
     commands.set(saveCommand, async (_args, context) => {
       this.finalState = this.#stateOf(context);
       return silent(Number(context.env.get("?") ?? 0));
     });
-    this.#files = shellFiles(process.host.files, process, (name) => commands.has(name) || /^(un)?alias$/.test(name));
+    this.#files = shellFiles(process.host.files, {
+      stdout: (text) => process.stdout(text),
+      stderr: (text) => this.#printError(text),
+      isCommand: (name) => commands.has(name) || /^(un)?alias$/.test(name),
+      onFailedOpen: () => this.#onFailedOpen(),
+    });
   }
 
   /** Runs a script to its end, and resolves to its exit code. Call it once. */
@@ -127,26 +135,44 @@ export class Interpreter {
     bash.registerTransformPlugin({
       name: "sauropod",
       transform: ({ ast }) => {
-        // Later scripts are the commands of utilities such as xargs, which collect the output.
+        // Later scripts are the commands of utilities such as `find -exec`, which collect the output.
         if (!isFirst) return { ast };
         isFirst = false;
         return { ast: typeof source === "string" ? this.#prepare({ script: ast }) : this.#prepare(source) };
       },
     });
     const options = { env: state.variables, stdin: process.stdin, rawScript: true, signal: this.#process.signal };
-    const result = await bash.exec(typeof source === "string" ? source : ":", options).catch((error) => ({
-      ...silent(1),
-      stderr: `${process.name}: ${withSystemErrorTexts(errorMessage(error))}\n`,
-    }));
+    const result = await bash.exec(typeof source === "string" ? source : ":", options)
+      .catch((error) => this.#failRedirection(errorMessage(error)));
     if (process.signal.aborted) return interruptedCode;
     if (this.#stop.signal.aborted) return notModelledCode;
     if (result.stdout !== "") process.stdout(result.stdout);
     if (result.exitCode === limitExceededCode && this.finalState === undefined) {
       process.notModelled("a script of this size");
     }
-    if (result.stderr !== "") process.stderr(result.stderr.replace(/^bash:/gm, () => `${process.name}:`));
+    if (result.stderr !== "") this.#printError(result.stderr);
     this.hasExited = this.#mayExit && this.finalState === undefined;
     return result.exitCode;
+  }
+
+  /** A file that cannot be opened for writing ends the whole script in just-bash, where a real shell goes on. */
+  #failRedirection(message: string): ExecResult {
+    const { process, dialect } = this.#options;
+    process.stderr(`${process.name}: ${/'(.*)'/.exec(message)?.[1] ?? "error"}: ${withSystemErrorTexts(message)}\n`);
+    return silent(dialect === "dash" ? 2 : 1);
+  }
+
+  #onFailedOpen(): void {
+    if (!this.#isOneCommand) this.#process.notModelled("the rest of a script after a failed redirection");
+  }
+
+  #printError(text: string): void {
+    const { process, dialect } = this.#options;
+    process.stderr(text.replace(/^bash:/gm, () => `${process.name}:`));
+    // For a failed `cd` or a missing variable, bash's code is 1, and that of the others is mostly 2.
+    if (dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
+      process.notModelled("the exit code of sh for that error");
+    }
   }
 
   #prepare({ script: own, ...routing }: Partial<BackgroundJob> & { readonly script: Script }): Script {
@@ -164,10 +190,15 @@ export class Interpreter {
       if (first !== undefined) Object.assign(node, { name: first, args: [...rest, ...node.args] });
       else if (alias !== "") this.#giveUp("an alias that is more than a list of words");
     }
+    this.#isOneCommand = nodesOf(own).filter(({ type }) => type === "SimpleCommand").length === 1;
     const unsupported = unsupportedSyntax(script, dialect);
     if (unsupported !== undefined) this.#giveUp(unsupported);
     this.#rewriter.rewrite(script, { ...routing, execsLast });
     if (settings !== undefined) script.statements.unshift(statementOf(commandOf("set", ...settings.map(wordOf))));
+    const lastCode = this.#options.state.variables["?"] ?? "0";
+    if (lastCode !== "0") {
+      script.statements.splice(inherited.length, 0, statementOf(commandOf(statusCommand, wordOf(lastCode))));
+    }
     script.statements.push(statementOf(commandOf(saveCommand)));
     return script;
   }
@@ -201,26 +232,12 @@ export class Interpreter {
     return { variables: Object.fromEntries(env), exported, cwd, functions: new Map(this.#functions) };
   }
 
-  async #runUtility(name: string, args: string[], context: CommandContext): Promise<ExecResult> {
-    const original = must(context.origCommand, "just-bash has the utility");
-    if (name === "echo" && this.#options.dialect === "dash") {
-      // The echo of dash always expands escapes, and has only the option -n.
-      return await original(args[0] === "-n" ? ["-ne", args.slice(1).join(" ")] : ["-ne", `${args.join(" ")}\n`]);
-    }
-    // The library would use the time zone of the visitor's machine.
-    const result = await original(name === "date" && !context.env.has("TZ") ? ["-u", ...args] : args);
-    if (name !== "xargs" && unsupportedUse.test(result.stderr)) {
-      this.#process.notModelled(`the command ${[name, ...args].join(" ")}`);
-      return silent(notModelledCode);
-    }
-    return { ...result, stderr: withSystemErrorTexts(result.stderr) };
-  }
-
   #startJob(job: BackgroundJob, context: CommandContext): void {
     const { dialect, utilities, programNames, run, usage } = this.#options;
     if (usage.backgroundJobs >= maxBackgroundJobs) {
       return this.#giveUp(`a script with more than ${maxBackgroundJobs} background jobs`);
     }
+    if (job.outputs[1] === undefined) return this.#giveUp("a background job inside a pipe or a function");
     usage.backgroundJobs++;
     const process = { ...this.#process, stdin: "", isInit: false };
     const state = this.#stateOf(context);
@@ -277,8 +294,4 @@ export class Interpreter {
       else if (spawn?.outputs[1] !== undefined) this.#sleptMs = 0;
     }
   }
-}
-
-function silent(exitCode: number): ExecResult {
-  return { stdout: "", stderr: "", exitCode };
 }

@@ -71,6 +71,30 @@ async function timeout(process: Process, run: Run): Promise<number> {
   }
 }
 
+async function xargs(process: Process, run: Run): Promise<number> {
+  const words = [...process.args];
+  const options = new Map<string, string>();
+  for (let found; (found = /^-(?:r|[nI](.*))$/.exec(words[0] ?? "")) !== null;) {
+    words.shift();
+    options.set(found[0].charAt(1), found[1] === "" ? words.shift() ?? "" : found[1] ?? "");
+  }
+  const [name = "echo", ...fixed] = words;
+  const size = Number(options.get("n") ?? Infinity);
+  if (name.startsWith("-") || !(size >= 1) || /['"\\]/.test(process.stdin)) return refuse(process);
+  const placeholder = options.get("I");
+  const items = [...process.stdin.match(placeholder === undefined ? /\S+/g : /\S.*/g) ?? []];
+  if (items.length === 0 && (options.has("r") || placeholder !== undefined)) return 0;
+  let code = 0;
+  do {
+    const batch = items.splice(0, placeholder === undefined ? size : 1);
+    const args = placeholder === undefined
+      ? [...fixed, ...batch]
+      : fixed.map((each) => each.split(placeholder).join(batch[0]));
+    if (await run({ ...process, name, args, stdin: "", isInit: false }) !== 0) code = 123;
+  } while (items.length > 0);
+  return code;
+}
+
 /** Runs `tail`, and with `-f` goes on to print what is appended to its file. */
 async function tail(process: Process, runUtility: Run): Promise<number> {
   const { host: { files, platform }, cwd, signal } = process;
@@ -97,7 +121,8 @@ export function ownUtility(name: string, run: Run, runUtility: Run): Program | u
   if (name === "printenv") return printenv;
   if (name === "env") return (process) => env(process, run);
   if (name === "timeout") return (process) => timeout(process, run);
+  if (name === "xargs") return (process) => xargs(process, run);
   return name === "tail" ? (process) => tail(process, runUtility) : undefined;
 }
 
-export const ownUtilityNames: readonly string[] = ["sleep", "printenv", "env", "timeout", "tail"];
+export const ownUtilityNames: readonly string[] = ["sleep", "printenv", "env", "timeout", "xargs", "tail"];

@@ -49,8 +49,12 @@ export class Rewriter {
   /** @param execsLast makes the last command replace the shell, as `sh -c` does */
   rewrite(script: Script, { outputs = outputDevices, execsLast }: { outputs?: Outputs; execsLast: boolean }): void {
     for (const statement of script.statements) this.#route(statement, outputs);
-    for (const node of nodesOf(script).toReversed()) {
-      if (node.type === "Statement" && node.background) this.#detach(node);
+    // A job's own jobs leave the tree with it, and are detached when it runs.
+    const inJobs = new Set<unknown>();
+    for (const node of nodesOf(script)) {
+      if (node.type !== "Statement" || !node.background || inJobs.has(node)) continue;
+      for (const inner of nodesOf(node)) inJobs.add(inner);
+      this.#detach(node);
     }
     const last = execsLast ? script.statements.at(-1)?.pipelines.at(-1) : undefined;
     for (const node of nodesOf(script)) {
@@ -82,7 +86,7 @@ export class Rewriter {
 
   #detach(statement: Statement): void {
     const script: Script = { type: "Script", statements: [{ ...statement, background: false }] };
-    const index = this.jobs.push({ script, outputs: this.#outputs.get(statement) ?? outputDevices }) - 1;
+    const index = this.jobs.push({ script, outputs: this.#outputs.get(statement) ?? unknownOutputs }) - 1;
     Object.assign(statement, statementOf(commandOf(internalCommands.background, wordOf(String(index)))));
   }
 

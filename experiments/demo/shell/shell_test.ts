@@ -45,3 +45,8 @@ Deno.test("dates and random numbers are those of the simulation", async () => {
   assert.match(stdout, /^Thu Jan {2}1 00:00:00 UTC 2026\n124\n00:00:07\n\d+\n$/);
   assert.equal((await typeLines(lines)).stdout, stdout);
 });
+
+Deno.test("a line sees the variables, functions, directory and exit code that earlier lines left", async () => {
+  const lines = ["a=1; export b=2; f() { echo f; }; mkdir d; cd d; (exit 3)", "echo $? $a; sh -c 'echo $a$b'; f; pwd"];
+  assert.equal((await typeLines([...lines, "exit", "echo late"])).stdout, "3 1\n2\nf\n/work/d\n");
+});

@@ -8,7 +8,7 @@ import type { Dialect } from "./types.ts";
 export const utilities: readonly CommandName[] = [
   "awk", "base64", "basename", "cat", "chmod", "cp", "cut", "date", "dirname", "echo", "egrep", "expr", "false",
   "fgrep", "find", "grep", "head", "ln", "ls", "mkdir", "mv", "printf", "pwd", "readlink", "rm", "rmdir", "sed", "seq",
-  "sort", "tac", "tail", "tee", "touch", "tr", "true", "uniq", "wc", "xargs",
+  "sort", "tac", "tail", "tee", "touch", "tr", "true", "uniq", "wc",
 ];
 
 /** A workstation has these as well. */
@@ -42,6 +42,10 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
     case "SimpleCommand": {
       const name = literalOf(node.name) ?? "";
       if (node.assignments.some(({ array }) => array !== null)) return "an array of the shell";
+      const used = nodesOf(node.args).flatMap((each) => each.type === "ParameterExpansion" ? [each.parameter] : []);
+      if (node.assignments.some((each) => used.includes(each.name))) {
+        return "a variable that is set before a command and used in its arguments";
+      }
       if (dialect === "dash" && ["source", "let"].includes(name)) return `${name} in Debian's sh`;
       return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;
     }

@@ -1,0 +1,91 @@
+/** Generated scripts run in the demo's shell and in the real ones. SHELL_SEEDS sets their number. */
+import assert from "node:assert/strict";
+import { fromUtf8 } from "../../base/bytes.ts";
+import { type Prng, prng } from "../../base/prng.ts";
+import { typeLines } from "../../experiments/demo/shell/testing.ts";
+import { pick } from "../differential/controllers/stories/draw.ts";
+
+const words = ["a", "'b  c'", '"$x"', "$y", "你好", "é", "${z:-d}", "$((1+2))", "$?", "'a\\tb'", '"$1"', "k=v", "''"];
+// deno-fmt-ignore
+const filters = [
+  "cat", "grep a", "grep -c .", "grep -v b", "wc -l", "wc -c", "head -n 1", "tail -1", "sort", "uniq", "tr a-z A-Z",
+  "cut -d= -f2", "sed s/a/b/", "awk '{print $1}'", "base64", "base64 | base64 -d", "sh -c cat", "xargs echo",
+  "xargs -n1", "xargs -I{} echo x{}",
+  "while read -r l; do echo \"<$l>\"; done",
+];
+const redirections = [">f", ">>f", ">/dev/null", "2>/dev/null", ">&2", ">/dev/null 2>&1", ">missing/f", "</dev/null"];
+
+function command(random: Prng, depth: number): string {
+  const word = () => pick(random, words);
+  const inner = () => command(random, depth - 1);
+  const group = () => `{ ${inner()}; }`;
+  const simple = [
+    () => `echo ${word()} ${word()}`,
+    () => `echo ${pick(random, ["-n", "-e"])} ${word()}`,
+    () => `printf '%s\\n' ${word()}`,
+    () => `${pick(random, ["x", "y", "export x", "export z"])}=${word()}`,
+    () => `${pick(random, ["", "x=1 ", "env x=2 "])}sh -c 'echo "$x" "$1"; exit ${random.int(3)}' sh ${word()}`,
+    () => `echo ${word()} ${pick(random, redirections)}`,
+    () =>
+      pick(random, ["true", "false", "nothing", "cat g", "ls", "ls none", "seq 2", "unset x", "sleep 0", "test -f g"]),
+    () =>
+      pick(random, ["mkdir d", "mkdir -p d/e", "touch d/a", "rm g", "cp f g", "mv g d/g", "cd d", "rm -rf d", "fn"]),
+    () => pick(random, ["exit 3", "exec echo e", '[ -n "$x" ]', "sh -ec 'false; echo no'", "cat <g", "${z:?}"]),
+  ];
+  const compound = [
+    () => `${inner()}${pick(random, ["; ", " && ", " || "])}${inner()}`,
+    () => `${group()} | ${pick(random, filters)}`,
+    () => `${group()} ${pick(random, redirections.slice(2))}`,
+    () => `( ${inner()} )`,
+    () => `y=$( ${inner()} )`,
+    () => `for i in 1 2; do ${inner()}; done`,
+    () => `if ${inner()}; then ${inner()}; else ${inner()}; fi`,
+    () => `{ ${group()} & wait; }`,
+  ];
+  return pick(random, depth > 0 && random.int(3) > 0 ? compound : simple)();
+}
+
+const applets = "sh cat grep wc head tail sort uniq tr cut sed awk base64 xargs ls seq rm cp mv".split(" ");
+const shells = [["bash", "/bin/bash"], ["dash", "/usr/bin/dash"], ["ash", "/usr/bin/busybox", "sh"]] as const;
+
+for (const [dialect, program, ...args] of shells) {
+  const ignore = Deno.build.os !== "linux" || !await Deno.stat(program).then(() => true, () => false);
+  Deno.test(
+    `the demo's ${dialect} prints and exits as the real one, or reports what it lacks`,
+    { ignore },
+    async () => {
+      const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 40);
+      const differences: string[] = [];
+      let compared = 0;
+      for (let seed = 1; seed <= seeds; seed++) {
+        const random = prng(seed);
+        const script = ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join(
+          "\n",
+        );
+        const own = await typeLines([script], { dialect });
+        if (own.notModelled.length > 0) continue;
+        compared++;
+        const cwd = await Deno.makeTempDir();
+        await Deno.mkdir(`${cwd}/.bin`);
+        for (const name of dialect === "ash" ? applets : ["sh"]) await Deno.symlink(program, `${cwd}/.bin/${name}`);
+        await Deno.writeTextFile(`${cwd}/.script`, script);
+        const options = {
+          args: [...args, ".script"],
+          cwd,
+          clearEnv: true,
+          env: { PATH: `${cwd}/.bin:/usr/bin:/bin` },
+        };
+        const real = await new Deno.Command(program, { ...options, stdin: "null" }).output();
+        await Deno.remove(cwd, { recursive: true });
+        const expected = JSON.stringify([real.code, fromUtf8(real.stdout), real.stderr.length > 0]);
+        const actual = JSON.stringify([own.code, own.stdout, own.stderr !== ""]);
+        if (actual !== expected) {
+          differences.push(`seed ${seed}:\n${script}\n  real ${expected}\n  ours ${actual} ${own.stderr}`);
+        }
+      }
+      const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 8).join("\n");
+      assert.ok(differences.length === 0, `${differences.length} of ${compared} scripts differ:\n${shortest}`);
+      assert.ok(compared > seeds / 2, `only ${compared} scripts were modelled`);
+    },
+  );
+}
