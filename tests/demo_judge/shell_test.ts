@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import { typeLines } from "../../experiments/demo/shell/testing.ts";
+import { programPath, skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { pick } from "../differential/controllers/stories/draw.ts";
 
 const words = ["a", "'b  c'", '"$x"', "$y", "你好", "é", "${z:-d}", "$((1+2))", "$?", "'a\\tb'", '"$1"', "k=v", "''"];
@@ -46,46 +47,44 @@ function command(random: Prng, depth: number): string {
 }
 
 const applets = "sh cat grep wc head tail sort uniq tr cut sed awk base64 xargs ls seq rm cp mv".split(" ");
-const shells = [["bash", "/bin/bash"], ["dash", "/usr/bin/dash"], ["ash", "/usr/bin/busybox", "sh"]] as const;
+const shells = [["bash", "bash"], ["dash", "dash"], ["ash", "busybox", "sh"]] as const;
+const skipReason = Deno.build.os === "linux" ? null : "the utilities of other systems differ";
 
-for (const [dialect, program, ...args] of shells) {
-  const ignore = Deno.build.os !== "linux" || !await Deno.stat(program).then(() => true, () => false);
-  Deno.test(
-    `the demo's ${dialect} prints and exits as the real one, or reports what it lacks`,
-    { ignore },
-    async () => {
-      const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 40);
-      const differences: string[] = [];
-      let compared = 0;
-      for (let seed = 1; seed <= seeds; seed++) {
-        const random = prng(seed);
-        const script = ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join(
-          "\n",
-        );
-        const own = await typeLines([script], { dialect });
-        if (own.notModelled.length > 0) continue;
-        compared++;
-        const cwd = await Deno.makeTempDir();
-        await Deno.mkdir(`${cwd}/.bin`);
-        for (const name of dialect === "ash" ? applets : ["sh"]) await Deno.symlink(program, `${cwd}/.bin/${name}`);
-        await Deno.writeTextFile(`${cwd}/.script`, script);
-        const options = {
-          args: [...args, ".script"],
-          cwd,
-          clearEnv: true,
-          env: { PATH: `${cwd}/.bin:/usr/bin:/bin` },
-        };
-        const real = await new Deno.Command(program, { ...options, stdin: "null" }).output();
-        await Deno.remove(cwd, { recursive: true });
-        const expected = JSON.stringify([real.code, fromUtf8(real.stdout), real.stderr.length > 0]);
-        const actual = JSON.stringify([own.code, own.stdout, own.stderr !== ""]);
-        if (actual !== expected) {
-          differences.push(`seed ${seed}:\n${script}\n  real ${expected}\n  ours ${actual} ${own.stderr}`);
-        }
+for (const [dialect, name, ...args] of shells) {
+  const title = skipIf(skipReason, `the demo's ${dialect} prints and exits as the real one, or reports what it lacks`);
+  testWith([name], title, async () => {
+    const program = programPath(name);
+    const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 40);
+    const differences: string[] = [];
+    let compared = 0;
+    for (let seed = 1; seed <= seeds; seed++) {
+      const random = prng(seed);
+      const script = ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join(
+        "\n",
+      );
+      const own = await typeLines([script], { dialect });
+      if (own.notModelled.length > 0) continue;
+      compared++;
+      const cwd = await Deno.makeTempDir();
+      await Deno.mkdir(`${cwd}/.bin`);
+      for (const name of dialect === "ash" ? applets : ["sh"]) await Deno.symlink(program, `${cwd}/.bin/${name}`);
+      await Deno.writeTextFile(`${cwd}/.script`, script);
+      const options = {
+        args: [...args, ".script"],
+        cwd,
+        clearEnv: true,
+        env: { PATH: `${cwd}/.bin:/usr/bin:/bin` },
+      };
+      const real = await new Deno.Command(program, { ...options, stdin: "null" }).output();
+      await Deno.remove(cwd, { recursive: true });
+      const expected = JSON.stringify([real.code, fromUtf8(real.stdout), real.stderr.length > 0]);
+      const actual = JSON.stringify([own.code, own.stdout, own.stderr !== ""]);
+      if (actual !== expected) {
+        differences.push(`seed ${seed}:\n${script}\n  real ${expected}\n  ours ${actual} ${own.stderr}`);
       }
-      const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 8).join("\n");
-      assert.ok(differences.length === 0, `${differences.length} of ${compared} scripts differ:\n${shortest}`);
-      assert.ok(compared > seeds / 2, `only ${compared} scripts were modelled`);
-    },
-  );
+    }
+    const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 8).join("\n");
+    assert.ok(differences.length === 0, `${differences.length} of ${compared} scripts differ:\n${shortest}`);
+    assert.ok(compared > seeds / 2, `only ${compared} scripts were modelled`);
+  });
 }

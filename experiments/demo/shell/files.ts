@@ -45,16 +45,20 @@ export function withSystemErrorTexts(text: string): string {
 }
 
 interface FileHooks extends Pick<Streams, "stdout" | "stderr"> {
+  discard(text: string): void;
   isCommand(name: string): boolean;
   /** The target of a redirection could not be created. */
   onFailedOpen(): void;
 }
 
-export function shellFiles(files: FileSystem, { stdout, stderr, isCommand, onFailedOpen }: FileHooks): FileSystem {
+export function shellFiles(
+  files: FileSystem,
+  { stdout, stderr, discard, isCommand, onFailedOpen }: FileHooks,
+): FileSystem {
   const devices = new Map<string, (text: string) => void>([
     [outputDevices[1], stdout],
     [outputDevices[2], stderr],
-    ["/dev/null", () => {}],
+    ["/dev/null", discard],
   ]);
   const isBuiltIn = (path: string) => devices.has(path) || isCommand(/^(?:\/usr)?\/bin\/(.+)/.exec(path)?.[1] ?? "");
 

@@ -111,6 +111,7 @@ export class Interpreter {
     this.#files = shellFiles(process.host.files, {
       stdout: (text) => process.stdout(text),
       stderr: (text) => this.#printError(text),
+      discard: (text) => this.#noteError(text),
       isCommand: (name) => commands.has(name) || /^(un)?alias$/.test(name),
       onFailedOpen: () => this.#onFailedOpen(),
     });
@@ -125,7 +126,11 @@ export class Interpreter {
       cwd: state.cwd,
       env: state.exported,
       commands: [...utilities, "alias", "unalias"],
-      customCommands: [...this.#commands].map(([name, execute]) => ({ name, execute })),
+      customCommands: [...this.#commands].map(([name, execute]) => ({
+        name,
+        // The variables that `read` sets hold bytes.
+        execute: (args, context) => execute(args.map((each) => each.replace(/[\x80-\xff]+/g, decodeBytes)), context),
+      })),
       coverage: { hit: (feature) => feature.startsWith("bash:cmd:") && this.#countCommand() },
       executionLimits,
       // This option would replace the globals of the whole simulator while a script runs.
@@ -167,11 +172,14 @@ export class Interpreter {
   }
 
   #printError(text: string): void {
-    const { process, dialect } = this.#options;
-    process.stderr(text.replace(/^bash:/gm, () => `${process.name}:`));
-    // For a failed `cd` or a missing variable, bash's code is 1, and that of the others is mostly 2.
-    if (dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
-      process.notModelled("the exit code of sh for that error");
+    this.#process.stderr(text.replace(/^bash:/gm, () => `${this.#process.name}:`));
+    this.#noteError(text);
+  }
+
+  /** For a failed `cd` or a missing variable, bash's exit code is 1, and that of the other shells is mostly 2. */
+  #noteError(text: string): void {
+    if (this.#options.dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
+      this.#process.notModelled("the exit code of sh for an error of its own");
     }
   }
 

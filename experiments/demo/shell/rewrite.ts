@@ -58,6 +58,8 @@ export class Rewriter {
     }
     const last = execsLast ? script.statements.at(-1)?.pipelines.at(-1) : undefined;
     for (const node of nodesOf(script)) {
+      // With the usual spelling, just-bash would drop its errors before the interpreter has seen them.
+      if (node.type === "Redirection" && literalOf(node.target) === "/dev/null") node.target = wordOf("/dev/./null");
       if (node.type !== "Pipeline") continue;
       const isLast = node === last && node.commands.length === 1 && !node.negated;
       node.commands = node.commands.map((each) => each.type === "SimpleCommand" ? this.#spawning(each, isLast) : each);
