@@ -1,0 +1,117 @@
+/**
+ * Generated clusters hold several databases, each on a node of its own, so it is known by construction whose data a step
+ * puts at risk. MISS_SEEDS sets the number of seeds.
+ */
+import assert from "node:assert/strict";
+import type { Pod } from "../../api/gen/types.ts";
+import { pods } from "../../api/resources.ts";
+import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
+import type { Subject } from "../../experiments/engine/subjects/subject.ts";
+import { Draw } from "../differential/decisions/draw.ts";
+import { run, steady } from "./scripted_client.ts";
+import { withManifest } from "./virtual_experiment.ts";
+
+interface Workload {
+  readonly name: string;
+  readonly image: string;
+  readonly node: string;
+  readonly connectsTo: readonly string[];
+  /** The database to which it belongs. A monitor belongs to none, although it connects to one. */
+  readonly database?: string;
+}
+
+interface Fault {
+  readonly step: object;
+  readonly database: string | undefined;
+}
+
+const databases = ["a", "b", "c"];
+
+function workloadsOf(draw: Draw, database: string, node: string): Workload[] {
+  const image = draw.one("db", "store");
+  const own = { node, database, connectsTo: [database] };
+  return [
+    { ...own, name: database, image: `${image}:1`, connectsTo: [] },
+    ...draw.some<Workload>(0, 2, [
+      { ...own, name: `${database}-replica`, image: `${image}:${draw.one(1, 2)}` },
+      { name: `${database}-monitor`, image: "monitor:1", node: "worker-5", connectsTo: draw.some(1, 3, databases) },
+    ]),
+  ];
+}
+
+function faultOf(draw: Draw, { name, node, database }: Workload): Fault {
+  const step = draw.one<object>(
+    { kill: node, for: "1s" },
+    { pause: node, for: "1s" },
+    { partition: node, for: "1s" },
+    { partition: ["worker-1", node], for: "1s" },
+    { delete: `pod-of/deployment/${name}` },
+    { restart: `deployment/${name}` },
+  );
+  return { step, database };
+}
+
+/** Lists each connection at one of its ends, as the kernel does after it was closed. */
+function peersOf(
+  { client }: Subject,
+  all: readonly Workload[],
+  end: "servers" | "clients",
+): NonNullable<Subject["podPeers"]> {
+  const nameOf = (pod: Pod) => pod.spec?.containers[0]?.command?.[0] ?? "";
+  const connects = (from: Pod, to: Pod) =>
+    all.find(({ name }) => name === nameOf(from))?.connectsTo.includes(nameOf(to));
+  return async () => {
+    const { items } = await client.list<Pod>(pods, { namespace: "default" });
+    return new Map(items.map((pod) => {
+      const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
+      const none = { servers: new Set<string>(), clients: new Set<string>() };
+      return [pod.metadata?.uid ?? "", { ...none, [end]: new Set(peers.flatMap(({ status }) => status?.podIP ?? [])) }];
+    }));
+  };
+}
+
+async function judge(seed: number, settingsFile: string): Promise<void> {
+  const draw = new Draw(seed);
+  const workloads = databases.flatMap((name, i) => workloadsOf(draw, name, `worker-${i + 2}`));
+  const clients = draw.times(1, 3, (i): Workload => (
+    {
+      name: `client-${i}`,
+      image: draw.one("db:1", "store:1", "tool:1"),
+      node: "worker-1",
+      connectsTo: draw.some(1, 2, databases),
+    }
+  ));
+  const faults = draw.some(1, 2, workloads).map((each) => faultOf(draw, each));
+  const harmless = draw.some<object>(0, 2, [
+    { apply: settingsFile },
+    { scale: `deployment/${draw.one(...databases)}`, replicas: draw.one(1, 2) },
+    { uncordon: draw.one(...workloads).node },
+    { kill: "worker-6", for: "1s" },
+    { partition: ["worker-6", draw.one(...workloads).node], for: "1s" },
+  ]);
+  const chosen = [...faults.map(({ step }) => step), ...harmless];
+  const steps = draw.some(chosen.length, chosen.length, chosen).flatMap((step) => [step, { sleep: "6s" }]);
+  const objects = workloads.map(({ name, image, node }) =>
+    deployment(name, { nodeName: node, containers: [{ name: "main", image, command: [name] }] })
+  );
+  const end = draw.one<"servers" | "clients">("servers", "clients");
+  const { report, text } = await withManifest(objects, (file) =>
+    run(steady, {
+      cluster: { controlPlanes: 1, workers: 6, manifests: [file] },
+      traffic: clients.map(({ name, image, node }) => ({ name, from: node, pod: { image, command: [name] } })),
+      steps: [...steps, { settle: "1s" }],
+    }, { replace: (subject) => ({ podPeers: peersOf(subject, [...workloads, ...clients], end) }) }));
+  assert.deepEqual(
+    report.expectations.map(({ verdict }) => verdict),
+    clients.map(({ connectsTo }) =>
+      faults.some(({ database = "" }) => connectsTo.includes(database)) ? "green" : "inconclusive"
+    ),
+    `seed ${seed}: ${JSON.stringify({ clients, workloads, steps })}\n${text}`,
+  );
+}
+
+Deno.test("a client's data passes exactly if a fault has hit one of its own databases", async () => {
+  await withManifest([objectOf("v1", "ConfigMap", "settings")], async (file) => {
+    for (let seed = 1; seed <= Number(Deno.env.get("MISS_SEEDS") ?? 12); seed++) await judge(seed, file);
+  });
+});
