@@ -46,7 +46,7 @@ export async function resolveEnvironment(node: NodeContext, request: StartReques
     nodeName: node.nodeName,
     resource: (of, resource, divisor) => resourceFieldText(of, resource, divisor, node.allocatable),
   });
-  if (!result.ok || node.runtime.isolates) return result;
+  if (!result.ok || node.runtime.isolates || node.runtime.model !== undefined) return result;
   // A plain process has no network namespace or hostname of its own, so these variables tell it where to listen.
   const identityEnv = {
     POD_IP: podIP,

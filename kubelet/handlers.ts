@@ -1,4 +1,4 @@
-import type { Container, LifecycleHandler, Probe } from "../api/gen/types.ts";
+import type { Container, LifecycleHandler, Pod, Probe } from "../api/gen/types.ts";
 import type { Features } from "../api/versions/mod.ts";
 import { errorMessage } from "../base/errors.ts";
 import { abortAfter } from "../platform/async/mod.ts";
@@ -14,7 +14,7 @@ import type { ContainerRuntime } from "./runtime/types.ts";
 export interface HandlerDeps {
   readonly features: Features;
   readonly timers: Timers;
-  readonly streams: Streams;
+  readonly streams: { dial(...target: Parameters<Streams["dial"]>): Promise<{ close(): void }> };
   readonly runtime: ContainerRuntime;
   readonly callHttps: CallHttps;
   readonly dialHttp2: DialHttp2;
@@ -32,6 +32,11 @@ export interface HandlerResult {
   readonly output: string;
   /** Whether the handler could not be run at all, as when its port has no number or its program does not exist. */
   readonly isError?: boolean;
+}
+
+/** Returns the means to run a container's probes and hooks, or null if the pod's annotations stand for them. */
+export function handlersFor(handlers: HandlerDeps | null, pod: Readonly<Pod>, container: string): HandlerDeps | null {
+  return handlers?.runtime.model?.covers(pod, container) === false ? null : handlers;
 }
 
 /** Runs a probe once. Never rejects. */

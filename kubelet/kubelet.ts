@@ -42,6 +42,8 @@ import { SimulatedDisks } from "./volumes/simulated_disks.ts";
 import { VolumeMetrics } from "./volumes/volume_metrics.ts";
 import { createVolumes } from "./volumes/volumes.ts";
 import { CredentialClock } from "./volumes/credential_clock.ts";
+import { withModelledContent } from "./volumes/modelled.ts";
+import type { Volumes } from "./volumes/types.ts";
 
 /** The kubelet's intervals and timeouts. Optional ones default to upstream's values. */
 export interface KubeletTimers {
@@ -170,7 +172,8 @@ class Kubelet {
     this.#closers.push(() => runtime.stop());
     this.#followSimulatedFaults(runtime);
     const { dataDirectory, clusterDns = [], clusterDomain = "cluster.local" } = this.#config;
-    const { isolates, mounts } = runtime;
+    const { isolates, mounts, model } = runtime;
+    const runsPrograms = runtime.reachable || model !== undefined;
     const podPidsLimit = this.#config.podPidsLimit ??
       (isolates ? await defaultPidsLimit(disk, dataDirectory) : undefined);
     const hasOwners = isolates && this.#config.hasOneUser !== true;
@@ -220,7 +223,7 @@ class Kubelet {
         features: this.#features,
         ...roots,
       })
-      : createSimulatedVolumes(client, simulatedDisks);
+      : this.#simulatedVolumes(runtime, simulatedDisks);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const config = this.#config;
     const server = await network.http.serve({
@@ -290,7 +293,7 @@ class Kubelet {
       observe: async () => sizedNodeSignals(await readSignals(disk, dataDirectory), size, await nodeStats()),
       space: runtime.reachable ? () => disk.space(dataDirectory) : null,
       files: runtime.reachable ? createPodFiles({ dataDirectory, clusterDns, clusterDomain }, disk) : null,
-      services: () => runtime.reachable ? serviceInformer.list() : [],
+      services: () => runsPrograms ? serviceInformer.list() : [],
     });
     agents.push(agent);
     metrics.gauge("kubelet_node_name", "1, by the node's name.").set(1, { node: agent.name });
@@ -300,9 +303,9 @@ class Kubelet {
     await this.#readManifests(agent);
     await agent.registered;
     await csi?.start();
-    if (runtime.reachable) serviceInformer.start();
+    if (runsPrograms) serviceInformer.start();
     this.#watchNode(agent);
-    if (runtime.reachable) await serviceInformer.synced;
+    if (runsPrograms) await serviceInformer.synced;
     const fieldSelector = `spec.nodeName=${this.#config.nodeName}`;
     await followPods(this.#informer<PodObject>(pods, { fieldSelector }), () => this.#stopped ? undefined : agent);
     if (this.#stopped) return;
@@ -310,6 +313,11 @@ class Kubelet {
     await agent.removeLeftovers();
     const listedVolumes = () => agent.node.status?.volumesInUse ?? [];
     const { configRetryMs } = timingsOf(this.#config.timers);
+    if (model !== undefined) {
+      // An earlier kubelet may have left containers that no pod's status names.
+      model.keepOnly(agent.name, new Set((await runtime.listContainers()).map(({ id }) => id)));
+      this.#every(configRetryMs, async () => agent.refreshVolumes(false));
+    }
     if (!runtime.reachable) {
       if (listedVolumes().length > 0) this.#every(configRetryMs, () => simulatedDisks.maintain(listedVolumes()));
       return;
@@ -330,12 +338,19 @@ class Kubelet {
     for (const close of this.#closers.splice(0).reverse()) await close();
   }
 
+  #simulatedVolumes({ model }: ContainerRuntime, disks: SimulatedDisks): Volumes {
+    const volumes = createSimulatedVolumes(this.#deps.client, disks);
+    return model === undefined ? volumes : withModelledContent(volumes, model.storage, this.#deps);
+  }
+
   #followSimulatedFaults(runtime: ContainerRuntime): void {
     const { simulatedFaults } = this.#deps;
     if (!(runtime instanceof HollowRuntime) || simulatedFaults === undefined) return;
-    this.#closers.push(
-      simulatedFaults.follow(({ killedPods }) => killedPods.forEach((uid) => runtime.killContainers(uid))),
-    );
+    const { nodeName } = this.#config;
+    this.#closers.push(simulatedFaults.follow(({ killedPods, nodesWithoutPower }) => {
+      for (const uid of killedPods) runtime.killContainers(uid);
+      if (nodesWithoutPower.has(nodeName)) runtime.model?.keepOnly(nodeName, new Set());
+    }));
   }
 
   /** Is called once the agent has all its pods, which a shutdown would otherwise miss. */
@@ -360,6 +375,11 @@ class Kubelet {
 
   #handlers(runtime: ContainerRuntime): HandlerDeps | null {
     const { timers, network: { streams }, probes } = this.#deps;
+    const { model } = runtime;
+    if (model !== undefined) {
+      const dialHttp2 = () => Promise.reject(new Error("gRPC is not modelled"));
+      return { timers, streams: model, runtime, features: this.#features, callHttps: model.callHttps, dialHttp2 };
+    }
     if (!runtime.reachable) return null;
     if (probes === undefined) throw new TypeError(`the ${runtime.name} runtime needs a way to probe pods`);
     return { timers, streams, runtime, features: this.#features, ...probes };

@@ -2,7 +2,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { allContainers } from "../api/pods.ts";
 import { minimumGraceSeconds } from "./core/lifecycle.ts";
 import { simulatedStopMs, unlessInvalid } from "./core/simulation.ts";
-import { runHook } from "./handlers.ts";
+import { handlersFor, runHook } from "./handlers.ts";
 import type { NodeContext } from "./node_context.ts";
 
 export interface StopRequest {
@@ -33,7 +33,8 @@ export class PreStopHooks {
       return { abort, done: this.#execute(pod, podIP, stop, abort.signal) };
     });
     // A simulated container's hook stands also for the time after SIGTERM.
-    const seconds = Math.max(stop.graceSeconds, this.#node.prober.handlers === null ? minimumGraceSeconds : 0);
+    const isScripted = handlersFor(this.#node.prober.handlers, pod, stop.name) === null;
+    const seconds = Math.max(stop.graceSeconds, isScripted ? minimumGraceSeconds : 0);
     const timer = this.#node.timers.schedule(seconds * 1000, () => abort.abort(new Error("the grace is over")));
     await done.finally(() => timer.cancel());
   }
@@ -54,7 +55,8 @@ export class PreStopHooks {
     signal: AbortSignal,
   ): Promise<void> {
     this.#recordEvent(name, "Normal", "Killing", message);
-    const { timers, prober: { handlers } } = this.#node;
+    const { timers, prober } = this.#node;
+    const handlers = handlersFor(prober.handlers, pod, name);
     if (handlers === null) {
       const stopMs = unlessInvalid(() => simulatedStopMs(pod, name), 0);
       // The sleep rejects only when it is cut short.

@@ -24,7 +24,7 @@ import {
   unlessInvalid,
 } from "./core/simulation.ts";
 import type { ObservedContainer, ProbeFailure, ProbeResults } from "./core/types.ts";
-import { type HandlerDeps, type HandlerResult, type HandlerTarget, runProbe } from "./handlers.ts";
+import { type HandlerDeps, type HandlerResult, handlersFor, type HandlerTarget, runProbe } from "./handlers.ts";
 import * as limits from "./limits.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
 
@@ -81,8 +81,11 @@ export class Prober {
   sync(pod: Readonly<Pod>, containers: readonly ObservedContainer[], podIP: string): void {
     this.#podIP = podIP;
     this.#isQuiet = pod.metadata?.annotations?.[quietStartupAnnotation] === "true";
-    if (this.#deps.handlers === null) return this.#simulate(pod, containers);
-    const wanted = new Map(containers.map((each) => [each.id, each]));
+    const { handlers } = this.#deps;
+    if (handlers === null) return this.#simulate(pod, containers);
+    const scripted = containers.filter(({ name }) => handlersFor(handlers, pod, name) === null);
+    this.#simulate(pod, scripted);
+    const wanted = new Map(containers.filter((each) => !scripted.includes(each)).map((each) => [each.id, each]));
     for (const [id, probed] of this.#probed) {
       if (wanted.has(id)) continue;
       for (const timer of probed.timers) timer.cancel();
@@ -147,7 +150,7 @@ export class Prober {
     });
     this.#unready = [...unready, ...ended.filter(({ inMs }) => inMs <= 0)].map(({ id }) => id);
     this.#readyTimer?.cancel();
-    const kills = unready.filter(({ state }) => state === "running").flatMap((each) => {
+    const kills = containers.filter(({ state }) => state === "running").flatMap((each) => {
       const kill = unlessInvalid(() => simulatedProbeKill(pod, each.name), undefined);
       if (kill === undefined) return [];
       const probe = pod.spec?.containers.find(({ name }) => name === each.name)?.[`${kill.kind}Probe`];

@@ -11,7 +11,7 @@ import { containerIsolation } from "./core/isolation.ts";
 import { runAsNonRootError } from "./core/security.ts";
 import type { StartFailure } from "./core/types.ts";
 import { ensureImage, type RecordEvent } from "./ensure_image.ts";
-import { runHook } from "./handlers.ts";
+import { handlersFor, runHook } from "./handlers.ts";
 import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { ContainerConfig, ContainerIsolation } from "./runtime/types.ts";
@@ -127,6 +127,7 @@ async function configOf(
       tty: container.tty ?? false,
       terminationMessagePath: container.terminationMessagePath ?? "/dev/termination-log",
       ...(node.runtime.reachable ? {} : { simulatedExit: simulatedExit(pod, container.name) }),
+      ...node.runtime.model && { pod },
       ...(node.runtime.isolates ? { isolation: await isolationOf(node, request) } : {}),
     };
   } catch (error) {
@@ -181,7 +182,7 @@ async function runPostStart(
 ): Promise<void> {
   const { pod, container, podIP, signal } = request;
   const hook = container.lifecycle?.postStart;
-  const { handlers } = node.prober;
+  const handlers = handlersFor(node.prober.handlers, pod, container.name);
   if (hook === undefined || handlers === null) return;
   request.onPostStart?.();
   const outcome = await runHook(hook, { containerId: id, spec: container, podIP }, { signal }, handlers);

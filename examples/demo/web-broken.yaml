@@ -1,4 +1,4 @@
-# A version of web that never becomes ready, because its probe asks the wrong port. The annotation does that to simulated pods.
+# A version of web that never becomes ready, because its probe asks the wrong port.
 apiVersion: apps/v1
 kind: Deployment
 metadata: { name: web }
@@ -8,7 +8,6 @@ spec:
   template:
     metadata:
       labels: { app: web }
-      annotations: { sauropod.dev/never-ready: "true" }
     spec:
       topologySpreadConstraints:
         - maxSkew: 1

@@ -2,6 +2,8 @@
 import type { Container, PodTemplateSpec, Probe } from "../../api/gen/types.ts";
 import { isSidecar } from "../../api/pods.ts";
 
+export const defaultEchoPort = 8080;
+
 export interface PortOwner {
   readonly container: Container;
   /** Whether the manifest leaves it open, so that a report must state the choice. */
@@ -38,4 +40,20 @@ export function portOwner(
   for (const prefers of preferences) if (candidates.some(prefers)) candidates = candidates.filter(prefers);
   const [container] = candidates;
   return container && { container, isAssumed };
+}
+
+/** Returns the port on which a container of `sauropod.dev/echo` listens, if its manifest decides that. */
+function echoPortOf({ image = "", command = [], env = [], envFrom = [] }: Container): number | undefined {
+  if (!/^sauropod\.dev\/echo(:|@|$)/.test(image) || command.length > 0) return undefined;
+  const variable = env.findLast(({ name }) => name === "PORT");
+  if (variable === undefined) return envFrom.length === 0 ? defaultEchoPort : undefined;
+  return /^[1-9]\d*$/.test(variable.value ?? "") ? Number(variable.value) : undefined;
+}
+
+/** Whether no container listens on a port. That is known only of pods in which all run `sauropod.dev/echo`. */
+export function isPortClosed({ spec }: Readonly<PodTemplateSpec>, port: number | undefined): boolean {
+  if (spec === undefined || port === undefined || spec.hostNetwork) return false;
+  const listensElsewhere = (each: Container) => (echoPortOf(each) ?? port) !== port;
+  return spec.containers.every(listensElsewhere) &&
+    (spec.initContainers ?? []).filter(isSidecar).every(listensElsewhere);
 }

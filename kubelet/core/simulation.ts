@@ -3,7 +3,7 @@ import { allContainers } from "../../api/pods.ts";
 import { goDurationMs } from "../../base/go_duration.ts";
 import { runsToCompletion } from "./containers.ts";
 import { preStopLength } from "./hook_length.ts";
-import { portOwner, probedPort } from "./port_owner.ts";
+import { isPortClosed, portOwner, probedPort } from "./port_owner.ts";
 import { createProbe, type ProbeKind, scheduleFirstRun, scheduleRunAfter } from "./probes.ts";
 
 /** The annotations that script a simulated pod (docs/testing.md). Real containers ignore them. */
@@ -52,11 +52,12 @@ export function simulatedReadyAfterMs(pod: Readonly<Pod>, name: string): number 
   const afterMs = duration(pod, "ready-after") ?? 0;
   const startMs = simulatedStartMs(pod);
   if (isOn(pod, "never-ready")) return Infinity;
-  if (startMs === undefined) return afterMs;
   const container = containerNamed(pod, name);
   const { startupProbe, readinessProbe } = container ?? {};
+  if (isRefused(pod, container, startupProbe) || isRefused(pod, container, readinessProbe)) return Infinity;
+  if (startMs === undefined) return afterMs;
   const hasUnknownPort = [startupProbe, readinessProbe].some((probe) => unknownPortOf(container, probe) !== undefined);
-  if (hasUnknownPort || simulatedProbeKill(pod, name) !== undefined) return Infinity;
+  if (hasUnknownPort || slowStartKill(pod, name) !== undefined) return Infinity;
   const startedMs = passesAtMs("startup", startupProbe, 0, startMs);
   return Math.max(afterMs, passesAtMs("readiness", readinessProbe, startedMs, startMs));
 }
@@ -109,13 +110,31 @@ export function probeKillOf(container: Container | undefined): ProbeKill | undef
   const kind = container?.startupProbe === undefined ? "liveness" : "startup";
   const probe = container?.startupProbe ?? container?.livenessProbe;
   if (probe === undefined || unknownPortOf(container, probe) !== undefined) return undefined;
+  return killBy(kind, probe, 0);
+}
+
+function killBy(kind: ProbeKill["kind"], probe: Probe, fromMs: number): ProbeKill {
   const state = createProbe(kind, probe, 0);
-  scheduleFirstRun(state, 0);
+  scheduleFirstRun(state, fromMs);
   return { kind, afterMs: state.nextAtMs + state.periodMs * (state.failureThreshold - 1) };
 }
 
-/** Returns the probe that restarts a container before it serves. @throws Error for a bad annotation */
+function isRefused(pod: Readonly<Pod>, container: Container | undefined, probe: Probe | undefined): boolean {
+  return container !== undefined && probe !== undefined && isPortClosed(pod, probedPort(container, probe));
+}
+
+/** Returns the probe that restarts a container, as it is too slow or the port is closed. @throws Error for a bad annotation */
 export function simulatedProbeKill(pod: Readonly<Pod>, name: string): ProbeKill | undefined {
+  const container = containerNamed(pod, name);
+  const { startupProbe, livenessProbe } = container ?? {};
+  if (isRefused(pod, container, startupProbe)) return probeKillOf(container);
+  const early = slowStartKill(pod, name);
+  if (early !== undefined || livenessProbe === undefined || !isRefused(pod, container, livenessProbe)) return early;
+  return killBy("liveness", livenessProbe, passesAtMs("startup", startupProbe, 0, simulatedStartMs(pod) ?? 0));
+}
+
+/** Returns the probe that restarts a container before it serves. @throws Error for a bad annotation */
+export function slowStartKill(pod: Readonly<Pod>, name: string): ProbeKill | undefined {
   const startMs = simulatedStartMs(pod);
   // The time is that of the application, and its sidecars may start faster.
   const main = pod.metadata?.annotations?.["kubectl.kubernetes.io/default-container"] ?? pod.spec?.containers[0]?.name;
@@ -140,9 +159,14 @@ function passesAtMs(kind: ProbeKind, probe: Probe | undefined, fromMs: number, s
   return firstMs + periodMs * (Math.ceil(Math.max(0, servingMs - firstMs) / periodMs) + successThreshold - 1);
 }
 
+/** Returns the time from SIGTERM to a container's exit, if the pod gives one. @throws Error for a bad annotation */
+export function simulatedShutdownMs(pod: Readonly<Pod>): number | undefined {
+  return duration(pod, "stop-time");
+}
+
 /** Returns the time that a container's preStop hook and shutdown take together. @throws Error for a bad annotation */
 export function simulatedStopMs(pod: Readonly<Pod>, name: string): number {
-  const stopMs = duration(pod, "stop-time");
+  const stopMs = simulatedShutdownMs(pod);
   if (stopMs === undefined) return 0;
   return Math.min(durationMsMax, stopMs + preStopLength(containerNamed(pod, name) ?? {}).ms);
 }

@@ -1,16 +1,19 @@
 import { utf8 } from "../../base/bytes.ts";
 import type { ContainerStatus, Pod } from "../../api/gen/types.ts";
 import { parseTime } from "../../api/time.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Mutable } from "../../base/objects.ts";
 import type { Platform, Timer } from "../../platform/mod.ts";
 import { type AddressPool, createAddressPool } from "../core/address_pool.ts";
 import { formatLogTime } from "../core/cri_log.ts";
 import { parseImage } from "../core/image.ts";
 import { type SimulatedExit, simulatedExit, unlessInvalid } from "../core/simulation.ts";
+import type { ContainerModel } from "./model.ts";
 import { newContainerRecord, newId } from "./records.ts";
 import {
   type ContainerConfig,
   type ContainerRuntime,
+  type ExecOptions,
   type ExecSession,
   type ImageInfo,
   type LogChunk,
@@ -27,12 +30,15 @@ export interface HollowRuntimeConfig {
   readonly startDelayMs: number;
   /** Returns when the node last lost power, on the wall clock. */
   readonly powerLostAtMs?: (() => number | undefined) | undefined;
+  readonly model?: ContainerModel | undefined;
 }
 
 interface SimulatedContainer {
   readonly container: Mutable<RuntimeContainer>;
   readonly exit: SimulatedExit | undefined;
   exitTimer?: Timer;
+  /** It is kept only for a model. */
+  config?: ContainerConfig;
 }
 
 /** Tests use this tag, which no real image would have, to ask for an image that cannot be pulled. */
@@ -40,16 +46,19 @@ const missingTag = "404";
 
 /** The exit code after an unhandled SIGTERM (128 + 15). */
 const sigtermExitCode = 143;
+const startErrorCode = 128;
 
 /**
  * A simulated runtime whose containers are in-memory records, so one kubelet can hold thousands. Every image exists
- * except those tagged `404`. Run-to-completion containers exit as soon as they have started.
+ * except those tagged `404`. Run-to-completion containers exit as soon as they have started. A model, if there is one,
+ * decides these things for the images that it knows.
  */
 export class HollowRuntime implements ContainerRuntime {
   readonly name = "hollow";
   readonly version = "1.0.0";
   readonly reachable = false;
   readonly isolates = false;
+  readonly model: ContainerModel | undefined;
   onChange: (podUid: string) => void = () => {};
   readonly #config: HollowRuntimeConfig;
   readonly #deps: Pick<Platform, "clock" | "timers" | "random">;
@@ -66,6 +75,7 @@ export class HollowRuntime implements ContainerRuntime {
   ) {
     this.#config = config;
     this.#deps = deps;
+    this.model = config.model;
     this.#addresses = createAddressPool(config.podCidr);
   }
 
@@ -191,6 +201,7 @@ export class HollowRuntime implements ContainerRuntime {
     const image = await this.pullImage(config.image);
     const container = newContainerRecord(sandbox, config, image.id, this.#deps);
     this.#addContainer(container, config.simulatedExit);
+    if (this.model !== undefined) this.#find(container.id).config = config;
     return container.id;
   }
 
@@ -200,24 +211,56 @@ export class HollowRuntime implements ContainerRuntime {
     if (container.state !== "created") return;
     if (this.#config.startDelayMs > 0) await this.#delay(this.#config.startDelayMs);
     if (container.state !== "created" || !this.#containers.has(id)) return; // It was removed during the delay.
+    if (this.model !== undefined) this.#launch(this.model, found);
     container.state = "running";
     container.startedAtMs = this.#deps.clock.now();
     this.#scheduleExit(found);
   }
 
-  /** Schedules a container's scripted exit. A timer is always used, so it is observed as running first. */
+  #launch(model: ContainerModel, { container, config }: SimulatedContainer): void {
+    if (config?.pod === undefined) return;
+    const podIP = this.#sandboxes.get(container.sandboxId)?.ip ?? "";
+    try {
+      model.start({ ...config, pod: config.pod, id: container.id, podIP });
+    } catch (error) {
+      container.state = "exited";
+      container.finishedAtMs = this.#deps.clock.now();
+      container.exitCode = startErrorCode;
+      container.reason = "StartError";
+      container.message = `failed to start container: ${errorMessage(error)}`;
+      throw new RuntimeError("start", errorMessage(error));
+    }
+  }
+
+  /** Schedules a container's exit. A timer is always used, so it is observed as running first. */
   #scheduleExit(simulated: SimulatedContainer): void {
     const { container, exit } = simulated;
+    const modelled = this.model?.container(container.id);
+    if (modelled?.hasProgram) {
+      return void modelled.exited.then((code) => {
+        simulated.exitTimer = this.#deps.timers.schedule(this.#config.startDelayMs, () => this.#end(container, code));
+      });
+    }
     if (exit === undefined || container.state !== "running") return;
     const remainingMs = container.startedAtMs + (exit.afterMs ?? 0) - this.#deps.clock.now();
     const end = () => this.#end(container, exit.code);
     simulated.exitTimer = this.#deps.timers.schedule(Math.max(this.#config.startDelayMs, remainingMs), end);
   }
 
-  /** Stops a simulated container immediately, ignoring the grace period. */
-  async stopContainer(id: string, _graceMs: number): Promise<void> {
+  /** A scripted container stops immediately, whatever the grace period. */
+  async stopContainer(id: string, graceMs: number): Promise<void> {
     const found = this.#containers.get(id);
-    if (found !== undefined) this.#end(found.container, sigtermExitCode);
+    if (found === undefined) return;
+    const modelled = this.model?.container(id);
+    if (!modelled?.hasProgram) return this.#end(found.container, sigtermExitCode);
+    const { timers } = this.#deps;
+    const killTimer = timers.schedule(graceMs, () => modelled.end(137));
+    modelled.terminate();
+    const code = await modelled.exited;
+    killTimer.cancel();
+    // The model outlives this kubelet, which must not go on if it has crashed. Its timers then never fire.
+    await timers.sleep(0);
+    this.#end(found.container, code);
   }
 
   async removeContainer(id: string): Promise<void> {
@@ -225,6 +268,7 @@ export class HollowRuntime implements ContainerRuntime {
     if (found === undefined) return;
     this.#end(found.container, 137);
     this.#containers.delete(id);
+    this.model?.remove(id);
     this.#forget(found.container.podUid, id);
   }
 
@@ -234,8 +278,18 @@ export class HollowRuntime implements ContainerRuntime {
       .sort((a, b) => b.createdAtMs - a.createdAtMs || b.attempt - a.attempt);
   }
 
-  async exec(id: string): Promise<ExecSession> {
+  async exec(id: string, options?: ExecOptions): Promise<ExecSession> {
     this.#find(id);
+    const modelled = this.model?.container(id);
+    if (modelled?.hasProgram) {
+      const killed = new AbortController();
+      const result = modelled.runHandler(options?.command ?? [], killed.signal);
+      const exitCode = result.then((each) => each.exitCode);
+      // The caller meets a failure when it awaits the exit code, which it does after the output.
+      exitCode.catch(() => {});
+      const stdout = streamOf(result.then(({ output }) => output, () => ""));
+      return { stdin: null, stdout, stderr: streamOf(""), exitCode, kill: () => killed.abort() };
+    }
     const message = "cannot run a command in a simulated container: this node uses the hollow runtime";
     throw new RuntimeError("unsupported", message);
   }
@@ -261,6 +315,9 @@ export class HollowRuntime implements ContainerRuntime {
     const info = await this.imageStatus(image);
     if (info !== null) return info;
     if (parseImage(image) === null) throw new RuntimeError("invalidImage", `couldn't parse image name "${image}"`);
+    if (this.model?.imageOf(image) === null) {
+      throw new RuntimeError("imagePull", `failed to resolve reference "${image}": ${image}: not found`);
+    }
     throw new RuntimeError(
       "imagePull",
       `${image}: not found: simulated registries have every image but those with the tag ${missingTag}`,
@@ -269,7 +326,9 @@ export class HollowRuntime implements ContainerRuntime {
 
   async imageStatus(image: string): Promise<ImageInfo | null> {
     const name = parseImage(image);
-    return name === null || name.tag === missingTag ? null : { id: `${name.repository}@simulated`, sizeBytes: 0 };
+    const known = this.model?.imageOf(image);
+    if (name === null || name.tag === missingTag || known === null) return null;
+    return { id: `${name.repository}@simulated`, sizeBytes: 0, ...known };
   }
 
   /** Returns no images: every image counts as present, so there is no list. */
@@ -344,6 +403,18 @@ export class HollowRuntime implements ContainerRuntime {
     container.state = "exited";
     container.exitCode = exitCode;
     container.finishedAtMs = this.#deps.clock.now();
+    const modelled = this.model?.container(container.id);
+    modelled?.end(exitCode);
+    if (modelled !== undefined) container.message = modelled.terminationMessage();
     this.onChange(container.podUid);
   }
+}
+
+function streamOf(text: string | Promise<string>): ReadableStream<Uint8Array> {
+  return new ReadableStream({
+    async start(controller) {
+      controller.enqueue(utf8(await text));
+      controller.close();
+    },
+  });
 }

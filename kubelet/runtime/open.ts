@@ -4,6 +4,7 @@ import type { SimulatedFaults } from "../simulated_faults.ts";
 import type { SharedRuntimeResources } from "./container/open.ts";
 import type { CriConnectionSettings } from "./cri/runtime.ts";
 import { HollowRuntime } from "./hollow.ts";
+import type { ContainerModel } from "./model.ts";
 import type { Program } from "./process/images.ts";
 import type { ContainerRuntime } from "./types.ts";
 
@@ -31,6 +32,7 @@ export interface RuntimeConfig {
 
 export interface RuntimeDeps extends Platform {
   readonly simulatedFaults?: SimulatedFaults;
+  readonly containerModel?: ContainerModel | undefined;
   /** Every runtime but the hollow one needs this. It is passed in, so that a simulated kubelet loads none of them. */
   readonly openHostRuntime?: (config: RuntimeConfig, platform: Platform) => Promise<ContainerRuntime>;
 }
@@ -43,7 +45,7 @@ export async function openRuntime(config: RuntimeConfig, deps: RuntimeDeps): Pro
   if (runtime === "hollow") {
     const startDelayMs = config.hollowStartDelayMs ?? defaultHollowStartDelayMs;
     const powerLostAtMs = () => deps.simulatedFaults?.powerLostAtMs(config.nodeName);
-    return new HollowRuntime({ podCidr, nodeAddress, startDelayMs, powerLostAtMs }, deps);
+    return new HollowRuntime({ podCidr, nodeAddress, startDelayMs, powerLostAtMs, model: deps.containerModel }, deps);
   }
   if (deps.openHostRuntime === undefined) throw new TypeError(`the ${runtime} runtime needs openHostRuntime`);
   return await deps.openHostRuntime(config, deps);

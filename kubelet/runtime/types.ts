@@ -1,8 +1,10 @@
+import type { Pod } from "../../api/gen/types.ts";
 import type { SimulatedExit } from "../core/simulation.ts";
 import type { ContainerIsolation, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 import type { ObservedContainer, ObservedSandbox } from "../core/types.ts";
 import type { ByteConnection } from "../../platform/mod.ts";
 import type { HostMounts, RuntimeStats, UsageStats } from "./host_types.ts";
+import type { ContainerModel } from "./model.ts";
 
 export type { ContainerIsolation, HostPort, Resources, SandboxIsolation } from "../core/isolation_types.ts";
 
@@ -62,6 +64,8 @@ export interface ContainerConfig {
   readonly terminationMessagePath: string;
   /** The scripted exit of a simulated container. */
   readonly simulatedExit?: SimulatedExit | undefined;
+  /** Only a runtime with a model gets the pod. */
+  readonly pod?: Readonly<Pod>;
   /** If absent, the defaults apply. Runtimes without isolation ignore it. */
   readonly isolation?: ContainerIsolation;
 }
@@ -167,6 +171,8 @@ export interface ContainerRuntime {
    * resources are enforced.
    */
   readonly isolates: boolean;
+  /** Stands for the programs of a simulated runtime's containers. */
+  readonly model?: ContainerModel | undefined;
   /** Called asynchronously when a pod changes, such as when a container exits. Set it before `start`. */
   onChange: (podUid: string) => void;
   /** Adopts the sandboxes and containers of an earlier kubelet. */

@@ -9,7 +9,7 @@ import { getOrNull } from "./sources.ts";
 import { type ReadyVolume, VolumeError, type Volumes } from "./types.ts";
 
 /** The prefix of the token volume that every pod has. It is skipped, to spare thousands of token requests. */
-const tokenVolumePrefix = "kube-api-access-";
+export const tokenVolumePrefix = "kube-api-access-";
 
 /** Creates volumes for simulated pods. No files are written; the referenced objects are only checked to exist, once. */
 export function createSimulatedVolumes(client: RestClient, disks?: SimulatedDisks): Volumes {

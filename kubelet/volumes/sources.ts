@@ -33,7 +33,7 @@ import { type VolumeContext, VolumeError } from "./types.ts";
 export interface SourceDeps {
   readonly features?: Features | undefined;
   readonly client: RestClient;
-  readonly tokens: Tokens;
+  readonly tokens: { get(...request: Parameters<Tokens["get"]>): Promise<{ readonly token: string }> };
   readonly podCertificates: PodCertificates | undefined;
 }
 

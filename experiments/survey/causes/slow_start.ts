@@ -1,6 +1,6 @@
 import type { Container } from "../../../api/gen/types.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import { probeKillOf, simulatedProbeKill, simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
+import { probeKillOf, simulatedStartMs, slowStartKill, unlessInvalid } from "../../../kubelet/portable.ts";
 import { isCommonPath } from "../../engine/common/placeholders.ts";
 import type { Workload } from "../application.ts";
 import { containerPatch } from "../remedies.ts";
@@ -14,7 +14,7 @@ export const slowStart: Cause = {
     "not started"({ workload, pod }) {
       for (const container of workload.template.spec?.containers ?? []) {
         const status = pod.status?.containerStatuses?.find(({ name }) => name === container.name);
-        const kill = unlessInvalid(() => simulatedProbeKill(pod, container.name), undefined);
+        const kill = unlessInvalid(() => slowStartKill(pod, container.name), undefined);
         if (kill === undefined || !status?.restartCount && !status?.lastState?.terminated) continue;
         const startMs = simulatedStartMs(pod) ?? 0;
         return {
