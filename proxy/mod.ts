@@ -9,3 +9,5 @@ export {
 } from "./proxy.ts";
 export { routesOf, serviceOf } from "./core/table.ts";
 export { dialTimeoutMs, lowPortOffset } from "./limits.ts";
+export { createConnectionFilter } from "./core/permits.ts";
+export { compilePolicies } from "./core/policies.ts";

@@ -133,6 +133,7 @@ export const specShape: Shape = objectOf<ClusterSpec>({
   addOns: list((tree, reader) => (reader.acceptsUnknown ? text : oneOf(addOns))(tree, reader)),
   podCidr: text,
   serviceCidr: text,
+  nodePrefix: text,
   nodeLifecycle: boolean,
   cloud: objectOf<Field<"cloud">>({ name: text }, {
     workers: objectOf<{ min: number; max: number }>({ min: count, max: count }, {}),

@@ -130,6 +130,7 @@ export function podPrefix({ slice, podCidr }: Pick<ClusterSpec, "slice" | "podCi
 
 /** @param index the worker's zero-based index */
 export function nodeAddress(spec: ClusterSpec, index: number): string {
+  if (spec.nodePrefix !== undefined) return `${spec.nodePrefix}.${1 + Math.floor(index / 200)}.${11 + index % 200}`;
   if (index >= maxWorkers && spec.workers > maxWorkers) return podCidr(spec, index).replace("0/24", "1");
   if (hasPodNetwork(spec)) return `${podPrefix(spec)}.${firstWorkerHost + index}.1`;
   return loopbackHost(spec, 1, firstWorkerHost + index);
@@ -179,6 +180,7 @@ export function serviceCidr(spec: ClusterSpec): string {
 }
 
 export function loadBalancerCidr(spec: ClusterSpec): string {
+  if (spec.nodePrefix !== undefined) return `${spec.nodePrefix}.200.0/24`;
   return hasPodNetwork(spec) ? `${podPrefix(spec)}.0.0/24` : `127.${spec.slice}.3.0/24`;
 }
 

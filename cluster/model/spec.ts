@@ -87,6 +87,8 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly podCidr?: string;
   /** Defaults to the last /20 of the pod CIDR. */
   readonly serviceCidr?: string;
+  /** The first two octets of nodes and load balancers. Only a simulation can have them outside the pod CIDR. */
+  readonly nodePrefix?: string;
   /** False disables the node lifecycle controller, so Node objects without a kubelet keep their status. */
   readonly nodeLifecycle?: boolean;
   /** If absent, nodes have no provider IDs or zones. */
@@ -179,6 +181,7 @@ const sharedFields = [
   "slice",
   "podCidr",
   "serviceCidr",
+  "nodePrefix",
   "advertisesToPods",
   "nodeLifecycle",
   "storeOptions",

@@ -2,7 +2,7 @@ import { type ServerDeps, startApiServer } from "../../apiserver/mod.ts";
 import { must } from "../../base/assert.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { type ControllerManagerConfig, simulatedVolumes } from "../../controllers/mod.ts";
-import { quantitiesOf, startKubelet } from "../../kubelet/portable.ts";
+import { type ContainerModel, quantitiesOf, startKubelet } from "../../kubelet/portable.ts";
 import type { Component } from "../../platform/mod.ts";
 import type { Member } from "../../store/mod.ts";
 import type { PodRoutes } from "../operations/machines/mod.ts";
@@ -44,6 +44,9 @@ export interface SimSettings {
   readonly readMetrics?: ControllerManagerConfig["readMetrics"];
   /** Applied entries between two snapshots of a store member. */
   readonly snapshotEntries?: number | undefined;
+  readonly containerModel?: ContainerModel | undefined;
+  /** Makes an abridged simulation write what only a person reads: all Events, Endpoints and the default roles. */
+  readonly writesAllObjects?: boolean | undefined;
 }
 
 type Start = (
@@ -99,7 +102,7 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     return { component: startCloudInstance(context, provider, client) };
   },
   federation: (context) => ({ component: startFederationInstance(context) }),
-  kubelet(context, { capacity: common, workerLabels }) {
+  kubelet(context, { capacity: common, workerLabels, containerModel }) {
     const config = kubeletConfig(context);
     // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
     const client = instanceClient(
@@ -110,6 +113,7 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
     const deps = {
       client,
       ...context.platform,
+      containerModel,
       simulatedFaults: simulatedFaultsOf(context.faults),
       shutdownRequests: shutdownRequestsOf(context.faults),
     };

@@ -9,7 +9,8 @@ import { type SimEnvironment, SimSupervisor } from "./supervisor.ts";
 export interface SimMachineSetOptions
   extends
     StoredOptions,
-    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions" | "cloud">,
+    Pick<SimEnvironment, "containerModel" | "writesAllObjects">,
+    Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions" | "cloud" | "nodePrefix">,
     Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "workerNames" | "workerOptions"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly workerLabels?: SimEnvironment["workerLabels"];
@@ -42,6 +43,8 @@ export class SimMachineSet {
       readMetrics,
       snapshotEntries,
       hasFaultyDisks,
+      containerModel,
+      writesAllObjects,
       isRepeatable,
       isAbridged,
       among,
@@ -62,6 +65,8 @@ export class SimMachineSet {
       readMetrics,
       snapshotEntries,
       hasFaultyDisks,
+      containerModel,
+      writesAllObjects,
       ...isRepeatable && {
         objectRandom: createObjectRandom(world.seed),
         startsAtMs: startTimes(world.seed, shape.controlPlanes),

@@ -178,7 +178,7 @@ export class SimSupervisor {
       identity: (name) => this.identity(name),
       reportRole,
     };
-    const { abridged } = this.#site;
+    const { abridged, writesAllObjects = false } = this.#site;
     const start = must(simComponentStarters[instance.kind], "only those are wanted");
     if (abridged === undefined) return await start(context, this.#site, this.#workers);
     if (instance.kind === "apiserver") return await abridged.startApiServer(context, this.#site);
@@ -191,9 +191,15 @@ export class SimSupervisor {
       {
         ...context,
         // Proxies and the model of requests read only EndpointSlices.
-        spec: { ...this.spec, controllers: ["-endpoints", ...this.spec.controllers ?? ["*"]] },
+        ...!writesAllObjects &&
+          { spec: { ...this.spec, controllers: ["-endpoints", ...this.spec.controllers ?? ["*"]] } },
         directClient: (tls, overNetwork, clientOver) =>
-          createDirectClient(link, { caller: { peer: peerOf(tls) }, overNetwork, clientOver }),
+          createDirectClient(link, {
+            caller: { peer: peerOf(tls) },
+            overNetwork,
+            clientOver,
+            keepsAllEvents: writesAllObjects,
+          }),
       },
       this.#site,
       this.#workers,

@@ -13,7 +13,7 @@ export const pageDirectory = "addons/dashboard/page";
 export const builtPageDirectory = "addons/dashboard/built";
 
 const entries = ["main.tsx", "census_worker.ts"];
-const styles = ["theme", "layout", "controls", "map", "stage", "demo"];
+const styles = ["theme", "layout", "controls", "map", "stage", "demo", "lessons", "pictures", "phone"];
 
 /** The Web Worker that runs the simulator for the virtual demo. */
 export const workerEntry = "experiments/demo/browser/worker.ts";

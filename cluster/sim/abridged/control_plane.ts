@@ -46,10 +46,14 @@ export class AbridgedControlPlane {
   }
 
   /** Starts an apiserver's process, which only passes the requests that reach its address on to the shared server. */
-  async startApiServer(context: InstanceContext, { objectRandom }: SimSettings): Promise<RunningComponent> {
+  async startApiServer(
+    context: InstanceContext,
+    { objectRandom, writesAllObjects }: SimSettings,
+  ): Promise<RunningComponent> {
     const config = apiServerConfig(context, { privateKeyPem: "", publicKeyPem: "" });
     const { platform } = this.host;
-    const server = this.#server ??= createApiServer({ ...config, allowsEverything: true, hasNoDefaultRoles: true }, {
+    const shortcuts = writesAllObjects ? {} : { allowsEverything: true, hasNoDefaultRoles: true };
+    const server = this.#server ??= createApiServer({ ...config, ...shortcuts }, {
       ...platform,
       store: createLocalStore(platform, { quotaBytes: Number.MAX_SAFE_INTEGER, compaction }),
       kubelets: platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true }),

@@ -18,19 +18,25 @@ export interface DirectClientOptions {
   readonly overNetwork: Transport;
   /** Returns the process's ordinary client on a transport. */
   readonly clientOver: (transport: Transport) => RestClient;
+  readonly keepsAllEvents?: boolean;
 }
 
 /** Returns a client that passes objects to the registry and back. Rarer calls become requests to the server's handler. */
 export function createDirectClient(
   link: ApiLink,
-  { caller, overNetwork, clientOver }: DirectClientOptions,
+  { caller, overNetwork, clientOver, keepsAllEvents = false }: DirectClientOptions,
 ): RestClient & { readonly transport: Transport } {
   const connection = link.connect(() => overNetwork("/livez?exclude=etcd", { method: "GET", headers: {} }));
   const transport = connection.transport(caller.peer, overNetwork);
-  return { ...clientOn(connection, caller, clientOver(transport)), transport };
+  return { ...clientOn(connection, caller, clientOver(transport), keepsAllEvents), transport };
 }
 
-function clientOn(connection: ReturnType<ApiLink["connect"]>, caller: Caller, requests: RestClient): RestClient {
+function clientOn(
+  connection: ReturnType<ApiLink["connect"]>,
+  caller: Caller,
+  requests: RestClient,
+  keepsAllEvents: boolean,
+): RestClient {
   const objects = () => connection.objects;
   const isDirect = (info: ResourceInfo, subresource?: string) =>
     connection.isOpen && objects().serves(info, subresource);
@@ -38,9 +44,10 @@ function clientOn(connection: ReturnType<ApiLink["connect"]>, caller: Caller, re
   // The casts to T trust the caller's type, as those of the ordinary client do.
   return {
     ...requests,
-    forAccount: (account) => clientOn(connection, { ...caller, account }, requests.forAccount?.(account) ?? requests),
+    forAccount: (account) =>
+      clientOn(connection, { ...caller, account }, requests.forAccount?.(account) ?? requests, keepsAllEvents),
     // A run reads only warnings, and the other Events are a quarter of all writes.
-    discardsNormalEvents: true,
+    discardsNormalEvents: !keepsAllEvents,
     get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
       if (!isDirect(info)) return requests.get(info, name, namespace);
       return connection.call(false, () => objects().get(info, namespace ?? "", name) as T);

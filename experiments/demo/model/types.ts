@@ -1,4 +1,4 @@
-/** What the console and the page can ask of the modelled containers and their network (docs/demo-images.md). */
+/** The interface of the console and the page to the modelled containers and their network (docs/demo-images.md). */
 import type { Pod, PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { Process, Program } from "../shell/types.ts";
 
@@ -22,10 +22,21 @@ export interface ContainerHandle {
    * Runs a command in the container, and returns its exit code.
    * @throws Error with the runtime's message if the executable is missing, or if the container is not modelled
    */
-  exec(command: readonly string[], streams: Streams): Promise<number>;
+  exec(command: readonly string[], streams: Streams, options?: { readonly hasTty?: boolean }): Promise<number>;
+  /** Starts an interactive shell, such as `sh` or `/bin/bash`. @throws Error as `exec` does */
+  openShell(name: string): ContainerShell;
+  /** Returns the first process, if that is a shell which waits for input. Closing it ends the container. */
+  attach(): ContainerShell | undefined;
 }
 
-export type Streams = Pick<Process, "stdin" | "stdout" | "stderr" | "signal">;
+export interface ContainerShell {
+  readonly prompt: string;
+  readonly hasExited: boolean;
+  run(line: string, streams: Streams): Promise<number>;
+  close(): void;
+}
+
+export type Streams = Pick<Process, "stdin" | "stdout" | "stderr" | "signal"> & Partial<Pick<Process, "notModelled">>;
 
 export interface HttpRequest {
   readonly method: string;
@@ -38,6 +49,8 @@ export interface HttpRequest {
 
 export interface HttpResponse {
   readonly status: number;
+  /** The text after the status, if the server has its own. */
+  readonly reason?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
@@ -46,6 +59,8 @@ export interface HttpResponse {
 export interface NetworkFailure {
   readonly failure: "unknownHost" | "refused" | "timeout" | "unreachable" | "emptyReply" | "notModelled";
   readonly message: string;
+  /** The noun phrase for what is not modelled. */
+  readonly what?: string;
 }
 
 export type HttpResult = HttpResponse | NetworkFailure;

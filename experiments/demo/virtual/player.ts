@@ -19,6 +19,8 @@ export interface PlayerDeps {
 
 /** The page gets a new view, and its requests are read, after at most this much real time. */
 const frameMs = 100;
+/** A cluster that keeps its pace is shown only this often, because drawing costs more than simulating. */
+const restingFrameMs = 250;
 /** A paused cluster runs for at most this long to answer a command, and then until the account has told its effect. */
 const pausedCommandMs = 2_000;
 const tellingMs = 500;
@@ -34,6 +36,7 @@ export class Player {
   #endMs = 0;
   #isPaused = false;
   #speed = 1;
+  #inspectedPod: string | null = null;
   /** The script and the files as the page last got them. */
   #posted: readonly unknown[] = [];
 
@@ -51,7 +54,7 @@ export class Player {
 
   /** Serves the requests until `signal` aborts. */
   async run(signal: AbortSignal): Promise<void> {
-    const { now, sleep, post } = this.#deps;
+    const { now, post } = this.#deps;
     signal.addEventListener("abort", () => this.#wake());
     let frameAtMs = now();
     while (!signal.aborted) {
@@ -62,7 +65,7 @@ export class Player {
         else if (session === null || this.#isPaused) await new Promise<void>((resolve) => this.#wake = resolve);
         else {
           // A tab that was asleep, or a machine that cannot keep up, does not catch up later.
-          const dueMs = this.#speed * Math.min(now() - frameAtMs, 2 * frameMs);
+          const dueMs = this.#speed * Math.min(now() - frameAtMs, 2 * restingFrameMs);
           frameAtMs = now();
           const endsAtMs = frameAtMs + frameMs;
           // A step that is played fast stops at its conclusion, which would otherwise soon be hours ago.
@@ -71,7 +74,7 @@ export class Player {
           await session.advance(session.atMs + Math.max(1, dueMs), () => isConcluded() || now() > endsAtMs);
           if (isConcluded() || session.atMs >= scriptLimits.atMs) this.#isPaused = true;
           this.#show();
-          if (now() < endsAtMs) await sleep(endsAtMs - now());
+          if (now() < endsAtMs) await this.#rest(frameAtMs + restingFrameMs - now());
         }
       } catch (error) {
         this.#isPaused = true;
@@ -81,18 +84,29 @@ export class Player {
     }
   }
 
+  /** A request ends the rest early. */
+  async #rest(ms: number): Promise<void> {
+    if (this.#requests.length > 0) return;
+    await Promise.race([this.#deps.sleep(ms), new Promise<void>((resolve) => this.#wake = resolve)]);
+  }
+
   async #handle(request: PlayerRequest): Promise<void> {
     switch (request.kind) {
       case "open":
         this.#isPaused = request.isPaused;
         this.#endMs = 0;
+        this.#inspectedPod = null;
         await this.#replay(request.script, request.atMs);
         break;
       case "seek":
         await this.#seek(request.atMs);
         break;
       case "skip":
-        await (request.to === "next" ? this.#skipToNextEvent() : this.#skipToPreviousEvent());
+        if (request.to === "passed") await this.#skipUntilPassed();
+        else await (request.to === "next" ? this.#skipToNextEvent() : this.#skipToPreviousEvent());
+        break;
+      case "inspect":
+        this.#inspectedPod = request.pod;
         break;
       case "pause":
         this.#isPaused = request.isPaused;
@@ -149,6 +163,12 @@ export class Player {
     await session.advance(session.atMs + tellingMs);
   }
 
+  async #skipUntilPassed(): Promise<void> {
+    const session = this.#session;
+    if (session === null) return;
+    await this.#runTo(session.atMs + skipMs.busy, { isOver: () => session.guide.lesson?.isPassed ?? true });
+  }
+
   async #skipToPreviousEvent(): Promise<void> {
     const session = this.#session;
     if (session === null) return;
@@ -157,9 +177,10 @@ export class Player {
   }
 
   async #act(action: UserAction): Promise<void> {
+    this.#session?.add(action);
+    if (this.#session?.needsReplay) await this.#replay(this.#session.script, this.#session.atMs);
     const session = this.#session;
     if (session === null) return;
-    session.add(action);
     // The future that was seen before going back will no longer happen.
     this.#endMs = session.atMs;
     await session.advance(session.atMs + 1);
@@ -173,13 +194,14 @@ export class Player {
     const session = this.#session;
     if (session === null) return;
     const { script, files, atMs, terminal, prompt } = session;
-    const state = [script, ...files.values()];
+    const state = [script, ...files.keys(), ...files.values()];
     if (state.length !== this.#posted.length || state.some((each, i) => each !== this.#posted[i])) {
       this.#posted = state;
       post({ kind: "script", script, files: [...files] });
     }
     this.#endMs = Math.max(this.#endMs, atMs);
-    const player = { atMs, endMs: this.#endMs, isPaused: this.#isPaused, speed: this.#speed, terminal, prompt };
+    const pod = this.#inspectedPod === null ? undefined : session.guide.podDetails(this.#inspectedPod);
+    const player = { atMs, endMs: this.#endMs, isPaused: this.#isPaused, speed: this.#speed, terminal, prompt, pod };
     post({ kind: "view", plane: session.view(), player });
   }
 }

@@ -11,22 +11,18 @@ import {
 import type { ControlPlaneView } from "../../../addons/dashboard/types.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { describeFaults } from "../../../cluster/host/faults/mod.ts";
-import { CliError } from "../../../cluster/system/portable.ts";
 import { installTripwires } from "../../../platform/sim/portable.ts";
-import { StepRunner } from "../../engine/driver/steps.ts";
 import { type VirtualSubject, virtualSubject } from "../../engine/subjects/virtual.ts";
 import type { Terminal } from "../console/mod.ts";
-import type { SitePlan } from "../plan.ts";
+import { ClusterModel } from "../model/model.ts";
+import { type SitePlan, stepOf } from "../plan.ts";
 import { Story } from "../story.ts";
 import type { StoryRecorder } from "../story_traffic.ts";
-import { Tour } from "../tour.ts";
+import { Guide } from "./guide.ts";
+import { isAbridgeable } from "./simulation_kind.ts";
 
 type TimedAction = Script["actions"][number];
 
-/** An application that is not ready by then is shown as it is. */
-const startTimeoutMs = 90_000;
-/** Each step has a new cluster, which a viewer should see at work before something happens to it. */
-const leadInMs = 2_000;
 /** The store's disks are in the tab's memory, so it keeps five minutes of history, as Kubernetes does, and a short log. */
 const autoCompactionRetention = "5m";
 const snapshotEntries = 1_000;
@@ -37,12 +33,13 @@ const actingCommand =
 
 export class Session {
   readonly subject: VirtualSubject;
+  readonly model: ClusterModel;
   readonly story: Story;
+  readonly guide: Guide;
   readonly files: Map<string, string>;
   script: Script;
   terminal: readonly TerminalEntry[] = [];
   readonly #plan: SitePlan;
-  readonly #tour: Tour;
   /** The time of the world at which the story began. */
   #originMs = 0;
   /** How many of the script's actions have been carried out. */
@@ -50,42 +47,50 @@ export class Session {
   #interrupt = new AbortController();
   #console: Terminal | undefined;
 
-  private constructor(plan: SitePlan, script: Script, subject: VirtualSubject, recorder?: StoryRecorder) {
+  private constructor(
+    plan: SitePlan,
+    script: Script,
+    { subject, model }: Pick<Session, "subject" | "model">,
+    recorder?: StoryRecorder,
+  ) {
+    const { lesson } = stepOf(plan, script) ?? {};
     this.#plan = plan;
     this.script = script;
     this.subject = subject;
-    this.files = new Map(plan.files);
+    this.model = model;
+    this.files = new Map([...lesson?.hasApplication === false ? [] : plan.files, ...lesson?.files ?? []]);
     this.story = new Story(subject, recorder);
-    this.#tour = new Tour(plan.steps, { subject, story: this.story, ready: Promise.resolve(), leadInMs });
+    this.guide = new Guide(plan, script, {
+      subject,
+      story: this.story,
+      model: this.model,
+      terminal: () => this.terminal,
+    });
   }
 
   /** Starts a cluster with the application, and returns it at time 0. */
   static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<Session> {
-    const step = plan.steps[script.step];
+    const step = stepOf(plan, script);
+    const applied = (step?.steps ?? []).flatMap((each) => each.kind === "apply" ? each.objects : []);
+    const objects = [...plan.objects, ...step?.objects ?? [], ...applied].map(({ object }) => object);
+    const model = await ClusterModel.create(objects, script.seed);
     const subject = await virtualSubject({ ...plan.request, autoCompactionRetention }, step?.steps ?? [], script.seed, {
       hasMetrics: true,
       snapshotEntries,
+      model,
+      isAbridged: isAbridgeable(plan, script),
     });
-    const session = new Session(plan, script, subject, recorder);
+    const session = new Session(plan, script, { subject, model }, recorder);
     await subject.drive(() => session.#begin());
     return session;
   }
 
   async #begin(): Promise<void> {
-    const { subject, story } = this;
-    const { view, timeline } = story;
-    const { objects, containers, traffic } = this.#plan;
-    const runner = new StepRunner({ subject, view, timeline, containers, signal: new AbortController().signal });
-    await view.start();
-    await runner.apply(objects);
-    await runner.awaitReady(view.workloads(), startTimeoutMs).catch((error) => {
-      if (!(error instanceof CliError)) throw error;
-    });
-    await story.start();
-    this.#originMs = subject.world.nowMs;
-    story.traffic.startProbe();
-    for (const each of traffic) await story.traffic.send(each);
-    this.#tour.play(this.script.step);
+    this.model.connect(this.subject, this.story.view);
+    await this.guide.prepare();
+    await this.story.start();
+    this.#originMs = this.subject.world.nowMs;
+    await this.guide.play();
   }
 
   /** The whole virtual milliseconds since the story began. */
@@ -96,6 +101,11 @@ export class Session {
   /** Whether a step, a command or the consequences of a fault are under way. */
   get isBusy(): boolean {
     return this.story.isHeld || this.story.narrator.incident !== null || this.isCommandRunning;
+  }
+
+  /** Whether an added action has changed the kind of simulation that the script needs, so that it must be replayed. */
+  get needsReplay(): boolean {
+    return this.subject.isAbridged !== isAbridgeable(this.#plan, this.script);
   }
 
   get prompt(): string {
@@ -119,6 +129,7 @@ export class Session {
       if (next === undefined || next.atMs > stopMs) return;
       // Code is loaded while the world stands still, since the time that it takes is not the same in each run.
       const loaded = next.kind === "command" ? (await import("../console/mod.ts")).Terminal : undefined;
+      if (loaded !== undefined) await this.model.loadShell();
       const id = ++this.#doneCount;
       world.schedule(0, () => this.#perform(next, id, loaded));
     }
@@ -144,9 +155,15 @@ export class Session {
   #perform(action: TimedAction, id: number, LoadedTerminal: typeof Terminal | undefined): void {
     if (action.kind === "file") this.files.set(action.name, action.text);
     if (action.kind === "command" && LoadedTerminal !== undefined) {
-      const target = { subject: this.subject, view: this.story.view, containers: this.#plan.containers };
+      const target = {
+        subject: this.subject,
+        view: this.story.view,
+        containers: this.#plan.containers,
+        model: this.model,
+      };
       void this.#runCommand(action.line, id, this.#console ??= new LoadedTerminal(target, this.files));
     }
+    if (action.kind === "next") this.guide.lesson?.next();
     if (action.kind === "interrupt") {
       this.#interrupt.abort();
       this.#interrupt = new AbortController();
@@ -159,9 +176,19 @@ export class Session {
       this.terminal = this.terminal.map((each) => each.id === id ? { ...each, ...changed(each) } : each);
     };
     const write = (text: string) => change(({ output }) => ({ output: output + text }));
-    this.terminal = [...this.terminal.slice(1 - maxTerminalEntries), { id, line, output: "", exitCode: null }];
+    this.terminal = [...this.terminal.slice(1 - maxTerminalEntries), {
+      id,
+      prompt: terminal.prompt,
+      line,
+      output: "",
+      exitCode: null,
+    }];
     if (actingCommand.test(line)) {
-      narrator.say(subject.platform.clock.monotonic(), { sentence: "command", values: [line], tone: "plain" });
+      narrator.say(subject.platform.clock.monotonic(), {
+        sentence: "command",
+        values: [line.replace(/\n.*/s, " …")],
+        tone: "plain",
+      });
       narrator.disturb(subject.platform.clock.monotonic());
     }
     const exitCode = await terminal.run(line, { write, signal: this.#interrupt.signal }).catch((error) => {
@@ -180,7 +207,7 @@ export class Session {
       scenarios: [],
       trial: null,
       lostNodes: Object.fromEntries(story.lostNodes()),
-      story: { ...story.snapshot(), stage: story.stage(), isSimulated: true, tour: this.#tour.view() },
+      story: this.guide.view(),
     };
   }
 }

@@ -94,9 +94,9 @@ export function startApplicationTraffic(
     return backend === undefined ? requestErrors.noEndpoints : { address: backend.ip, port: backend.port, host, path };
   }
 
-  function modelled(backend: Backend | undefined): Outcome {
+  function modelled(backend: Backend | undefined, path?: string): Outcome {
     isModelled = true;
-    return backend ? model.outcome(backend, { atMs, timeoutMs }, random) : failure(requestErrors.noEndpoints);
+    return backend ? model.outcome(backend, { atMs, timeoutMs, path }, random) : failure(requestErrors.noEndpoints);
   }
 
   /** A modelled request to an Ingress must pass its controller's pod, if the cluster has one. */
@@ -118,7 +118,7 @@ export function startApplicationTraffic(
       return failure(requestErrors.noLocalEndpoints);
     }
     if (client === null || backend !== undefined && isSimulated(backend)) {
-      const outcome = controllerFailure() ?? modelled(backend);
+      const outcome = controllerFailure() ?? modelled(backend, traffic.protocol === "http" ? route.path : undefined);
       if (traffic.keepAlive && outcome.error !== "") kept.delete(connection);
       return outcome;
     }

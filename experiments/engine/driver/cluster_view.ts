@@ -94,6 +94,10 @@ export class ClusterView implements Disposable {
     for (const listener of this.#changeListeners) listener();
   }
 
+  get programs(): Subject["programs"] {
+    return this.#subject.programs;
+  }
+
   get faults(): FaultTable {
     return this.#faults;
   }

@@ -3,10 +3,18 @@ import type { PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { ContainerTimes } from "../file/types.ts";
+import { podPartOf } from "../input/objects.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 export function hasSimulatedPods({ dial, cluster }: Subject): boolean {
   return dial === null || cluster.spec.hollowNodes > 0;
+}
+
+/** Returns an object with the times of its containers, if the subject needs to be told them. */
+export function timedFor(subject: Subject, object: KubeObject, times: ContainerTimes): KubeObject {
+  const pod = subject.programs && podPartOf(object)?.pod;
+  const isKnown = pod !== undefined && subject.programs?.knowsTimesOf(pod);
+  return hasSimulatedPods(subject) && !isKnown ? withTimes(object, times) : object;
 }
 
 /** Adds the annotations by which simulated kubelets time the containers of a pod or a workload. Its own ones win. */

@@ -4,7 +4,7 @@ import type { Prng } from "../../../base/prng.ts";
 import type { ConnectionCondition, FaultTable } from "../../../cluster/host/faults/mod.ts";
 import { connectionConditionOf } from "../../../cluster/host/faults/mod.ts";
 import { zoneOfLabels } from "../../../cluster/model/mod.ts";
-import { portOwner, simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
+import { isPortClosed, portOwner, simulatedStartMs, unlessInvalid } from "../../../kubelet/portable.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { routesOf, serviceOf } from "../../../proxy/mod.ts";
 import * as limits from "../limits.ts";
@@ -56,6 +56,7 @@ interface BackendState {
   readonly pod: Readonly<Pod> | undefined;
   readonly condition: ReturnType<ConnectionCondition>;
   readonly isStopped: boolean;
+  readonly isPortClosed: boolean;
   /** The monotonic time from which its container answers, or null if that does not run. */
   readonly servesFromMs: number | null;
 }
@@ -63,6 +64,27 @@ interface BackendState {
 /** The latency of a modelled request without faults, and Linux's first timeouts for a lost SYN and lost data. */
 const baseLatencyMs = 1;
 const retransmitsMs = [1_000, 200];
+
+interface ModelledRequest {
+  /** The time at which it is sent, which is after the view's last change. */
+  readonly atMs: number;
+  readonly timeoutMs: number;
+  /** Without a path, it is a mere connection. */
+  readonly path?: string | undefined;
+}
+
+/** Returns the time that a request spends in the network. Any time above the timeout means that it is lost. */
+export function networkLatencyMs(condition: ReturnType<ConnectionCondition>, timeoutMs: number, random: Prng): number {
+  const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = condition ?? {};
+  if (cut) return Infinity;
+  let latencyMs = baseLatencyMs;
+  // The handshake and the request take a round trip each.
+  for (let waitMs of retransmitsMs) {
+    latencyMs += delayMs + (jitterMs && jitterMs * random.next());
+    for (; lossRate > 0 && latencyMs <= timeoutMs && random.next() < lossRate; waitMs *= 2) latencyMs += waitMs;
+  }
+  return latencyMs;
+}
 
 export class ServiceModel {
   readonly #view: ClusterView;
@@ -159,20 +181,17 @@ export class ServiceModel {
     return frontends.find((each) => port === undefined || port === each.name || port === `${each.port}`);
   }
 
-  /** Returns what becomes of a request to a simulated pod. @param atMs when it is sent, since the view's last change */
-  outcome(backend: Backend, { atMs, timeoutMs }: { atMs: number; timeoutMs: number }, random: Prng): Outcome {
+  /** Returns what becomes of a request to a simulated pod. */
+  outcome(backend: Backend, { atMs, timeoutMs, path }: ModelledRequest, random: Prng): Outcome {
     const { pod: name } = backend;
-    const { condition, isStopped, servesFromMs } = this.#stateOf(backend);
-    const timedOut = { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
-    const { cut = false, delayMs = 0, jitterMs = 0, lossRate = 0 } = condition ?? {};
-    if (cut || isStopped) return timedOut;
-    let latencyMs = baseLatencyMs;
-    // The handshake and the request take a round trip each.
-    for (let waitMs of retransmitsMs) {
-      latencyMs += delayMs + (jitterMs && jitterMs * random.next());
-      for (; lossRate > 0 && latencyMs <= timeoutMs && random.next() < lossRate; waitMs *= 2) latencyMs += waitMs;
-    }
-    if (latencyMs > timeoutMs) return timedOut;
+    const { condition, isStopped, isPortClosed, servesFromMs } = this.#stateOf(backend);
+    let latencyMs = isStopped ? Infinity : networkLatencyMs(condition, timeoutMs, random);
+    const arrives = latencyMs <= timeoutMs && backend.protocol === "TCP";
+    const answer = arrives ? this.#view.programs?.answer(backend, path, random) : undefined;
+    latencyMs += answer?.latencyMs ?? 0;
+    if (latencyMs > timeoutMs) return { latencyMs: timeoutMs, pod: name, error: requestErrors.timeout };
+    if (answer !== undefined) return { latencyMs, pod: name, error: answer.error };
+    if (isPortClosed) return { latencyMs, pod: name, error: requestErrors.refused };
     const error = servesFromMs === null ? requestErrors.stopped : atMs < servesFromMs ? requestErrors.starting : "";
     return { latencyMs, pod: name, error };
   }
@@ -185,8 +204,9 @@ export class ServiceModel {
     const state = {
       table,
       pod,
-      condition: this.#condition(backend.ip),
+      condition: this.condition(null, backend.ip),
       isStopped: this.#view.isStopped(backend.node),
+      isPortClosed: pod !== undefined && isPortClosed(pod, backend.port),
       servesFromMs: pod?.metadata?.uid === backend.uid ? this.#servesFromMs(pod, backend) : null,
     };
     this.#states.set(backend, state);
@@ -202,9 +222,10 @@ export class ServiceModel {
     return since + startMs - clock.now() + clock.monotonic();
   }
 
-  #condition(address: string): ReturnType<ConnectionCondition> {
+  /** Returns the faults between two ends. A client of null is outside the nodes. */
+  condition(client: string | null, address: string): ReturnType<ConnectionCondition> {
     const table = this.#view.faults;
     if (this.#conditions?.table !== table) this.#conditions = { table, of: connectionConditionOf(table) };
-    return this.#conditions.of(null, address);
+    return this.#conditions.of(client, address);
   }
 }

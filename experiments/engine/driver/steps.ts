@@ -37,7 +37,7 @@ import { awaitCondition } from "./conditions.ts";
 import { FaultLog } from "./fault_log.ts";
 import { chooseMembers } from "./group_members.ts";
 import { install, type InstallContext } from "./installation.ts";
-import { hasSimulatedPods, withNamespacesFirst, withTimes } from "./manifests.ts";
+import { timedFor, withNamespacesFirst } from "./manifests.ts";
 import { type NemesisContext, runNemesis } from "./nemesis.ts";
 import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
@@ -286,9 +286,7 @@ export class StepRunner {
    */
   async apply(objects: readonly ManifestObject[], workloadGapMs = 0, installing?: InstallContext): Promise<void> {
     const { subject, containers } = this.#context;
-    const timed = objects.map((each) =>
-      hasSimulatedPods(subject) ? { ...each, object: withTimes(each.object, containers) } : each
-    );
+    const timed = objects.map((each) => ({ ...each, object: timedFor(subject, each.object, containers) }));
     if (objects.length === 0) return;
     const { items: namespaces } = await subject.client.list(resources.namespaces);
     const ordered = withNamespacesFirst(timed, new Set(namespaces.map(({ metadata }) => metadata?.name)));

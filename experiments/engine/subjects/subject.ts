@@ -1,4 +1,6 @@
+import type { PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
+import type { Prng } from "../../../base/prng.ts";
 import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
 import type { RestClient, Transport } from "../../../client/mod.ts";
 import type {
@@ -32,6 +34,21 @@ export interface CommandAccess {
   connect(): Disposable & { webSocket(path: string, protocols: string[]): Promise<WebSocketChannel> };
 }
 
+/** The programs of simulated pods, as far as a run needs to know them. */
+export interface ProgramModel {
+  /** Whether the model knows how long all containers of a pod take to start and to stop. */
+  knowsTimesOf(pod: Readonly<PodTemplateSpec>): boolean;
+  /**
+   * Returns what a pod makes of a request that has reached it, or undefined if that is not modelled.
+   * @param path is undefined for a mere connection
+   */
+  answer(
+    to: { readonly ip: string; readonly port: number },
+    path: string | undefined,
+    random: Prng,
+  ): { readonly error: string; readonly latencyMs: number } | undefined;
+}
+
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
 export interface Subject extends AsyncDisposable {
   readonly system: System;
@@ -41,6 +58,8 @@ export interface Subject extends AsyncDisposable {
   readonly isShared: boolean;
   /** Whether it is an abridged simulation. */
   readonly isAbridged?: boolean;
+  /** Only the simulation of the demo's page has it. */
+  readonly programs?: ProgramModel | undefined;
   /** Whether it is a simulation that was started with disks that cannot fail. */
   readonly hasFlawlessDisks?: boolean;
   /** How long a new machine takes to boot, if it is a simulation with an autoscaler. */

@@ -40,8 +40,9 @@ import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { isStoreNemesis } from "../file/steps.ts";
 import { simulatedNodeSize } from "../limits.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
-import { inProcessFaults, type Subject } from "./subject.ts";
+import { inProcessFaults, type ProgramModel, type Subject } from "./subject.ts";
 import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
+import type { ContainerModel } from "../../../kubelet/portable.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [
@@ -126,6 +127,8 @@ export interface VirtualOptions {
   readonly hasMetrics?: boolean;
   /** The entries between two snapshots of the store, which free its log. */
   readonly snapshotEntries?: number;
+  /** Makes it a cluster for a person to explore: programs run, no object is left out, and nodes have their own range. */
+  readonly model?: ContainerModel & ProgramModel;
 }
 
 export interface VirtualSubject extends Subject {
@@ -138,7 +141,7 @@ export async function virtualSubject(
   request: UpRequest,
   steps: readonly Step[],
   seed: number,
-  { isAbridged = false, hasMetrics = false, snapshotEntries }: VirtualOptions = {},
+  { isAbridged = false, hasMetrics = false, snapshotEntries, model }: VirtualOptions = {},
 ): Promise<VirtualSubject> {
   const world = createWorld({ seed });
   const { controlPlanes, workers, timers, schedulerProfiles, nodes = [] } = request;
@@ -161,6 +164,7 @@ export async function virtualSubject(
     storeOptions: { ...!hasFaultyDisks && { corruptCheckMs: 0 }, ...omitUndefined(parseStoreFlags(request)) },
     capacity: simulatedCapacity(request),
     hasFaultyDisks,
+    ...model && { containerModel: model, writesAllObjects: true, nodePrefix: "192.168" },
     isRepeatable: true,
     isAbridged,
     readMetrics: hasMetrics ? (path) => readModelledMetrics(path, client, platform.clock) : undefined,
@@ -204,6 +208,7 @@ export async function virtualSubject(
     system: "virtual",
     world,
     isShared: false,
+    programs: model,
     isAbridged,
     ...spec.cloud?.workers && { machineBootMs: machineBootMs[timers] },
     hasFlawlessDisks: !hasFaultyDisks,

@@ -3,7 +3,7 @@ import { type AccountLine, type Countdown, englishOf } from "../../../addons/das
 import { type Prng, prng } from "../../../base/prng.ts";
 import type { SitePlan } from "../../../experiments/demo/plan.ts";
 import { Session } from "../../../experiments/demo/virtual/session.ts";
-import { type Evidence, isTrue, type Request } from "./verdicts.ts";
+import { type Evidence, isTrue, linesOutOfOrder, type Request } from "./verdicts.ts";
 import { Witness } from "./witness.ts";
 
 export interface Outcome {
@@ -42,7 +42,9 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
   const step = random.int(2) === 0 ? -1 : random.int(plan.steps.length);
   const requests: Request[] = [];
   const nowMs = () => session.subject.platform.clock.monotonic();
-  const session: Session = await Session.start(plan, { seed, step, actions: [] }, {
+  // The first press replaces this action, which only asks for the full simulation.
+  const actions = [{ kind: "command", line: "chaos kill leader", atMs: Infinity }] as const;
+  const session: Session = await Session.start(plan, { seed, step, actions }, {
     event() {},
     requests(name, rows) {
       const traffic = name === "api" ? "Kubernetes API" : name.replace("service/", "");
@@ -94,6 +96,11 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
   }
 
   await wait(1_000);
+  // A rolling update has pod events in quick succession.
+  if (seed % 2 === 1) {
+    session.add({ kind: "command", line: "kubectl rollout restart deployment/api" });
+    await wait(6_000);
+  }
   const longPress = random.int(5 * pressCount);
   for (let i = 0; i < pressCount; i++) {
     session.add({ kind: "command", line: randomCommand(random) });
@@ -105,6 +112,7 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
   await session.advance(session.atMs + 15_000);
   const textOf = ({ line, atMs }: typeof said[number]) => `${(atMs / 1_000).toFixed(1)} s: ${englishOf(line)}`;
   falsehoods.push(...said.filter((each) => !isTrue(each.line, { ...each, witness, requests })).map(textOf));
+  falsehoods.push(...linesOutOfOrder(said).map((line) => `out of order: ${englishOf(line)}`));
   const account = [...new Map(said.map((each) => [each.line.id, textOf(each)])).values()];
   return { sentenceCount: account.length, falsehoods, account };
 }

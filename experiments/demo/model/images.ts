@@ -1,0 +1,219 @@
+/** The table of modelled images (docs/demo-images.md). The texts of their files are Sauropod's own. */
+import { parseImage } from "../../../base/image_name.ts";
+import type { ModelLaunch } from "../../../kubelet/portable.ts";
+import type { Dialect } from "../shell/types.ts";
+import { alpinePrograms, busyboxPrograms, debianPrograms } from "./installed.ts";
+import { curl } from "./programs/curl.ts";
+import { echoServer } from "./programs/echo.ts";
+import { httpd } from "./programs/httpd.ts";
+import { hostname, id, whoami } from "./programs/identity.ts";
+import { nc, nslookup, oldNslookup } from "./programs/lookups.ts";
+import { nginx } from "./programs/nginx.ts";
+import { nginxFiles } from "./programs/nginx_files.ts";
+import { redisServer } from "./programs/redis.ts";
+import { redisCli } from "./programs/redis_cli.ts";
+import type { ModelProgram } from "./programs/system.ts";
+import { agnhost, bootcamp, bootcampSource, pause } from "./programs/tutorials.ts";
+import { wget } from "./programs/wget.ts";
+import { releaseOf, type Releases } from "./tags.ts";
+
+export interface Image {
+  readonly version: string;
+  readonly sh: Dialect;
+  readonly workingDir: string;
+  /** The programs besides the shell's utilities, by their names or, outside the search path, their paths. */
+  readonly programs: Readonly<Record<string, ModelProgram>>;
+  readonly files: Readonly<Record<string, string>>;
+  readonly links: Readonly<Record<string, string>>;
+  readonly directories: readonly string[];
+  /** The real image has more files in these directories. */
+  readonly partialDirectories: readonly string[];
+  /** A lower memory limit may kill the real container. */
+  readonly safeMebibytes: number;
+  /** Whether it stands for any application, and so takes as long to start as the tour says. */
+  readonly takesPlannedTimes?: boolean;
+  /** Returns what a container runs that has these `args` and no `command`. */
+  commandOf(args: readonly string[]): readonly string[];
+  envOf(launch: ModelLaunch): Readonly<Record<string, string>>;
+  /** Whether the real image is known to lack a program. */
+  readonly lacks: (name: string) => boolean;
+}
+
+export const terminalPrograms = { curl, wget, nslookup, nc };
+
+/** Returns the name of a program in the search path, and any other path unchanged. */
+export function programNameOf(path: string): string {
+  return path.replace(/^(\/usr(\/local)?)?\/s?bin\/(?=[^/]+$)/, "");
+}
+
+const byDefault = (...command: string[]) => (args: readonly string[]) => args.length > 0 ? args : command;
+const mayBeInstalled = (path: string) => /^\/(usr|lib|etc\/init\.d)\//.test(path);
+/** An image with many packages is known to lack only a command line that was given as one word. */
+const isCommandLine = (name: string) => name.includes(" ");
+
+const busybox: Image = {
+  version: "",
+  sh: "ash",
+  workingDir: "/",
+  programs: { hostname, id, whoami, wget, nslookup, nc, httpd },
+  files: { "/etc/passwd": "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n" },
+  links: { "/lib64": "lib" },
+  directories: ["/var/www", "/var/spool"],
+  partialDirectories: [],
+  safeMebibytes: 16,
+  commandOf: byDefault("sh"),
+  envOf: () => ({}),
+  lacks: (name) => !busyboxPrograms.has(name),
+};
+
+const alpine: Image = {
+  ...busybox,
+  programs: { hostname, id, whoami, wget, nslookup, nc },
+  links: { "/var/run": "/run" },
+  directories: ["/media", "/mnt", "/opt", "/run", "/srv", "/var/tmp"],
+  partialDirectories: ["/sbin", "/usr/local", "/usr/share", "/var/lib", "/var/log"],
+  lacks: (name) => name === "httpd" || busybox.lacks(name) && !alpinePrograms.has(name) && !mayBeInstalled(name),
+};
+
+const debian: Image = {
+  ...alpine,
+  sh: "dash",
+  programs: { hostname, id, whoami },
+  links: { ...alpine.links, ...busybox.links },
+  directories: [...alpine.directories, "/boot"],
+  lacks: (name) => !debianPrograms.has(name) && !mayBeInstalled(name),
+};
+
+function nginxImage(version: string, base: Image): Image {
+  // The image has had curl since 1.18 or so.
+  const hasCurl = Number(version.split(".")[1]) >= 18;
+  return {
+    ...base,
+    version,
+    programs: { ...base.programs, nginx, ...hasCurl && { curl } },
+    files: { ...base.files, ...nginxFiles },
+    links: { ...base.links, "/var/log/nginx/access.log": "/proc/1/fd/1", "/var/log/nginx/error.log": "/proc/1/fd/2" },
+    directories: [...base.directories, "/var/cache/nginx"],
+    partialDirectories: [...base.partialDirectories, "/etc/nginx", "/docker-entrypoint.d"],
+    commandOf: byDefault("nginx", "-g", "daemon off;"),
+    envOf: () => ({ NGINX_VERSION: version }),
+    lacks: (name) =>
+      base.lacks(name) && !/^(curl|envsubst|n?gettext|nginx-debug|njs|\.?\/docker-entrypoint\..*)$/.test(name),
+  };
+}
+
+function redisImage(version: string, base: Image): Image {
+  return {
+    ...base,
+    version,
+    workingDir: "/data",
+    programs: { ...base.programs, "redis-server": redisServer, "redis-cli": redisCli },
+    safeMebibytes: 32,
+    commandOf: (args) => /^-|\.conf$/.test(args[0] ?? "-") ? ["redis-server", ...args] : args,
+    envOf: () => ({ REDIS_VERSION: version }),
+    lacks: (name) =>
+      base.lacks(name) && !/^(redis-(benchmark|check-\w+|sentinel)|gosu|docker-entrypoint\.sh)$/.test(name),
+  };
+}
+
+function bootcampImage(tag: string): Image {
+  const version = tag.slice(1);
+  return {
+    ...debian,
+    version,
+    programs: { ...debian.programs, curl, node: bootcamp },
+    files: { ...debian.files, "/server.js": bootcampSource(version) },
+    safeMebibytes: 48,
+    commandOf: byDefault("node", "server.js"),
+    envOf: () => ({ NPM_CONFIG_LOGLEVEL: "info", NODE_VERSION: "6.3.1" }),
+    lacks: isCommandLine,
+  };
+}
+
+const agnhostImage: Image = {
+  ...alpine,
+  programs: { hostname, id, whoami, wget, curl, agnhost, "/agnhost": agnhost },
+  safeMebibytes: 32,
+  commandOf: (args) => ["/agnhost", ...byDefault("pause")(args)],
+  lacks: isCommandLine,
+};
+
+const pauseImage: Image = { ...busybox, programs: { "/pause": pause }, commandOf: () => ["/pause"], lacks: () => true };
+
+/** The real image has the programs of its machine. */
+const echoImage: Image = {
+  ...debian,
+  programs: { ...debian.programs, ...terminalPrograms, "/echo": echoServer },
+  safeMebibytes: 64,
+  takesPlannedTimes: true,
+  commandOf: () => ["/echo"],
+  envOf: ({ podIP, pod: { metadata, spec } }) => ({
+    POD_IP: podIP,
+    POD_NAME: metadata?.name ?? "",
+    POD_NAMESPACE: metadata?.namespace ?? "",
+    NODE_NAME: spec?.nodeName ?? "",
+  }),
+  lacks: isCommandLine,
+};
+
+type Repository = (tag: string) => Image | null | undefined;
+
+function official(releases: Releases, imageOf: (version: string, base: Image) => Image): Repository {
+  return (tag) => {
+    const release = releaseOf(tag, releases);
+    return release && imageOf(release.version, release.variant === "alpine" ? alpine : debian);
+  };
+}
+
+/** Returns the patches of the minor releases that follow each other from `first` on. */
+function minors(major: number, first: number, patches: readonly number[]): Releases["patches"] {
+  return Object.fromEntries(patches.map((patch, i) => [`${major}.${first + i}`, patch]));
+}
+
+function bootcampRepository(...tags: string[]): Repository {
+  return (tag) => tags.includes(tag) ? bootcampImage(tag) : /^v\d\d+$/.test(tag) ? null : undefined;
+}
+
+const nginxReleases = {
+  patches: minors(1, 12, [2, 12, 2, 12, 1, 10, 0, 10, 2, 6, 1, 4, 0, 5, 3, 5, 0, 1]),
+  aliases: { stable: "1.28", mainline: "1.29" },
+  variants: ["alpine"],
+};
+const busyboxReleases = {
+  patches: minors(1, 28, [4, 3, 1, 1, 1, 1, 1, 0, 1, 0]),
+  aliases: { stable: "1.36" },
+  variants: ["glibc", "musl", "uclibc"],
+};
+const redisReleases = {
+  patches: { "5.0": 14, "6.0": 20, "6.2": 14, "7.0": 15, "7.2": 5, "7.4": 2, "8.0": 3, "8.2": 1 },
+  variants: ["alpine"],
+};
+
+const repositories = new Map<string, Repository>([
+  ["sauropod.dev/echo", () => echoImage],
+  ["nginx", official(nginxReleases, nginxImage)],
+  ["redis", official(redisReleases, redisImage)],
+  [
+    "busybox",
+    official(
+      busyboxReleases,
+      (version) =>
+        version.startsWith("1.28.")
+          ? { ...busybox, programs: { ...busybox.programs, nslookup: oldNslookup } }
+          : busybox,
+    ),
+  ],
+  ["alpine", official({ patches: minors(3, 16, [9, 7, 6, 1, 3, 3, 1]), variants: [] }, () => alpine)],
+  ["gcr.io/google-samples/kubernetes-bootcamp", bootcampRepository("v1")],
+  ["jocatalin/kubernetes-bootcamp", bootcampRepository("v1", "v2")],
+  ["registry.k8s.io/e2e-test-images/agnhost", (tag) => /^2\.(39|4[0357]|5[23])$/.test(tag) ? agnhostImage : undefined],
+  ["registry.k8s.io/pause", (tag) => /^3\.([1256789]|10)$/.test(tag) ? pauseImage : undefined],
+]);
+
+/** Returns null for an image that is known not to exist, and undefined for one that is not modelled. */
+export function findImage(reference: string): Image | null | undefined {
+  const name = parseImage(reference);
+  if (name === null) return null;
+  const repository = name.repository.replace(/^((index\.)?docker\.io\/)?(library\/)?/, "");
+  return name.digest === "" ? repositories.get(repository)?.(name.tag) : undefined;
+}
