@@ -14,7 +14,7 @@ export async function exportDemo(options: PlanOptions, directory: string): Promi
   ok(`wrote the site to ${directory}; any web server can serve it`);
   if (options.file !== undefined || options.tour !== undefined) {
     printNote(
-      "it shows your objects without annotations, arguments and the values of Secrets, ConfigMaps and variables",
+      "it shows your objects without annotations, arguments and the values of Secrets, ConfigMaps and variables, unless their file is marked",
     );
   }
 }

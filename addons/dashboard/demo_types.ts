@@ -1,6 +1,7 @@
 /** The view that a demo adds to the dashboard's map, and the messages between a static page and its simulator. */
-import type { DemoTimers } from "./core/account.ts";
+import type { DemoTimers, Statement } from "./core/account.ts";
 import type { MapPod } from "./core/map_pods.ts";
+import type { PodDetails } from "./lesson_types.ts";
 
 /** The cluster as the demo's own client last saw it. */
 export interface StageView {
@@ -22,6 +23,9 @@ export interface MapNode {
   readonly zone: string;
   readonly isNotReady: boolean;
   readonly isCordoned: boolean;
+  readonly ip?: string | undefined;
+  /** The CPU that its pods may request. */
+  readonly cpuMillis?: number;
 }
 
 export interface WorkloadView {
@@ -32,6 +36,8 @@ export interface WorkloadView {
   readonly ready: number;
   /** The first metric of its autoscaler, as `kubectl get hpa` writes the two values. */
   readonly load?: { readonly current: string; readonly target: string } | undefined;
+  /** The maximum of its autoscaler, while the load asks for more pods than that. */
+  readonly limitedTo?: number | undefined;
 }
 
 export interface ServiceView {
@@ -42,6 +48,9 @@ export interface ServiceView {
   /** The requests of the last moments, for each second. */
   readonly okRate: number;
   readonly failureRate: number;
+  readonly clusterIP?: string | undefined;
+  /** Why its requests fail, or why they prove nothing. */
+  readonly problem?: Statement | undefined;
 }
 
 /** A member that does not run has the numbers that it last reported. */
@@ -70,13 +79,17 @@ export type UserAction =
   | { readonly kind: "command"; readonly line: string }
   | { readonly kind: "file"; readonly name: string; readonly text: string }
   /** It ends the commands that still run, as Ctrl-C does. */
-  | { readonly kind: "interrupt" };
+  | { readonly kind: "interrupt" }
+  /** It goes on to the next part of a lesson. */
+  | { readonly kind: "next" };
 
 /** Everything that decides a simulated run, besides the files of the site. */
 export interface Script {
   readonly seed: number;
   /** The step of the tour that the run plays, or -1 for none. */
   readonly step: number;
+  /** Whether `step` counts the lessons of the built-in course instead. */
+  readonly isCourse?: boolean;
   /** The times are whole virtual milliseconds since the run began, and never decrease. */
   readonly actions: readonly (UserAction & { readonly atMs: number })[];
 }
@@ -85,7 +98,10 @@ export type PlayerRequest =
   /** It starts a new cluster, and plays the script up to that time. */
   | { readonly kind: "open"; readonly script: Script; readonly atMs: number; readonly isPaused: boolean }
   | { readonly kind: "seek"; readonly atMs: number }
-  | { readonly kind: "skip"; readonly to: "next" | "previous" }
+  /** It goes to an event, or to the moment at which the present part of a lesson passes. */
+  | { readonly kind: "skip"; readonly to: "next" | "previous" | "passed" }
+  /** It chooses the pod, as `NAMESPACE/NAME`, whose details the views carry. */
+  | { readonly kind: "inspect"; readonly pod: string | null }
   | { readonly kind: "pause"; readonly isPaused: boolean }
   /** The virtual seconds for each real one. */
   | { readonly kind: "speed"; readonly speed: number }
@@ -98,12 +114,14 @@ export interface PlayerView {
   readonly isPaused: boolean;
   readonly speed: number;
   readonly terminal: readonly TerminalEntry[];
+  readonly pod?: PodDetails | undefined;
   /** It is `$`, or the prompt of a container's shell. */
   readonly prompt: string;
 }
 
 export interface TerminalEntry {
   readonly id: number;
+  readonly prompt?: string;
   readonly line: string;
   readonly output: string;
   /** It is null while the command runs. */
@@ -111,4 +129,4 @@ export interface TerminalEntry {
 }
 
 /** The limits of a script, which may come from a link. */
-export const scriptLimits = { actions: 1_000, lineLength: 2_000, textLength: 500_000, atMs: 24 * 3_600_000 } as const;
+export const scriptLimits = { actions: 1_000, lineLength: 50_000, textLength: 500_000, atMs: 24 * 3_600_000 } as const;

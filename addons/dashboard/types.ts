@@ -2,6 +2,7 @@
 
 import type { AccountLine, Statement } from "./core/account.ts";
 import type { PlayerRequest, PlayerView, Script, StageView } from "./demo_types.ts";
+import type { LessonView, Picture, Translated } from "./lesson_types.ts";
 
 /** The response to `GET /session`. */
 export interface Identity {
@@ -70,8 +71,10 @@ export interface TrafficView {
 }
 
 export interface TourStepView {
-  readonly title: Readonly<Record<"en" | "zh", string>>;
-  readonly text: Readonly<Record<"en" | "zh", string>>;
+  readonly title: Translated;
+  readonly text: Translated;
+  /** The explanation that follows the conclusion. */
+  readonly reason?: Translated | undefined;
 }
 
 export interface TourView {
@@ -83,6 +86,10 @@ export interface TourView {
   readonly command: string;
   /** The summary of what was observed. It is empty until the step has ended. */
   readonly conclusion: readonly Statement[];
+  readonly picture?: Picture;
+  /** The state that the reader has yet to bring about, while a step waits for that. */
+  readonly missing?: Statement | null;
+  readonly lesson?: LessonView;
 }
 
 /** A static page sends these to its worker. The plan is the text of the site's `demo.json`. */

@@ -4,16 +4,25 @@ import { hostTarget, parseObjectReference, placedResources } from "../engine/fil
 import type { ObjectName, Step } from "../engine/file/types.ts";
 import { expectedCluster, problemsOf } from "../engine/plan/check.ts";
 import type { DemoPlan, TourStep } from "./plan.ts";
+import { isWaitForWorkload } from "./tour.ts";
 
 /** Controllers create the objects of other kinds, so only a run can tell whether those exist. */
 const declaredResources: readonly string[] = ["deployments", "statefulsets", "daemonsets", "services"];
 
 /** Each step gets a new cluster in virtual time, so what it names must be in its own files. @throws CliError */
-export async function requirePlayable(plan: DemoPlan): Promise<void> {
+export async function requirePlayable(plan: DemoPlan, onNote: (line: string) => void): Promise<void> {
   const cluster = expectedCluster(plan.request, "virtual");
   for (const [i, step] of plan.steps.entries()) {
+    if (step.lesson !== undefined) continue;
+    const awaited = step.steps.filter(isWaitForWorkload).map(({ object }) => object);
+    for (const absence of missingObjects(awaited, step, plan)) {
+      onNote(`step ${i + 1} of the tour waits for the reader, because ${absence}`);
+    }
     const variant = { ...step, name: "", cluster: null, expect: {} };
-    const problems = [...await problemsOf(variant, cluster, "virtual"), ...missingObjects(step, plan)];
+    const problems = [
+      ...await problemsOf(variant, cluster, "virtual"),
+      ...missingObjects(neededObjects(step), step, plan),
+    ];
     if (problems.length > 0) {
       throw usageError(
         `Cannot use step ${i + 1} of the tour, "${step.title.en}": ${[...new Set(problems)].join("; ")}`,
@@ -27,14 +36,23 @@ function isDeclared({ resource, namespace, name }: ObjectName): boolean {
   return declaredResources.includes(resource) && namespace !== "kube-system" && name !== "kubernetes";
 }
 
-function missingObjects({ objects, steps, traffic }: TourStep, plan: DemoPlan): string[] {
-  const declared = [...plan.objects, ...objects, ...steps.flatMap((each) => each.kind === "apply" ? each.objects : [])];
-  const named: ObjectName[] = [
-    ...steps.flatMap(objectsNamedBy),
+/** An object for which a step has waited exists from then on, since the reader can create it. */
+function neededObjects({ steps, traffic }: TourStep): ObjectName[] {
+  const awaited = new Set<string>();
+  const keyOf = ({ resource, namespace, name }: ObjectName) => `${resource}/${namespace}/${name}`;
+  return [
+    ...steps.flatMap((step) => {
+      if (isWaitForWorkload(step)) awaited.add(keyOf(step.object));
+      return objectsNamedBy(step).filter((each) => !awaited.has(keyOf(each)));
+    }),
     ...traffic.flatMap((each) =>
       each.kind === "service" ? [{ resource: "services", namespace: each.namespace, name: each.target } as const] : []
     ),
   ];
+}
+
+function missingObjects(named: readonly ObjectName[], { objects, steps }: TourStep, plan: DemoPlan): string[] {
+  const declared = [...plan.objects, ...objects, ...steps.flatMap((each) => each.kind === "apply" ? each.objects : [])];
   return named.filter(isDeclared).flatMap(
     ({ resource, namespace, name }) => {
       const namespaces = declared

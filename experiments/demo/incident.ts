@@ -21,6 +21,11 @@ export function addCounts(a: RequestCounts, b: RequestCounts): RequestCounts {
   };
 }
 
+export interface Interval {
+  readonly fromMs: number;
+  readonly untilMs: number;
+}
+
 /** The state of the cluster at the end of an incident. */
 export interface Ending {
   /** The traffic whose successes are worth a sentence. Failures always are. */
@@ -33,6 +38,8 @@ export interface Ending {
   readonly workloads: readonly WorkloadView[];
   /** Kubernetes's own timers, if the cluster's are shorter. */
   readonly upstream: DemoTimers | undefined;
+  /** Failures are set against the requests of their own time, where this knows them. */
+  readonly succeededWithin?: (traffic: string, interval: Interval) => number | undefined;
 }
 
 const maxWorkloadsNamed = 3;
@@ -42,8 +49,8 @@ export class Incident {
   readonly requests = new Map<string, RequestCounts>();
   /** When the failures began, for each traffic that was still failing at the previous summary. */
   readonly earlierFailures = new Map<string, number>();
-  /** The length of each outage that has ended, by its traffic. */
-  readonly outagesMs = new Map<string, number[]>();
+  /** The outages that have ended, by their traffic. */
+  readonly outages = new Map<string, Interval[]>();
   readonly notReadyNodes = new Set<string>();
   /** The times at which a controller manager has taken over. */
   readonly takeovers: number[] = [];
@@ -57,10 +64,11 @@ export class Incident {
     null;
   election: { readonly leader: string; readonly term: number } | null = null;
 
-  summary({ plotted, failing, uncounted, workloads, upstream }: Ending): Statement[] {
+  summary(ending: Ending): Statement[] {
+    const { uncounted, workloads, upstream } = ending;
     const lacking = workloads.filter(({ ready, desired }) => ready < desired);
     return [
-      ...this.#ofRequests(plotted, failing),
+      ...this.#ofRequests(ending),
       ...uncounted.map((name): Statement => ({ ...plain("neverAnswered", name), tone: "warn" })),
       ...[...this.lostPodMs].map(([service, ms]) => plain("listedLostPod", service, wholeSeconds(ms))),
       ...this.#ofSilentNode(upstream),
@@ -68,6 +76,9 @@ export class Incident {
       ...this.#wasProlongedByTakeover() ? [plain("wasTakenOver")] : [],
       ...this.election === null ? [] : [plain("wasElected", this.election.leader, this.election.term)],
       ...[...this.scalings].map(([name, { from, to }]) => plain("wasScaled", name, from, to)),
+      ...workloads.flatMap(({ name, limitedTo }) =>
+        limitedTo && this.scalings.has(name) ? plain("wasLimited", name, limitedTo) : []
+      ),
       ...this.#ofNewPods(),
       ...lacking.slice(0, maxWorkloadsNamed)
         .map(({ name, ready, desired }): Statement => ({ ...plain("lacksPods", name, ready, desired), tone: "warn" })),
@@ -75,16 +86,18 @@ export class Incident {
     ];
   }
 
-  #ofRequests(plotted: Ending["plotted"], failing: Ending["failing"]): Statement[] {
+  #ofRequests({ plotted, failing, succeededWithin }: Ending): Statement[] {
     return [...this.requests].flatMap(([name, { ok, failed, failedFromMs, failedUntilMs }]): Statement[] => {
       if (failed > 0) {
         const earlierFromMs = this.earlierFailures.get(name);
-        const outages = this.outagesMs.get(name) ?? [];
+        const outages = this.outages.get(name) ?? [];
+        const sentWithin = (intervals: readonly Interval[]) =>
+          failed + Math.min(ok, intervals.reduce((sum, each) => sum + (succeededWithin?.(name, each) ?? ok), 0));
         if (outages.length > 1 && !failing.has(name)) {
-          const together = wholeSeconds(outages.reduce((a, b) => a + b));
+          const together = wholeSeconds(outages.reduce((sum, { fromMs, untilMs }) => sum + untilMs - fromMs, 0));
           return [{
             sentence: "failedSeveralTimes",
-            values: [name, failed, ok + failed, outages.length, together],
+            values: [name, failed, sentWithin(outages), outages.length, together],
             tone: "bad",
           }];
         }
@@ -93,7 +106,8 @@ export class Incident {
           Math.ceil((failedUntilMs - (failing.get(name) ?? earlierFromMs ?? failedFromMs)) / 1_000),
         );
         const sentence = failing.has(name) ? "stillFailing" : earlierFromMs === undefined ? "someFailed" : "moreFailed";
-        return [{ sentence, values: [name, failed, ok + failed, seconds], tone: "bad" }];
+        const sent = sentWithin([{ fromMs: failedFromMs, untilMs: failedUntilMs }]);
+        return [{ sentence, values: [name, failed, sent, seconds], tone: "bad" }];
       }
       return ok > 0 && plotted.has(name) ? [{ sentence: "noneFailed", values: [name, ok], tone: "good" }] : [];
     });

@@ -4,7 +4,7 @@ import type { Fault } from "../../cluster/host/faults/mod.ts";
 import { addCounts, type Ending, Incident, noRequests, type RequestCounts } from "./incident.ts";
 
 const maxLines = 100;
-/** Equal events of pods within this time share a line. */
+/** Equal events of pods within this time share a line, unless that would change the order of the account. */
 const mergeMs = 1_500;
 /** Requests count as succeeding again, and an incident as over, after this long without a failure or an event. */
 const quietMs = 3_000;
@@ -19,6 +19,9 @@ const podTones = {
   unready: "warn",
   unschedulable: "bad",
 } as const;
+
+/** The pods of one batch are created and placed in turn, which is no order worth telling. */
+const placementSentence = /^(created|scheduled|unschedulable)/;
 
 export type PodSentence = keyof typeof podTones;
 
@@ -80,7 +83,12 @@ export class Narrator {
     if (this.incident !== null) this.disturb(nowMs);
     for (const [key, each] of this.#merging) if (nowMs - each.atMs >= mergeMs) this.#merging.delete(key);
     const key = `${sentence} ${actor}`;
-    const before = this.#merging.get(key);
+    const last = this.#merging.get(key);
+    const between = this.lines.filter(({ id }) => id > (last?.id ?? Infinity));
+    const keepsOrder = between.every((each) =>
+      placementSentence.test(each.sentence) && placementSentence.test(sentence)
+    );
+    const before = keepsOrder ? last : undefined;
     const owners = [...before?.owners ?? [], owner];
     const id = this.say(nowMs, {
       sentence: owners.length === 1 ? sentence : `${sentence}Many`,
@@ -176,7 +184,7 @@ export class Narrator {
       if (hasSummary) incident.earlierFailures.set(traffic, fromMs);
     } else if (counts.ok > 0 && outage !== undefined && nowMs - outage.seenAtMs >= quietMs) {
       this.#failing.delete(traffic);
-      this.incident?.outagesMs.getOrInsert(traffic, []).push(outage.untilMs - outage.fromMs);
+      this.incident?.outages.getOrInsert(traffic, []).push(outage);
       const seconds = Math.round((nowMs - this.originMs - outage.untilMs) / 1_000);
       this.say(nowMs, { sentence: "recovered", values: [traffic, seconds], tone: "good" });
     }

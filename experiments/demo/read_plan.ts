@@ -44,6 +44,10 @@ export async function readPlan(
     throw usageError(`Cannot use ${paths.join(", ")}: it has no Deployment, StatefulSet or DaemonSet`);
   }
   const ownTour = options.tour === undefined ? undefined : await readTour(options.tour);
+  const lesson = ownTour?.find((each) => each.lesson !== undefined);
+  if (lesson !== undefined && system !== "virtual time") {
+    throw usageError(`"${lesson.title.en}" is a lesson, which needs --virtual or --export`);
+  }
   const tcp = services.filter(({ port }) => (port.protocol ?? "TCP") === "TCP");
   const shown = options.service !== undefined
     ? namedServices(tcp, options.service)
@@ -107,8 +111,10 @@ function asTourSends(own: Traffic, tour: readonly TourStep[]): Traffic {
   return tour.flatMap(({ traffic }) => traffic).find(isSame) ?? own;
 }
 
-function builtInTourOf({ file }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {
+async function builtInTourOf({ file }: PlanOptions, workload: string, outageMs: number): Promise<TourStep[]> {
   const builtInTour = programFile("examples/demo/tour");
   if (file === undefined) return readTour(builtInTour);
-  return readTour(builtInTour, (document) => adaptTourFile(document, workload, outageMs));
+  const steps = await readTour(builtInTour, (document) => adaptTourFile(document, workload, outageMs));
+  // The explanations are those of the built-in application.
+  return steps.map((step) => ({ ...step, reason: undefined }));
 }

@@ -1,7 +1,7 @@
 /** Counts the requests of one traffic by the second, for its plot and its rates. Times count from the story's start. */
 import type { TrafficView } from "../../addons/dashboard/types.ts";
 import type { RequestRow } from "../engine/recording/rows.ts";
-import { addCounts, noRequests, type RequestCounts } from "./incident.ts";
+import { addCounts, type Interval, noRequests, type RequestCounts } from "./incident.ts";
 
 /** A plot spans at least the first of these times, and at most the second. */
 const plotSeconds = { min: 60, max: 1_800 };
@@ -11,7 +11,8 @@ const rateSeconds = 2;
 
 export class RequestTally {
   readonly #total = { ok: 0, failed: 0 };
-  readonly #bySecond = new Map<number, { ok: number; failed: number }>();
+  readonly #bySecond = new Map<number, { ok: number; failed: number; readonly okAtMs: number[] }>();
+  #forgottenUntilMs = -Infinity;
   #recent: { readonly endedAtMs: number; readonly row: RequestRow }[] = [];
 
   /** Takes the requests that have just ended. @returns their counts */
@@ -21,7 +22,9 @@ export class RequestTally {
     for (const row of rows) {
       const outcome = row.error === "" ? "ok" : "failed";
       this.#total[outcome]++;
-      this.#bySecond.getOrInsert(Math.floor(row.dueMs / 1_000), { ok: 0, failed: 0 })[outcome]++;
+      const second = this.#bySecond.getOrInsert(Math.floor(row.dueMs / 1_000), { ok: 0, failed: 0, okAtMs: [] });
+      second[outcome]++;
+      if (outcome === "ok") second.okAtMs.push(row.dueMs);
       this.#recent.push({ endedAtMs: nowMs, row });
       const times = outcome === "ok" ? {} : { failedFromMs: row.dueMs, failedUntilMs: row.dueMs };
       counts = addCounts(counts, { ...noRequests, ...times, [outcome]: 1 });
@@ -29,8 +32,20 @@ export class RequestTally {
     for (const second of this.#bySecond.keys()) {
       if (second >= nowMs / 1_000 - plotSeconds.max - 1) break;
       this.#bySecond.delete(second);
+      this.#forgottenUntilMs = 1_000 * (second + 1);
     }
     return counts;
+  }
+
+  /** The error of the latest of the recent requests that failed, or "". */
+  get lastError(): string {
+    return this.#recent.findLast(({ row }) => row.error !== "")?.row.error ?? "";
+  }
+
+  succeededWithin({ fromMs, untilMs }: Interval): number | undefined {
+    if (fromMs < this.#forgottenUntilMs) return undefined;
+    return this.#bySecond.values().flatMap(({ okAtMs }) => okAtMs)
+      .reduce((count, atMs) => count + Number(atMs >= fromMs && atMs <= untilMs), 0);
   }
 
   /** Drops the recent requests to these pods from the rates. */

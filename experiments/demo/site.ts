@@ -6,26 +6,56 @@ import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { items } from "../../base/json.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { buildSite } from "../../cluster/host/addons/mod.ts";
-import { parseObjectOrEmpty, systemFailure, usageError } from "../../cluster/system/mod.ts";
+import { parseObjectOrEmpty, readUserFile, systemFailure, usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { refuseToReplace, writeFiles } from "../engine/common/output_files.ts";
 import { plainCluster } from "../survey/of_files.ts";
 import { requirePlayable } from "./check_tour.ts";
-import type { SitePlan } from "./plan.ts";
+import type { DemoPlan, SitePlan } from "./plan.ts";
 import { type PlanOptions, readPlan } from "./read_plan.ts";
 import { sitePlanOf } from "./site_plan.ts";
+import { readTour } from "./tour_files.ts";
 
 /** This file lists the others, so that the next export replaces and removes only what an export has written. */
 const listName = "sauropod-site.json";
 
+/** A manifest that begins with this line is part of a lesson, and is published without redaction. */
+const publishMark = "# sauropod: publish";
+
 /** @throws CliError for a bad file */
 export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
   const plan = await readPlan(options, "virtual time", onNote);
-  if (options.tour !== undefined) await requirePlayable(plan);
-  const examples = resolve(programFile("examples/demo")) + sep;
-  const publicTextOf = (path: string) => path.startsWith(examples) ? Deno.readTextFileSync(path) : undefined;
+  if (options.tour !== undefined) await requirePlayable(plan, onNote);
+  const isBuiltIn = options.tour === undefined && options.file === undefined;
+  const course = isBuiltIn ? await readTour(programFile("examples/demo/course")) : [];
+  const texts = await publicTextsOf({ ...plan, steps: [...plan.steps, ...course] }, onNote);
   const cluster = await plainCluster({ controlPlanes: 3, workers: 6, zones: 3, timers: "upstream" });
-  return { ...sitePlanOf(plan, publicTextOf), survey: { cluster, version: ownVersion() } };
+  return { ...sitePlanOf({ ...plan, course }, (path) => texts.get(path)), survey: { cluster, version: ownVersion() } };
+}
+
+/** Returns the texts of Sauropod's own examples and of the marked manifests, by their absolute paths. */
+async function publicTextsOf(
+  { objects, steps }: DemoPlan,
+  onNote: (line: string) => void,
+): Promise<Map<string, string>> {
+  const examples = resolve(programFile("examples/demo")) + sep;
+  const ofLessons = steps.flatMap(({ objects, lesson }) => lesson ? [...objects, ...lesson.offered] : []);
+  const applied = steps.flatMap((each) => each.steps).flatMap((each) => each.kind === "apply" ? each.objects : []);
+  const all = [...objects, ...steps.flatMap((each) => each.objects), ...applied, ...ofLessons];
+  const texts = new Map<string, string>();
+  for (const path of new Set(all.map(({ file }) => resolve(file)))) {
+    // The objects of a pipe, a chart or a kustomization have no file of their own.
+    const text = await Deno.stat(path).then(({ isFile }) => isFile, () => false) ? await readUserFile(path) : "";
+    const [firstLine = ""] = text.split("\n", 1);
+    if (path.startsWith(examples)) texts.set(path, text);
+    else if (firstLine.trim() === publishMark) {
+      texts.set(path, text.slice(firstLine.length + 1));
+      onNote(`${path} is published as it is, with all its values and comments`);
+    } else if (ofLessons.some(({ file }) => resolve(file) === path)) {
+      onNote(`${path} is redacted; begin it with the line "${publishMark}" to keep its commands and values`);
+    }
+  }
+  return texts;
 }
 
 /** Returns the gzipped files of the site. @throws CliError */

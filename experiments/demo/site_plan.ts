@@ -6,19 +6,19 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import type { Step, Traffic } from "../engine/file/types.ts";
 import { Redactor } from "../engine/input/redact.ts";
-import type { DemoPlan, SitePlan } from "./plan.ts";
+import type { DemoPlan, SitePlan, TourStep } from "./plan.ts";
 
-/** @param publicTextOf returns the text of a file that is one of Sauropod's own examples, which need no redaction */
+/** @param publicTextOf returns the text of a file that is published as it is */
 export function sitePlanOf(
-  plan: DemoPlan,
+  plan: DemoPlan & Pick<SitePlan, "course">,
   publicTextOf: (path: string) => string | undefined,
 ): Omit<SitePlan, "survey"> {
   const redactor = new Redactor();
   /** The name in the site of each path. */
   const names = new Map<string, string>();
-  const files = new Map<string, string>();
+  const sharedFiles = new Map<string, string>();
 
-  function publish(objects: readonly ManifestObject[]): ManifestObject[] {
+  function publish(objects: readonly ManifestObject[], files = sharedFiles): ManifestObject[] {
     const all = objects.map(({ object, file }) => {
       const path = resolve(file);
       const text = publicTextOf(path);
@@ -39,14 +39,21 @@ export function sitePlanOf(
     return { kind: "apply", line: step.line, text: `apply ${path}`, path, objects, assumptions: [] };
   }
 
+  function publishTourStep(step: TourStep): TourStep {
+    if (step.lesson === undefined) {
+      const objects = publish(step.objects);
+      return { ...step, objects, traffic: step.traffic.map(withoutContent), steps: step.steps.map(publishStep) };
+    }
+    const files = new Map<string, string>();
+    const objects = publish(step.objects, files);
+    publish(step.lesson.offered, files);
+    return { ...step, objects, lesson: { ...step.lesson, offered: [], files: [...files] } };
+  }
+
   const objects = publish(plan.objects);
-  const steps = plan.steps.map((step) => ({
-    ...step,
-    objects: publish(step.objects),
-    traffic: step.traffic.map(withoutContent),
-    steps: step.steps.map(publishStep),
-  }));
-  return { ...plan, objects, traffic: plan.traffic.map(withoutContent), steps, files: [...files] };
+  const steps = plan.steps.map(publishTourStep);
+  const course = plan.course.map(publishTourStep);
+  return { ...plan, objects, traffic: plan.traffic.map(withoutContent), steps, course, files: [...sharedFiles] };
 }
 
 function redacted(object: KubeObject, redactor: Redactor): KubeObject {

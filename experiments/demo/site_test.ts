@@ -93,3 +93,30 @@ Deno.test("an export replaces and removes only the files of an earlier export", 
   await assert.rejects(writeSite(directory.path, site("notes.html")), /notes.html exists, and would be replaced/);
   assert.equal(await Deno.readTextFile(`${directory.path}/notes.html`), "mine");
 });
+
+Deno.test("a lesson publishes its marked manifest with values and comments, and redacts the other", async () => {
+  await using directory = await temporaryDirectory();
+  const marked = "# Read me.\n{ apiVersion: v1, kind: ConfigMap, metadata: { name: page }, data: { text: 你好 } }\n";
+  const tour = `${directory.path}/lesson.yaml`;
+  const head =
+    "apiVersion: sauropod.dev/v1alpha1\nkind: Lesson\ntitle: A\nmanifests: [marked.yaml]\nfiles: [private.yaml]\n";
+  await Deno.writeTextFile(`${directory.path}/marked.yaml`, `\ufeff# sauropod: publish\r\n${marked}`);
+  await Deno.writeTextFile(`${directory.path}/private.yaml`, `${application}# sauropod: publish\n`);
+  await Deno.writeTextFile(tour, `${head}parts: [{ text: B }]`);
+  const plan = await readSitePlan({ file: undefined, tour, workers: 3 }, () => {});
+  assert.deepEqual(plan.steps[0]?.lesson?.files[0], ["marked.yaml", marked]);
+  assert.partialDeepStrictEqual(plan.steps[0]?.objects, [{ object: { data: { text: "你好" } } }]);
+  for (const text of ["hunter2", directory.path]) assert.ok(!JSON.stringify(plan).includes(text), text);
+
+  const mistakes = {
+    "[]": /at least one/,
+    "[{ text: B, hint: C }]": /line 6.*did you mean hints/,
+    "[{ text: B, until: [{ ready: deployment/a, replicas: 0 }] }]": /line 6.*replicas/,
+    "[{ text: B, until: [{ answers: deployment/a }] }]": /needs port/,
+    "[{ text: B, until: [{ ready: service/a }] }]": /line 6.*service\/a/,
+  };
+  for (const [parts, message] of Object.entries(mistakes)) {
+    await Deno.writeTextFile(tour, `${head}parts: ${parts}`);
+    await assert.rejects(readSitePlan({ file: undefined, tour, workers: 3 }, () => {}), message);
+  }
+});

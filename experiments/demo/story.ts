@@ -175,7 +175,8 @@ export class Story implements AsyncDisposable {
     return this.narrator.conclude(this.#nowMs, {
       plotted: this.traffic.plotted,
       uncounted: this.traffic.uncounted,
-      workloads: isCurrent ? workloadViews(this.view, []) : [],
+      workloads: isCurrent ? workloadViews(this.view, this.#autoscalers.list()) : [],
+      succeededWithin: (traffic, interval) => this.traffic.succeededWithin(traffic, interval),
       upstream: this.#upstream,
     });
   }

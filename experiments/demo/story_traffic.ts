@@ -11,8 +11,10 @@ import type { Traffic } from "../engine/file/types.ts";
 import type { RequestRow, TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { ApiProbe, idlePace } from "./api_probe.ts";
+import type { Interval } from "./incident.ts";
 import type { Narrator } from "./narrator.ts";
 import { RequestTally } from "./request_tally.ts";
+import { serviceViewOf } from "./stage_view.ts";
 
 /** Receives what the story has seen. Times count from its start. */
 export interface StoryRecorder {
@@ -93,8 +95,11 @@ export class StoryTraffic implements Disposable {
     return whole;
   }
 
-  /** Starts traffic, which ends at disposal. A target that already gets traffic gets no second one. */
-  async send(traffic: Traffic): Promise<AsyncDisposable> {
+  /**
+   * Starts traffic, which ends at disposal. A target that already gets traffic gets no second one.
+   * @param isReadersOwn counts the requests before the first success too, and removes the plot at disposal
+   */
+  async send(traffic: Traffic, { isReadersOwn = false } = {}): Promise<AsyncDisposable> {
     if (traffic.kind === "api" && traffic.probe === undefined && traffic.rate <= maxProbeRate) {
       this.probe.pace = traffic;
       this.#isProbePlotted = true;
@@ -112,11 +117,13 @@ export class StoryTraffic implements Disposable {
       ? startApplicationTraffic(traffic, { subject, view, model: this.#model, seed })
       : await startRegisterTraffic(traffic, subject, seed);
     const stream = this.#add(traffic.name, () => source.takeRows(), traffic);
+    if (isReadersOwn) stream.sinceMs = -Infinity;
     return {
       [Symbol.asyncDispose]: async () => {
         await source.stop();
         this.#count(stream);
         stream.isEnded = true;
+        if (isReadersOwn) this.#streams.delete(stream);
         // Finishing removes the keys of traffic to the store, which is pointless if the cluster is about to go.
         if (!closed.aborted) await source.finish();
       },
@@ -197,6 +204,11 @@ export class StoryTraffic implements Disposable {
     );
   }
 
+  /** Returns how many of the requests that a traffic sent in an interval succeeded, unless that is too long ago. */
+  succeededWithin(label: string, interval: Interval): number | undefined {
+    return this.#plottedStreams.find(({ name }) => labelOf(name) === label)?.tally.succeededWithin(interval);
+  }
+
   /** The labels of the traffic that has a plot. */
   get plotted(): Set<string> {
     return new Set(this.#plottedStreams.map(({ name }) => labelOf(name)));
@@ -215,10 +227,7 @@ export class StoryTraffic implements Disposable {
       // Several traffics may end at one Service, as one to its Ingress does.
       const { okRate = 0, failureRate = 0 } = services.get(key) ?? {};
       services.set(key, {
-        namespace,
-        name,
-        pods: view.endpointsOf(key).filter(({ conditions }) => conditions?.ready !== false)
-          .flatMap((each) => view.podOfEndpoint(each, namespace)?.metadata?.name ?? []),
+        ...serviceViewOf(view, service, tally.lastError),
         okRate: okRate + sum(tally.rates("ok")),
         failureRate: failureRate + sum(tally.rates("failed")),
       });

@@ -1,4 +1,5 @@
 /** Plays the steps of a tour, one at a time, on the cluster of a story. */
+import type { Statement } from "../../addons/dashboard/core/account.ts";
 import type { TourView } from "../../addons/dashboard/types.ts";
 import { errorMessage } from "../../base/errors.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
@@ -9,7 +10,9 @@ import type { ObjectName, Step } from "../engine/file/types.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { healAll, isDisturbed, spreadPods } from "./balance.ts";
 import { commandOf, fileFlags } from "./commands.ts";
-import type { TourStep } from "./plan.ts";
+import { taskHoldMs } from "./lessons/checks.ts";
+import type { ReadyCheck } from "./lessons/types.ts";
+import { pictureOf, type TourStep } from "./plan.ts";
 import type { Story } from "./story.ts";
 
 export interface TourDeps {
@@ -21,6 +24,8 @@ export interface TourDeps {
   readonly enableAddOn?: ((name: AddOn) => Promise<void>) | undefined;
   /** How long a step shows the sound cluster before it acts. */
   readonly leadInMs?: number;
+  /** Returns what a workload lacks. With it, a `wait` can be a task for the reader. */
+  readonly checkTask?: (check: ReadyCheck) => Statement | null;
 }
 
 /** A step that is left within this time does nothing, so that a presenter can pass it. */
@@ -40,7 +45,12 @@ export function owedRollbacks(steps: readonly Step[], doneCount: number): Step[]
   return last !== undefined && last.kind !== "rollback" && next?.kind === "rollback" ? [next] : [];
 }
 
-type Position = { -readonly [Field in Exclude<keyof TourView, "steps">]: TourView[Field] };
+export function isWaitForWorkload(step: Step): step is Step & { kind: "wait" } {
+  return step.kind === "wait" && step.condition === undefined &&
+    ["deployments", "statefulsets", "daemonsets"].includes(step.object.resource);
+}
+
+type Position = { -readonly [Field in keyof Omit<TourView, "steps">]: TourView[Field] };
 
 export class Tour implements AsyncDisposable {
   readonly #steps: readonly TourStep[];
@@ -57,7 +67,8 @@ export class Tour implements AsyncDisposable {
   }
 
   view(): TourView {
-    return { ...this.#at, steps: this.#steps.map(({ title, text }) => ({ title, text })) };
+    const steps = this.#steps.map(({ title, text, reason }) => ({ title, text, reason }));
+    return { ...this.#at, steps, picture: pictureOf(this.#steps[this.#at.index]) };
   }
 
   /** Ends the present step, restores the cluster, and then plays this step. @returns whether there is such a step */
@@ -184,6 +195,10 @@ export class Tour implements AsyncDisposable {
     }
     const run = async (given: Step, by = runner) => {
       const step = by.resolved(given);
+      if (isWaitForWorkload(step) && this.#deps.checkTask !== undefined) {
+        const isTask = steps.every(({ kind }) => kind === "wait" || kind === "apply") && step.replicas !== 0;
+        if (isTask || view.get(step.object) === undefined) return await this.#awaitReader(step, signal);
+      }
       // A wait for a condition takes kinds that the view lacks, and objects that appear later.
       if (step.kind === "wait" && step.condition === undefined) await requireObject(step.object);
       const command = commandOf(step);
@@ -203,6 +218,30 @@ export class Tour implements AsyncDisposable {
       signal.throwIfAborted();
       await run(step);
       doneCount++;
+    }
+  }
+
+  /** Waits until a workload has as many ready pods as it asked for at first. One that is yet to be created has no timeout. */
+  async #awaitReader({ object, replicas, timeoutMs }: Step & { kind: "wait" }, signal: AbortSignal): Promise<void> {
+    const { subject: { platform }, story: { view }, checkTask } = this.#deps;
+    const at = this.#at;
+    // The view must first see what the step has just applied.
+    await platform.timers.sleep(250, signal);
+    const check = { ready: object, replicas: replicas ?? view.replicasOf(object) };
+    const isAbsent = view.get(object) === undefined;
+    if (!isAbsent && check.replicas === 0) return;
+    let missedAtMs = platform.clock.monotonic();
+    const isDone = await poll(platform, {
+      timeoutMs: isAbsent ? Infinity : timeoutMs + taskHoldMs,
+      intervalMs: 250,
+      signal,
+    }, () => {
+      at.missing = checkTask?.(check) ?? null;
+      if (at.missing !== null) missedAtMs = platform.clock.monotonic();
+      return platform.clock.monotonic() - missedAtMs >= taskHoldMs;
+    });
+    if (!isDone) {
+      throw new Error(`${object.resource.slice(0, -1)}/${object.name} was not ready after ${timeoutMs / 1_000} s`);
     }
   }
 

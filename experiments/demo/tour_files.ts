@@ -1,10 +1,11 @@
-/** Reads the steps of a tour, each of which is an experiment file. */
+/** Reads the steps of a tour, each of which is an experiment file or a lesson. */
 import { basename } from "node:path";
 import { parseYaml } from "../../api/codec/mod.ts";
 import { getPath, text } from "../../api/json_value.ts";
 import { readUserFile, usageError } from "../../cluster/system/mod.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import { firstProgramOf } from "../engine/plan/check_commands.ts";
+import { readLesson } from "./lessons/read.ts";
 import type { TourStep } from "./plan.ts";
 
 const maxSteps = 100;
@@ -31,6 +32,11 @@ export async function readTour(
   const steps: TourStep[] = [];
   for (const file of files) {
     let source = await readUserFile(file);
+    const lesson = await readLesson(source, file);
+    if (lesson !== null) {
+      steps.push(lesson);
+      continue;
+    }
     if (edit !== undefined) {
       const edited = edit(parseYaml(source).value);
       if (edited === null) continue;
@@ -57,6 +63,7 @@ export async function readTour(
       steps: variant.steps,
       title: { en: title, zh: note("title.zh") || title },
       text: { en: note("text"), zh: note("text.zh") || note("text") },
+      ...note("reason") && { reason: { en: note("reason"), zh: note("reason.zh") || note("reason") } },
     });
   }
   return steps;

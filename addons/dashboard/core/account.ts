@@ -63,7 +63,36 @@ export const sentences = {
   neverReady: "New pods that did not become ready: {0}.",
   lacksPods: "At the end, {0} had {1} of {2} pods ready.",
   moreLackPods: "Other workloads that lacked pods: {0}.",
+  wasLimited: "The load of {0} stays above its target, because its autoscaler allows at most {1} pods.",
 } as const;
+
+/** The sentences that say what a task still lacks, and why the requests to a Service fail. */
+export const diagnoses = {
+  needsObject: "{0} does not exist.",
+  needsModel: "A part of {0} is not modelled, so it cannot count. Open its pod to see which.",
+  needsPods: "{0} has {1} of the {2} ready pods that it needs.",
+  needsRollout: "The rollout of {0} is not complete.",
+  needsEndpoints: "The Service {0} lists no ready pod.",
+  needsOwnPods: "The Service {0} lists pods that do not belong to {1}.",
+  needsResponse: "A request to {0} gets no response.",
+  needsSuccess: "A request to {0} gets the status {1}.",
+  needsContent: "The response of {0} does not contain “{1}”.",
+  needsTime: "That looks right. It must stay so for {0} s.",
+  needsComponent: "No new Deployment has reached {0} yet.",
+  needsEvent: "The cluster has yet to react.",
+  serviceIsAbsent: "it does not exist",
+  selectsNothing: "no pod has the labels {0}",
+  noneIsReady: "none of its pods is ready",
+  lacksPort: "its pods have no port named {0}",
+  portRefuses: "a pod refuses connections on port {0}",
+  timesOut: "a listed pod does not answer",
+  answersWith: "a pod answers with the status {0}",
+  failsWith: "error: {0}",
+  getsNoRequests: "the page sends it no requests",
+  responsesNotModelled: "its responses are not modelled",
+} as const;
+
+export const templates = { ...sentences, ...diagnoses } as const;
 
 /** The parts of Kubernetes that a line may name as the one that acted. */
 export const actors = {
@@ -83,7 +112,7 @@ export const actors = {
 export type Actor = keyof typeof actors;
 
 export interface Statement {
-  readonly sentence: keyof typeof sentences;
+  readonly sentence: keyof typeof templates;
   readonly values: readonly (string | number)[];
   readonly tone: "good" | "warn" | "bad" | "plain";
   readonly actor?: Actor | undefined;
@@ -117,5 +146,5 @@ export function fillIn(template: string, values: Statement["values"]): string {
 }
 
 export function englishOf({ sentence, values, actor }: Statement): string {
-  return fillIn(sentences[sentence], values) + (actor === undefined ? "" : ` (${actors[actor]})`);
+  return fillIn(templates[sentence], values) + (actor === undefined ? "" : ` (${actors[actor]})`);
 }

@@ -1,4 +1,4 @@
-import type { Pod } from "../../../api/gen/types.ts";
+import type { ContainerStatus, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isMirrorPod, isPodReady, isPodTerminal } from "../../../api/pods.ts";
 
@@ -14,9 +14,27 @@ export interface MapPod {
   /** An index into the map's colours. Each workload has two, which its revisions take in turn. */
   readonly colour: number;
   readonly state: "ready" | "starting" | "notReady" | "ending";
+  /** Only a demo has the remaining fields. The status is a word such as `CrashLoopBackOff` or `Completed`. */
+  readonly status?: string;
+  readonly restarts?: number;
+  readonly ip?: string | undefined;
+  readonly cpuMillis?: number;
+  readonly isNotModelled?: boolean;
 }
 
 export const mapColours = 8;
+
+/** Returns why a pod's containers do not run, or else its phase. */
+export function statusOf({ metadata, status }: Readonly<Pod>): string {
+  if (metadata?.deletionTimestamp !== undefined) return "Terminating";
+  if (status?.phase === "Succeeded") return "Completed";
+  const reasonOf = (statuses: readonly ContainerStatus[] = []) =>
+    statuses.map(({ state }) => state?.waiting?.reason ?? state?.terminated?.reason)
+      .find((reason) => reason !== undefined && reason !== "Completed" && reason !== "PodInitializing");
+  const ofInit = reasonOf(status?.initContainerStatuses);
+  return status?.reason ?? (ofInit && `Init:${ofInit}`) ?? reasonOf(status?.containerStatuses) ?? status?.phase ??
+    "Pending";
+}
 
 function stateOf(pod: Readonly<Pod>): MapPod["state"] {
   if (pod.metadata?.deletionTimestamp !== undefined) return "ending";
@@ -35,11 +53,16 @@ function firstRevisionOf({ metadata }: KubeObject): string | undefined {
 export function mapPodsOf(
   pods: readonly Readonly<Pod>[],
   replicaSets: readonly KubeObject[],
-  { showsSystem, colourOf }: { showsSystem: boolean; colourOf(owner: string): number },
+  { showsSystem, showsEnded = false, colourOf }: {
+    showsSystem: boolean;
+    showsEnded?: boolean;
+    colourOf(owner: string): number;
+  },
 ): MapPod[] {
   const revisions = new Map(replicaSets.map((each) => [each.metadata?.uid, firstRevisionOf(each)]));
   const isShown = (pod: Readonly<Pod>) =>
-    !isPodTerminal(pod) && (showsSystem || !isMirrorPod(pod) && !pod.metadata?.namespace?.startsWith("kube-"));
+    (showsEnded || !isPodTerminal(pod)) &&
+    (showsSystem || !isMirrorPod(pod) && !pod.metadata?.namespace?.startsWith("kube-"));
   return pods.filter(isShown).map((pod): MapPod => {
     const { name = "", namespace = "", labels = {}, ownerReferences: [reference] = [] } = pod.metadata ?? {};
     const hash = labels["pod-template-hash"] ?? labels["controller-revision-hash"] ?? "";

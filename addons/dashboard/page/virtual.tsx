@@ -1,60 +1,93 @@
 /** The entry of an exported demo, whose cluster runs in a worker of this page. */
 import { render } from "preact";
 import { useState } from "preact/hooks";
+import { messageOf } from "./data/api.ts";
 import { useAsyncValue } from "./data/hooks.ts";
+import { LessonStage } from "./lessons/lesson_stage.tsx";
 import { Stage } from "./map/stage.tsx";
 import { Button, Problem } from "./ui/parts.tsx";
 import { applyPreferences, Preferences } from "./ui/preferences.tsx";
 import { t } from "./ui/words.ts";
-import { Controls } from "./virtual/controls.tsx";
-import { planeOf, type Simulator, useSimulator } from "./virtual/simulator.ts";
+import { Contents } from "./virtual/contents.tsx";
+import { Controls, LinkButton } from "./virtual/controls.tsx";
+import type { ManifestsProps } from "./virtual/manifests.tsx";
+import { PodDialog } from "./virtual/pod_dialog.tsx";
+import { planeOf, Simulator } from "./virtual/simulator.ts";
 import { Terminal } from "./virtual/terminal.tsx";
+import { StartOver, WorkNotices } from "./virtual/work.tsx";
 
-function Demo() {
-  const simulator = useSimulator();
+const title = t("Learn how Kubernetes works");
+
+function Demo({ simulator }: { simulator: Simulator }) {
   const [hasTerminal, setHasTerminal] = useState(false);
-  const [isEditing, setEditing] = useState(false);
-  const { plane, player, progress, error } = simulator;
-  const story = plane?.story;
+  /** The file that the editor opens with. It is "" for any, and null while the editor is closed. */
+  const [edited, setEdited] = useState<string | null>(null);
+  const { player, progress, error } = simulator;
+  const story = simulator.plane?.story;
   const busy = progress !== undefined && (
     <p class="busy" role="status">
-      <progress aria-label={t("Loading…")} value={progress ?? undefined} />
+      <progress aria-label={t("Loading…")} value={progress ?? 0} />
       {progress === null ? t("Starting the cluster…") : t("Replaying…")}
     </p>
   );
   if (player === undefined || story?.stage === undefined) {
     return (
       <main class="loading">
-        <h1>{t("How a cluster heals")}</h1>
+        <h1>{title}</h1>
         {error ? <Problem text={error} /> : busy}
+        {simulator.script.actions.length > 0 && <StartOver simulator={simulator} />}
       </main>
     );
+  }
+  const { tour, stage } = story;
+  const shared = {
+    story,
+    stage,
+    plane: planeOf(simulator, { showsErrors: !hasTerminal }),
+    panel: hasTerminal && <Terminal player={player} simulator={simulator} />,
+  };
+  function run(line: string): void {
+    setHasTerminal(true);
+    simulator.run(line);
   }
   return (
     <>
       <header class="row player">
-        <h1 class="unseen">{t("How a cluster heals")}</h1>
+        <h1 class="unseen">{title}</h1>
+        <Contents simulator={simulator} />
         <Controls simulator={simulator} player={player} />
-        <Button pressed={hasTerminal} onClick={() => setHasTerminal(!hasTerminal)}>{t("Terminal")}</Button>
-        <Button onClick={() => setEditing(true)}>{t("Manifests")}</Button>
-        <Preferences />
+        <div class="row tools">
+          <Button pressed={hasTerminal} onClick={() => setHasTerminal(!hasTerminal)}>{t("Terminal")}</Button>
+          <Button onClick={() => setEdited(tour?.lesson?.files[0] ?? "")}>{t("Manifests")}</Button>
+          <LinkButton script={simulator.script} atMs={player.atMs} />
+          <StartOver simulator={simulator} />
+          <Preferences beforeReload={() => simulator.prepareReload()} />
+        </div>
       </header>
-      <main class={player.isPaused || progress !== undefined ? "paused" : ""}>
+      <main>
         <Problem text={error} />
-        <Stage
-          story={story}
-          stage={story.stage}
-          plane={planeOf(simulator, { showsErrors: !hasTerminal })}
-          hasLinks={false}
-          panel={hasTerminal && <Terminal entries={player.terminal} simulator={simulator} />}
-        />
+        <WorkNotices simulator={simulator} />
+        {tour?.lesson
+          ? (
+            <LessonStage
+              {...shared}
+              tour={tour}
+              lesson={tour.lesson}
+              simulator={simulator}
+              onRun={run}
+              onEdit={setEdited}
+            />
+          )
+          : <Stage {...shared} hasLinks={false} />}
         {busy}
       </main>
-      {isEditing && (
+      {player.pod && <PodDialog pod={player.pod} onClose={() => simulator.send({ kind: "inspect", pod: null })} />}
+      {edited !== null && (
         <LazyManifests
           simulator={simulator}
-          onClose={() => setEditing(false)}
-          onApply={() => setHasTerminal(true)}
+          first={edited}
+          onClose={() => setEdited(null)}
+          onRun={run}
         />
       )}
     </>
@@ -62,11 +95,22 @@ function Demo() {
 }
 
 /** The editor is a large part of the site, which most visitors never need. */
-function LazyManifests(props: { simulator: Simulator; onClose(): void; onApply(): void }) {
+function LazyManifests(props: ManifestsProps) {
   const { value, error } = useAsyncValue(() => import("./virtual/manifests.tsx"), []);
   return value === undefined ? <Problem text={error} /> : <value.Manifests {...props} />;
 }
 
+function Page({ simulator }: { simulator: Simulator }) {
+  const [, setVersion] = useState(0);
+  simulator.onChange = () => setVersion((version) => version + 1);
+  return <Demo simulator={simulator} />;
+}
+
 applyPreferences();
-document.body.replaceChildren();
-render(<Demo />, document.body);
+document.title = `Sauropod: ${title}`;
+Simulator.start()
+  .then((simulator) => <Page simulator={simulator} />, (error) => <Problem text={messageOf(error)} />)
+  .then((page) => {
+    document.body.replaceChildren();
+    render(page, document.body);
+  });

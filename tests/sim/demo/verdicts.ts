@@ -111,6 +111,8 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
       return [second, third].every((count) =>
         witness.states(`replicas ${name}`, lastSummaryAtMs, atMs).some((counts) => counts[1] === count)
       );
+    case "wasLimited":
+      return name === "thumbs" && second === "3";
     case "lacksPods":
       return lately(`replicas ${name}`, 2_000).some((counts) => counts[0] === `${second}/${third}`);
     case "storeLeader":
@@ -133,6 +135,8 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
     case "moreFailed":
     case "failedSeveralTimes":
     case "someFailed":
+      // The failures are set against the requests of their own seconds, and no traffic has more than 20 a second.
+      if (sentence === "someFailed" && Number(third) > 20 * Number(values[3]) + 1) return false;
       return counted(lastSummaryAtMs, false) === Number(second) &&
         counted(lastSummaryAtMs, true) >= Number(third) - Number(second);
     case "noneFailed":
@@ -173,5 +177,16 @@ export function isTrue({ sentence, values }: AccountLine, evidence: Evidence): b
     case "moreLackPods":
     case "stuck":
       return false;
+    // The diagnoses of tasks and Services never stand in the account.
+    default:
+      return false;
   }
+}
+
+/** Returns each line that tells of more pod events than had happened before the next line's event. */
+export function linesOutOfOrder(told: readonly { line: AccountLine; atMs: number }[]): AccountLine[] {
+  const ofPods = told.filter(({ line }) => /^(created|podReady|terminating)/.test(line.sentence));
+  return ofPods.filter(({ line, atMs }) => ofPods.some((other) => other.line.id > line.id && other.atMs < atMs)).map((
+    { line },
+  ) => line);
 }

@@ -1,13 +1,15 @@
 import type { ComponentChildren } from "preact";
-import { type AccountLine, actors, sentences, type Statement } from "../../core/account.ts";
-import { t } from "../ui/words.ts";
+import { type AccountLine, actors, type Statement, templates } from "../../core/account.ts";
+import { chineseFault } from "../ui/chinese_demo.ts";
+import { language, t } from "../ui/words.ts";
 
 export function clockText(seconds: number): string {
   return `${Math.floor(seconds / 60)}:${String(Math.floor(seconds % 60)).padStart(2, "0")}`;
 }
 
 export function statementText({ sentence, values }: Statement): string {
-  return t(sentences[sentence], ...values);
+  if (sentence === "fault" && language !== "en") return t(templates.fault, chineseFault(`${values[0]}`));
+  return t(templates[sentence], ...values);
 }
 
 /** Groups the sentences of a summary, which are read from the first although the account has the newest on top. */

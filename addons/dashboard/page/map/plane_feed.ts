@@ -9,6 +9,8 @@ const pollMs = { calm: 700, story: 300, trial: 150, refused: 5_000 };
 const timeoutMs = 8_000;
 
 export interface PlaneFeed {
+  /** Shows a pod, given as `NAMESPACE/NAME`, on a page that has no links to objects. */
+  openPod?(key: string): void;
   /** The last view that arrived. With an `error`, it is stale. */
   readonly view: ControlPlaneView | undefined;
   readonly error: string;

@@ -5,8 +5,20 @@ import { clockText } from "./account.tsx";
 
 type Bar = readonly [ok: number, failed: number];
 
+/** Each Service shows its own failures in the picture, so a few plots are enough. */
+const maxPlots = 4;
+
+export function Plots({ traffic }: { traffic: readonly TrafficView[] }) {
+  const shown = traffic.length > maxPlots ? [...traffic.slice(0, 1), ...traffic.slice(1 - maxPlots)] : traffic;
+  return (
+    <div class="traffic">
+      {shown.map((each) => <Requests key={each.name} traffic={each} isBrief={traffic.length > 1} />)}
+    </div>
+  );
+}
+
 /** Plots the requests since the step began, with the failed ones at the bottom of each bar. */
-export function Requests({ traffic, isBrief }: { traffic: TrafficView; isBrief: boolean }) {
+function Requests({ traffic, isBrief }: { traffic: TrafficView; isBrief: boolean }) {
   const { name, plot: { fromSeconds, secondsPerBar, bars } } = traffic;
   const most = Math.max(1, ...bars.map(([ok, failed]) => ok + failed));
   const ok = bars.reduce((sum, [ok]) => sum + ok, 0);

@@ -1,5 +1,5 @@
 /** Draws the way of requests: from the client to each Service, and on to the pods that the Service lists. */
-import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import { useLayoutEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { StageView } from "../../demo_types.ts";
 import type { ControlPlaneView, StoryView } from "../../types.ts";
 
@@ -25,6 +25,9 @@ const laneWidth = 6;
 export function Routes(props: RoutesProps) {
   const svg = useRef<SVGSVGElement>(null);
   const [routes, setRoutes] = useState<readonly Route[]>([]);
+  // The dots move only with each new view. An animation would make the browser draw many more frames.
+  const viewCount = useRef(0);
+  useMemo(() => viewCount.current++, [props.story]);
   const measure = () => svg.current?.parentElement && setRoutes(routesIn(svg.current.parentElement, props));
   useLayoutEffect(() => {
     const observer = new ResizeObserver(measure);
@@ -33,7 +36,7 @@ export function Routes(props: RoutesProps) {
     return () => observer.disconnect();
   }, [props.story]);
   return (
-    <svg class="routes" ref={svg} aria-hidden="true">
+    <svg class="routes" ref={svg} aria-hidden="true" style={{ "--moved": viewCount.current }}>
       {routes.map(({ key, path, isBroken }) => (
         <path
           key={key}
@@ -60,6 +63,15 @@ function routesIn(parent: HTMLElement, { story, stage, lostNodes }: RoutesProps)
   const find = (attribute: string, value: string) => parent.querySelector(`[${attribute}="${CSS.escape(value)}"]`);
   const client = boxOf(parent.querySelector(".client"));
   const zonesTop = boxOf(parent.querySelector(".zone-list"))?.y ?? 0;
+  const toObjects = (story.tour?.lesson?.objects ?? []).flatMap(({ kind, name, users }) =>
+    stage.pods.filter(({ owner }) => users.includes(owner)).flatMap((pod): Route[] => {
+      const object = boxOf(find("data-object", `${kind}/${name}`));
+      const box = boxOf(find("data-pod", `${pod.namespace}/${pod.name}`));
+      if (object === undefined || box === undefined) return [];
+      const path = `M${object.centre} ${object.y}v${-2 * laneWidth}H${box.x - laneWidth}V${box.middle}H${box.x}`;
+      return [{ key: `${kind}/${name} ${pod.name}`, path, dots: null, isBroken: false }];
+    })
+  );
   const routes = stage.services.flatMap(({ namespace, name, pods, okRate, failureRate }, lane): Route[] => {
     const service = boxOf(find("data-service", `${namespace}/${name}`));
     if (client === undefined || service === undefined) return [];
@@ -79,7 +91,7 @@ function routesIn(parent: HTMLElement, { story, stage, lostNodes }: RoutesProps)
       const node = boxOf(nodeElement);
       if (box === undefined || node === undefined) return [];
       const busY = zonesTop - laneWidth * (1 + lane % 2);
-      const gutterX = node.x + 9 + laneWidth * (lane % 2);
+      const gutterX = node.x + Math.min(box.x - node.x, 24) * (3 + 2 * (lane % 2)) / 8;
       const isAnswering = (story.podRates[pod] ?? 0) > 0;
       return [{
         key: `${namespace}/${name} ${pod}`,
@@ -91,5 +103,5 @@ function routesIn(parent: HTMLElement, { story, stage, lostNodes }: RoutesProps)
     return [toService, ...toPods];
   });
   // Routes share their first part, where a broken one must be on top.
-  return routes.sort((a, b) => Number(a.isBroken) - Number(b.isBroken));
+  return [...toObjects, ...routes].sort((a, b) => Number(a.isBroken) - Number(b.isBroken));
 }

@@ -1,20 +1,59 @@
 import { useRef } from "preact/hooks";
-import type { TourView } from "../../types.ts";
+import type { TourStepView, TourView } from "../../types.ts";
 import { useTask } from "../data/hooks.ts";
 import { Badge, Button, Choice } from "../ui/parts.tsx";
-import { language, t } from "../ui/words.ts";
+import { inOwnLanguage, t } from "../ui/words.ts";
 import { statementText } from "./account.tsx";
 import type { PlaneFeed } from "./plane_feed.ts";
 
 const keySteps: Readonly<Record<string, number>> = { ArrowRight: 1, PageDown: 1, ArrowLeft: -1, PageUp: -1 };
 const states = { running: ["warn", t("Running…")], done: ["good", t("Done")], failed: ["bad", t("Failed")] } as const;
 /** A longer tour gets a list instead of a button for each step. */
-const maxStepButtons = 12;
+const maxStepButtons = 16;
 /** A step that was asked for counts as the present one for this long, until the view shows it. */
 const pendingMs = 5_000;
 
 export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
-  const { index, state, command, conclusion, steps } = tour;
+  const { index, state, command, conclusion, missing, steps } = tour;
+  const step = steps[index];
+  return (
+    <section class="card tour" aria-label={t("Tour")}>
+      <TourHeader tour={tour} plane={plane} />
+      <div class="caption">
+        {command && conclusion.length === 0 && <code>$ {command}</code>}
+        {conclusion.length > 0
+          ? (
+            <p class="conclusion" role="status">
+              {conclusion.map((each, i) => <span key={i} class={each.tone}>{`${statementText(each)} `}</span>)}
+            </p>
+          )
+          : (
+            <p>
+              {step ? inOwnLanguage(step.text) : t(
+                "Press → for a tour in {0} steps, or click the name of a node or a zone to break it.",
+                steps.length,
+              )}
+            </p>
+          )}
+        {missing && <p class="reason" role="status">{statementText(missing)}</p>}
+        {state === "done" && step?.reason && (
+          <p class="reason">
+            <b>{t("Why:")}</b> {inOwnLanguage(step.reason)}
+          </p>
+        )}
+      </div>
+    </section>
+  );
+}
+
+interface TourHeaderProps {
+  readonly tour: TourView;
+  readonly plane: PlaneFeed;
+  isFinished?(step: TourStepView): boolean;
+}
+
+/** Shows the step's title, and leads to the other steps. */
+export function TourHeader({ tour: { index, state, steps, lesson }, plane, isFinished }: TourHeaderProps) {
   const asked = useRef({ index, atMs: -Infinity });
   if (asked.current.index === index) asked.current.atMs = -Infinity;
 
@@ -34,59 +73,46 @@ export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
       if (by === undefined || isTaken || event.repeat || event.altKey || event.ctrlKey || event.metaKey) return;
       event.preventDefault();
       go(by);
-    }, { signal }), [index, plane.mayInject]);
+    }, { signal }), [index, steps.length, plane.mayInject]);
 
   const step = steps[index];
-  const tongue = language === "en" ? "en" as const : "zh" as const;
-  const titles = steps.map(({ title }, i) => `${i + 1}/${steps.length} ${title[tongue]}`);
+  const titles = steps.map(({ title }, i) => `${i + 1}/${steps.length} ${inOwnLanguage(title)}`);
   const [tone, words] = states[state];
   return (
-    <section class="card tour" aria-label={t("Tour")}>
-      <header>
-        <h2>{titles[index] ?? t("How a cluster heals")}</h2>
-        {step && <Badge tone={tone}>{words}</Badge>}
-        <nav class="row steps" aria-label={t("Steps")}>
-          <Button label={t("Back")} disabled={!plane.mayInject || index < 1} onClick={() => go(-1)}>←</Button>
-          {steps.length > maxStepButtons
-            ? (
-              <Choice
-                label={t("Steps")}
-                value={`${index}`}
-                options={titles.map((title, i) => [`${i}`, title] as const)}
-                onChange={(value) => play(Number(value))}
-              />
-            )
-            : titles.map((title, i) => (
-              <Button
-                key={i}
-                label={title}
-                pressed={i === index}
-                disabled={!plane.mayInject}
-                onClick={() => play(i)}
-              >
-                {i + 1}
-              </Button>
-            ))}
-          <Button look="primary" disabled={!plane.mayInject || index + 1 >= steps.length} onClick={() => go(1)}>
-            {t("Next")} →
-          </Button>
-        </nav>
-      </header>
-      <div class="caption">
-        {command && conclusion.length === 0 && <code>$ {command}</code>}
-        {conclusion.length > 0
+    <header>
+      <h2>{titles[index] ?? t("How a cluster heals")}</h2>
+      {step && (lesson === undefined || state === "done") && <Badge tone={tone}>{words}</Badge>}
+      <nav class="row steps" aria-label={t("Steps")}>
+        <Button label={t("Back")} disabled={!plane.mayInject || index < 1} onClick={() => go(-1)}>←</Button>
+        {steps.length > maxStepButtons
           ? (
-            <p class="conclusion" role="status">
-              {conclusion.map((each, i) => <span key={i} class={each.tone}>{`${statementText(each)} `}</span>)}
-            </p>
+            <Choice
+              label={t("Steps")}
+              value={`${index}`}
+              options={titles.map((title, i) => [`${i}`, title] as const)}
+              onChange={(value) => play(Number(value))}
+            />
           )
-          : (
-            <p>
-              {step?.text[tongue] ??
-                t("Press → for a tour in {0} steps, or click the name of a node or a zone to break it.", steps.length)}
-            </p>
-          )}
-      </div>
-    </section>
+          : steps.map((each, i) => (
+            <Button
+              key={i}
+              label={titles[i]}
+              pressed={i === index}
+              disabled={!plane.mayInject}
+              onClick={() => play(i)}
+            >
+              {i + 1}
+              {isFinished?.(each) && <i class="finished">✓</i>}
+            </Button>
+          ))}
+        <Button
+          look={lesson ? undefined : "primary"}
+          disabled={!plane.mayInject || index + 1 >= steps.length}
+          onClick={() => go(1)}
+        >
+          {t("Next")} →
+        </Button>
+      </nav>
+    </header>
   );
 }

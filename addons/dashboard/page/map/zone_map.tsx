@@ -8,12 +8,12 @@ import { Badge } from "../ui/parts.tsx";
 import { compareNatural, count, t } from "../ui/words.ts";
 import { PlaceActions } from "./place_actions.tsx";
 import type { PlaneFeed } from "./plane_feed.ts";
+import { labelOf, PodBox } from "./pod_box.tsx";
 
 const drawn = { podsOfNode: 24, zones: 12 };
 /** With more nodes in a zone, or more pods on a node, each pod gets one line of small type. */
 const roomy = { nodesOfZone: 1, podsOfNode: 5, nameLength: 10 };
 
-const podStates = { ready: "", starting: t("starting"), notReady: t("not ready"), ending: t("ending") };
 const losses = { off: t("No power"), paused: t("Paused"), "cut off": t("Cut off") };
 
 interface DrawnNode extends MapNode {
@@ -72,12 +72,20 @@ export function ZoneMap({ nodes: allNodes, pods, plane, hasLinks, headerOf, foot
     return (
       <div key={name} class={`node ${loss ? "lost" : ""}`} role="group" aria-label={name}>
         <header>
-          {chooser(name, `node/${name}`)}
+          <span>{story?.tour && <small class="kind">{t("Node")}</small>} {chooser(name, `node/${name}`)}</span>
           {loss && <Badge tone="bad">{losses[loss]}</Badge>}
           {node.isNotReady && <Badge tone="bad">NotReady</Badge>}
           {node.isCordoned && <Badge tone="warn">{t("Cordoned")}</Badge>}
         </header>
         {actions(name, `node/${name}`, [node], hasLinks ? linkTo("nodes", { name }) : undefined)}
+        {story?.tour?.picture === "addresses" && (
+          <p class="address of-node">
+            {t("Node IP")} <code>{node.ip}</code>
+          </p>
+        )}
+        {story?.tour?.picture === "resources" && (
+          <Reserved cpuMillis={node.cpuMillis ?? 0} pods={podsByNode.get(name) ?? []} />
+        )}
         <Pods pods={podsByNode.get(name) ?? []} isLost={loss !== undefined} plane={plane} hasLinks={hasLinks} />
         {countdown && <Timer of={countdown} />}
       </div>
@@ -89,7 +97,10 @@ export function ZoneMap({ nodes: allNodes, pods, plane, hasLinks, headerOf, foot
       {zones.slice(0, drawn.zones).map(([zone, nodes]) => (
         <div key={zone} class="zone" role="group" aria-label={zone || t("No zone")}>
           <header>
-            <h2>{zone ? chooser(zone, `zone=${zone}`) : t("No zone")}</h2>
+            <h2>
+              {story?.tour && <small class="kind">{t("Zone")}</small>}{" "}
+              {zone ? chooser(zone, `zone=${zone}`) : t("No zone")}
+            </h2>
             {headerOf?.(zone)}
           </header>
           {actions(zone, `zone=${zone}`, nodes)}
@@ -106,6 +117,23 @@ export function ZoneMap({ nodes: allNodes, pods, plane, hasLinks, headerOf, foot
           {footerOf?.(zone)}
         </div>
       ))}
+    </div>
+  );
+}
+
+/** Draws a node's CPU as a bar, of which each pod takes what it requests. */
+function Reserved({ cpuMillis, pods }: { cpuMillis: number; pods: readonly MapPod[] }) {
+  const shares = pods.map(({ colour, cpuMillis = 0 }) => ({ colour, millis: cpuMillis }))
+    .filter(({ millis }) => millis > 0).sort((a, b) => b.millis - a.millis);
+  const reserved = shares.reduce((sum, { millis }) => sum + millis, 0);
+  return (
+    <div class="reserved">
+      <div aria-hidden="true">
+        {shares.map(({ colour, millis }, i) => (
+          <i key={i} class={`colour-${colour}`} style={{ width: `${100 * millis / cpuMillis}%` }}>{millis / 1_000}</i>
+        ))}
+      </div>
+      {t("{0} of {1} cores", `${reserved / 1_000}`, `${cpuMillis / 1_000}`)}
     </div>
   );
 }
@@ -134,12 +162,12 @@ function ZoneCounts({ nodes, lost }: { nodes: readonly DrawnNode[]; lost: readon
   );
 }
 
-export function UnplacedPods({ pods, hasLinks }: { pods: readonly MapPod[]; hasLinks: boolean }) {
+export function UnplacedPods({ pods, plane, hasLinks }: Omit<PodsProps, "isLost">) {
   const unplaced = pods.filter(({ node }) => node === "");
   return unplaced.length === 0 ? null : (
-    <div class="row dense">
+    <div class="row dense unplaced">
       <span>{t("Without a node")}</span>
-      <Pods pods={unplaced} isLost={false} hasLinks={hasLinks} />
+      <Pods pods={unplaced} isLost={false} plane={plane} hasLinks={hasLinks} />
     </div>
   );
 }
@@ -152,7 +180,7 @@ interface PodsProps {
 }
 
 function Pods({ pods, isLost, plane, hasLinks }: PodsProps) {
-  const { podRates = {}, stage } = plane?.view?.story ?? {};
+  const { stage } = plane?.view?.story ?? {};
   // The pods of a Service with traffic come first, where its lines end.
   const served = new Set(stage?.services.map(({ name }) => name));
   const sorted = pods.toSorted((a, b) => Number(served.has(b.owner)) - Number(served.has(a.owner)));
@@ -162,46 +190,12 @@ function Pods({ pods, isLost, plane, hasLinks }: PodsProps) {
         <PodBox
           key={`${pod.namespace}/${pod.name}`}
           pod={pod}
-          rate={Object.hasOwn(podRates, pod.name) ? podRates[pod.name] ?? 0 : 0}
+          plane={plane}
           isLost={isLost}
           hasLink={hasLinks}
         />
       ))}
       {pods.length > drawn.podsOfNode && <li>+{count(pods.length - drawn.podsOfNode)}</li>}
     </ul>
-  );
-}
-
-/** The pods of a StatefulSet differ by their ordinals, and those of other workloads are interchangeable. */
-function labelOf({ name, owner }: MapPod): string {
-  return name.startsWith(owner) && /^-\d{1,3}$/.test(name.slice(owner.length)) ? name : owner;
-}
-
-/** A pod of a lost node keeps its status until Kubernetes notices, so the node's loss overrides that status. */
-function PodBox({ pod, rate, isLost, hasLink }: { pod: MapPod; rate: number; isLost: boolean; hasLink: boolean }) {
-  const { name, namespace, revision, colour, state } = pod;
-  const isUnreachable = isLost && rate === 0;
-  const words = pod.node === "" && state === "starting"
-    ? t("Pending")
-    : isUnreachable && state !== "ending"
-    ? t("node lost")
-    : podStates[state] || (rate > 0 ? t("{0} req/s", rate) : t("ready"));
-  const Box = hasLink ? "a" : "div";
-  return (
-    <li>
-      <Box
-        class={`pod colour-${colour} ${isUnreachable ? `failing ${state === "ending" ? state : ""}` : state} ${
-          rate > 0 ? "serving" : ""
-        }`}
-        href={hasLink ? linkTo("pods", { namespace, name }) : undefined}
-        title={name}
-        data-pod={`${namespace}/${name}`}
-      >
-        <b>
-          <bdi>{labelOf(pod)}</bdi> <small>{revision}</small>
-        </b>
-        <span>{words}</span>
-      </Box>
-    </li>
   );
 }

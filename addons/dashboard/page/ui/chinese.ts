@@ -1,5 +1,8 @@
+import { chineseOfDemo } from "./chinese_demo.ts";
+
 /** The Simplified Chinese translation of every UI phrase. Kinds and API messages are not translated. */
 export const chinese = {
+  ...chineseOfDemo,
   "{0}d": "{0} 天",
   "{0}h": "{0} 小时",
   "{0}m": "{0} 分钟",
@@ -76,9 +79,9 @@ export const chinese = {
   "Kill": "终止",
   "Holder": "持有者",
   "Handovers": "交接次数",
-  "Kill the store's leader": "终止存储的领导者",
-  "Pause the store's leader": "暂停存储的领导者",
-  "Isolate the store's leader": "隔离存储的领导者",
+  "Kill the store's leader": "终止 etcd 的领导者",
+  "Pause the store's leader": "暂停 etcd 的领导者",
+  "Isolate the store's leader": "隔离 etcd 的领导者",
   "Kill an API server": "终止一个 API 服务器",
   "Kill the scheduler": "终止调度器",
   "Kill the controller manager": "终止控制器管理器",
@@ -213,7 +216,7 @@ export const chinese = {
   "{0} has been silent for {1} s, and no controller has marked it NotReady yet":
     "{0} 已沉默 {1} 秒，还没有控制器将其标记为 NotReady",
   "{0}: a container does not run: {1}": "{0}：容器未运行：{1}",
-  "The store has no leader": "存储没有领导者",
+  "The store has no leader": "etcd 没有领导者",
   "An eviction is refused: {0}": "驱逐被拒绝：{0}",
   "No pod was evicted. The nodes stay cordoned until Heal.": "没有驱逐任何 Pod。节点在恢复之前保持禁止调度。",
   "The emptyDir data of {0} will be lost.": "{0} 的 emptyDir 数据将会丢失。",
@@ -256,8 +259,8 @@ export const chinese = {
   "The Service {0} still lists a pod on {1}": "Service {0} 仍列有 {1} 上的 Pod",
   "The Service {0} no longer lists a pod on {1}": "Service {0} 不再列有 {1} 上的 Pod",
   "{0}: the desired number of pods is now {1}": "{0}：期望的 Pod 数现为 {1}",
-  "{0} is elected to lead the store, in term {1}": "{0} 当选为存储的领导者，任期 {1}",
-  "Members of the store that run: {0} of {1}": "运行中的存储成员：{0} / {1}",
+  "{0} is elected to lead the store, in term {1}": "{0} 当选为 etcd 的领导者，任期 {1}",
+  "Members of the store that run: {0} of {1}": "运行中的 etcd 成员：{0} / {1}",
   "The API works: it has accepted a write with {0} of {1} members running":
     "API 正常：{1} 个成员中有 {0} 个运行时，它接受了一次写入",
   "{0}: {1} of {2} requests failed, within {3} s.": "{0}：{2} 个请求中 {1} 个失败，历时 {3} 秒。",
@@ -283,7 +286,7 @@ export const chinese = {
   "The eviction of its pods began {0} s later.": "{0} 秒后其上的 Pod 被驱逐。",
   "The eviction of its pods began {0} s later (Kubernetes waits {1} s).":
     "{0} 秒后其上的 Pod 被驱逐（Kubernetes 等待 {1} 秒）。",
-  "{0} became the store's leader, in term {1}.": "{0} 成为存储的领导者，任期 {1}。",
+  "{0} became the store's leader, in term {1}.": "{0} 成为 etcd 的领导者，任期 {1}。",
   "The autoscaler took {0} from {1} to {2} pods.": "自动扩缩器将 {0} 从 {1} 个 Pod 调整为 {2} 个。",
   "New pods that became ready: {0}.": "已就绪的新 Pod：{0}。",
   "New pods that did not become ready: {0}.": "未就绪的新 Pod：{0}。",
@@ -302,8 +305,7 @@ export const chinese = {
   "The timers are shortened: NotReady after {0} s (Kubernetes: {1} s), eviction {2} s later ({3} s), election {4} s ({5} s).":
     "计时器已缩短：{0} 秒后 NotReady（Kubernetes：{1} 秒），再过 {2} 秒驱逐（{3} 秒），选举 {4} 秒（{5} 秒）。",
   "The timers are Kubernetes's own.": "计时器与 Kubernetes 相同。",
-  "Containers and requests are modelled: no container runs, and no pod calls another.":
-    "容器和请求均为模型：没有真实容器在运行，Pod 之间也不互相调用。",
+  "Containers and requests are modelled: no container runs.": "容器和请求均为模型：没有真实容器在运行。",
   "Details": "详情",
   "Kubernetes waits for a heartbeat: {0} s left": "Kubernetes 等待心跳：还剩 {0} 秒",
   "Kubernetes waits before it evicts: {0} s left": "Kubernetes 等待驱逐：还剩 {0} 秒",
@@ -317,7 +319,6 @@ export const chinese = {
   "term {0}": "任期 {0}",
   "voted for {0}": "投票给 {0}",
   "no vote": "未投票",
-  "log {0}": "日志 {0}",
   "Client": "客户端",
   "Kubernetes API: accepts writes": "Kubernetes API：接受写入",
   "Kubernetes API: the last write failed": "Kubernetes API：上次写入失败",
@@ -339,8 +340,8 @@ export const chinese = {
   "Time": "时间",
   "Link": "链接",
   "A link to this moment": "指向此刻的链接",
-  "It replays this run up to now. It contains your commands and the manifests that you have applied.":
-    "它会重放本次运行直到此刻，其中包含你的命令和你应用过的清单。",
+  "It replays this run up to now. It contains your commands and the manifests that you have edited.":
+    "它会重放本次运行直到此刻，其中包含你的命令和你编辑过的清单。",
   "Close": "关闭",
   "Copy": "复制",
   "Type help to see the commands.": "输入 help 查看命令。",

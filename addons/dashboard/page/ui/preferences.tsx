@@ -1,22 +1,24 @@
 import { Button } from "./parts.tsx";
+import { readPreference, writePreference } from "./preference_store.ts";
 import { language, t } from "./words.ts";
 
 /** Sets the language and the theme of the document, as the user last chose them. */
 export function applyPreferences(): void {
   const root = document.documentElement;
   root.lang = language;
-  root.dataset.theme = localStorage.getItem("theme") ??
+  root.dataset.theme = readPreference("theme") ??
     (matchMedia("(prefers-color-scheme: dark)").matches ? "dark" : "light");
 }
 
-export function Preferences() {
+export function Preferences({ beforeReload }: { beforeReload?(): void }) {
   function switchTheme(): void {
     const { dataset } = document.documentElement;
-    localStorage.setItem("theme", dataset.theme = dataset.theme === "dark" ? "light" : "dark");
+    writePreference("theme", dataset.theme = dataset.theme === "dark" ? "light" : "dark");
     dispatchEvent(new Event("themechange"));
   }
   function switchLanguage(): void {
-    localStorage.setItem("language", language === "en" ? "zh" : "en");
+    writePreference("language", language === "en" ? "zh" : "en");
+    beforeReload?.();
     location.reload();
   }
   return (

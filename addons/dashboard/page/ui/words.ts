@@ -1,9 +1,11 @@
+import type { Translated } from "../../lesson_types.ts";
 import { chinese } from "./chinese.ts";
+import { readPreference } from "./preference_store.ts";
 
 /** The English text is the lookup key, so a phrase without a translation is a compile error. */
 export type Phrase = keyof typeof chinese;
 
-export const language = (localStorage.getItem("language") ?? navigator.language).startsWith("zh") ? "zh-CN" : "en";
+export const language = (readPreference("language") ?? navigator.language).startsWith("zh") ? "zh-CN" : "en";
 
 const numbers = new Intl.NumberFormat(language, { maximumFractionDigits: 0 });
 
@@ -13,6 +15,10 @@ export function t(phrase: Phrase, ...values: readonly (string | number)[]): stri
     const value = values[Number(i)] ?? "";
     return typeof value === "number" ? count(value) : value;
   });
+}
+
+export function inOwnLanguage({ en, zh }: Translated): string {
+  return language === "en" ? en : zh;
 }
 
 export function count(value: number): string {

@@ -1,44 +1,51 @@
 /** Lets a visitor edit or paste a manifest, and then apply it or run the survey on it. */
 import { useCallback, useEffect, useRef, useState } from "preact/hooks";
+import { shownWord } from "../../../../base/shell.ts";
 import { scriptLimits } from "../../demo_types.ts";
 import { Editor } from "../objects/editor.tsx";
 import { Button, Choice, Dialog, Problem } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
 import { type Simulator, startWorker } from "./simulator.ts";
+import { WorkNotices } from "./work.tsx";
 
 const ownName = "mine.yaml";
 
-/** The edits outlive the dialog and the run, so that choosing a step does not lose them. */
-const drafts = new Map<string, string>();
 let lastName: string | undefined;
 
-interface ManifestsProps {
+export interface ManifestsProps {
   readonly simulator: Simulator;
+  /** The file to show at first, or "" for the one that was chosen last. */
+  readonly first: string;
   onClose(): void;
-  onApply(): void;
+  onRun(line: string): void;
 }
 
-export function Manifests({ simulator: { plan, files, send, run }, onClose, onApply }: ManifestsProps) {
-  const names = [...new Set([...files.keys(), ownName])];
-  const [name, setName] = useState(lastName ?? names[0] ?? ownName);
-  const [, setEdit] = useState("");
+export function Manifests({ simulator, first, onClose, onRun }: ManifestsProps) {
+  const { plan, files, drafts } = simulator;
+  const names = [...new Set([...files.keys(), ...drafts.keys(), ownName])];
+  const [name, setName] = useState(first || (names.find((each) => each === lastName) ?? names[0] ?? ownName));
+  const [editedNames] = useState(() => new Set<string>());
   const survey = useSurvey(plan);
   const text = drafts.get(name) ?? files.get(name) ?? "";
   const onChange = useCallback((edited: string) => {
-    drafts.set(name, edited);
-    setEdit(edited);
+    editedNames.add(name);
+    simulator.edit(name, edited);
   }, [name]);
   const isTooLong = text.length > scriptLimits.textLength;
   const isUnusable = isTooLong || text.trim() === "";
 
-  function apply(): void {
-    if (text !== files.get(name)) send({ kind: "act", action: { kind: "file", name, text } });
-    run(`kubectl apply -f ${name}`);
-    onApply();
+  function close(): void {
+    for (const each of editedNames) simulator.writeDraft(each);
     onClose();
   }
+  function apply(): void {
+    // The command writes the file that it names.
+    editedNames.delete(name);
+    close();
+    onRun(`kubectl apply -f ${shownWord(name)}`);
+  }
   return (
-    <Dialog title={t("Manifests")} onClose={onClose}>
+    <Dialog title={t("Manifests")} onClose={close}>
       <div class="row">
         <Choice label={t("File")} value={name} options={names} onChange={(chosen) => setName(lastName = chosen)} />
         <Button look="primary" disabled={isUnusable} onClick={apply}>{t("Apply")}</Button>
@@ -46,9 +53,10 @@ export function Manifests({ simulator: { plan, files, send, run }, onClose, onAp
           {t("Find its weak points")}
         </Button>
         <span class="grows" />
-        <Button onClick={onClose}>{t("Close")}</Button>
+        <Button onClick={close}>{t("Close")}</Button>
       </div>
       <Problem text={isTooLong ? t("A manifest may have {0} characters.", scriptLimits.textLength) : survey.error} />
+      <WorkNotices simulator={simulator} />
       {survey.isRunning && <progress aria-label={t("Running…")} />}
       {survey.text && (
         <pre class="survey" tabIndex={0} role="status">

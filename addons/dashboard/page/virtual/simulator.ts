@@ -1,32 +1,12 @@
-/** The page's side of the worker that runs the cluster. */
-import { useMemo, useState } from "preact/hooks";
-import { decodeLink } from "../../demo_link.ts";
-import type { PlayerRequest, PlayerView, Script } from "../../demo_types.ts";
-import type { ControlPlaneView, WorkerMessage, WorkerRequest } from "../../types.ts";
-import { messageOf } from "../data/api.ts";
-import { useTask } from "../data/hooks.ts";
+/** The page's side of the worker that runs the cluster. It saves what the reader does there. */
+import { utf8 } from "../../../../base/bytes.ts";
+import { crc32c } from "../../../../base/crc32c.ts";
+import { decodeLink, encodeLink, type Moment } from "../../demo_link.ts";
+import { type PlayerRequest, type PlayerView, type Script, scriptLimits } from "../../demo_types.ts";
+import { SavedWork, type WorkNotice } from "../../saved_work.ts";
+import type { ControlPlaneView, TourStepView, WorkerMessage, WorkerRequest } from "../../types.ts";
 import type { PlaneFeed } from "../map/plane_feed.ts";
 import { t } from "../ui/words.ts";
-
-interface SimulatorState {
-  readonly plane?: ControlPlaneView;
-  readonly player?: PlayerView;
-  /** The text of the site's plan. */
-  readonly plan: string;
-  readonly script: Script;
-  readonly files: ReadonlyMap<string, string>;
-  /** The share of a replay that is done. It is null while the cluster starts, and undefined once it runs. */
-  readonly progress?: number | null | undefined;
-  readonly error: string;
-}
-
-export interface Simulator extends SimulatorState {
-  send(request: PlayerRequest): void;
-  /** Runs a command as if it had been typed. */
-  run(line: string): void;
-}
-
-const firstScript: Script = { seed: 1, step: -1, actions: [] };
 
 export function startWorker(onMessage: (message: WorkerMessage) => void) {
   const worker = new Worker("worker.js", { type: "module" });
@@ -41,54 +21,197 @@ export function startWorker(onMessage: (message: WorkerMessage) => void) {
   };
 }
 
-export function useSimulator(): Simulator {
-  const [state, set] = useState<SimulatorState>({
-    plan: "",
-    script: firstScript,
-    files: new Map(),
-    progress: null,
-    error: "",
-  });
-  const update = (change: Partial<SimulatorState>) => set((before) => ({ ...before, ...change }));
-  const worker = useMemo(() =>
-    startWorker((message) => {
-      if (message.kind === "view") update({ plane: message.plane, player: message.player, progress: undefined });
-      if (message.kind === "script") update({ script: message.script, files: new Map(message.files) });
-      if (message.kind === "progress") update({ progress: message.share });
-      if (message.kind === "error") update({ error: message.message, progress: undefined });
-    }), []);
+/** The time of a run is saved whenever it has changed by this much. */
+const saveTimeMs = 1_000;
 
-  function openAddress(): void {
+export class Simulator {
+  /** The text of the site's plan, and the steps in it. */
+  readonly plan: string;
+  readonly outline: Readonly<Record<"steps" | "course", readonly TourStepView[]>>;
+  readonly work: SavedWork;
+  readonly notices = new Set<WorkNotice>();
+  /** The texts that the reader has edited. They outlive a run. */
+  readonly drafts: Map<string, string>;
+  plane: ControlPlaneView | undefined;
+  player: PlayerView | undefined;
+  script: Script;
+  /** The files of the run's terminal. */
+  files: ReadonlyMap<string, string> = new Map();
+  /** The share of a replay that is done. It is null while the cluster starts, and undefined once it runs. */
+  progress: number | null | undefined = null;
+  error = "";
+  onChange = () => {};
+  readonly #worker: ReturnType<typeof startWorker>;
+  /** A run from a link becomes the reader's own with their first action in it. */
+  #isOwn = false;
+  /** Messages of the previous run may arrive until the worker has begun the one that was asked for. */
+  #isOpening = false;
+  #savedAtMs = 0;
+
+  private constructor(plan: string, worker: ReturnType<typeof startWorker>) {
+    this.plan = plan;
+    this.outline = JSON.parse(plan);
+    this.script = this.#firstStep;
+    this.#worker = worker;
+    this.work = new SavedWork({
+      path: new URL(".", location.href).pathname,
+      planId: (crc32c(utf8(plan)) >>> 0).toString(16),
+      storage: () => localStorage,
+      onNotice: (notice) => this.notices.add(notice),
+    });
+    this.drafts = this.work.files();
+    worker.send({ kind: "plan", json: plan });
+    addEventListener("hashchange", () => this.#openAddress());
+    addEventListener("beforeunload", (event) => void (this.work.hasUnsaved && event.preventDefault()));
+    this.#openAddress();
+  }
+
+  /** @throws Error if the site's plan cannot be loaded */
+  static async start(): Promise<Simulator> {
+    const started = Promise.withResolvers<Simulator>();
+    const worker = startWorker(async (message) => (await started.promise).#onMessage(message));
+    const response = await fetch("demo.json");
+    if (!response.ok) throw new Error(`demo.json: ${response.status} ${response.statusText}`);
+    started.resolve(new Simulator(await response.text(), worker));
+    return await started.promise;
+  }
+
+  get #firstStep(): Script {
+    const { course, steps: [first = {}] } = this.outline;
+    const isCourse = course.length > 0;
+    return { seed: 1, step: isCourse || "lesson" in first ? 0 : -1, isCourse, actions: [] };
+  }
+
+  #exists({ step, isCourse }: Script): boolean {
+    return isCourse ? this.outline.course[step] !== undefined : step < this.outline.steps.length;
+  }
+
+  #openAddress(): void {
     const fragment = location.hash.slice(1);
     const moment = fragment === "" ? undefined : decodeLink(fragment);
-    update({ error: moment === null ? t("This link is damaged, so the demo starts at its beginning.") : "" });
-    worker.send({ kind: "open", script: moment?.script ?? firstScript, atMs: moment?.atMs ?? 0, isPaused: !!moment });
-  }
-  useTask(async (signal) => {
-    try {
-      const response = await fetch("demo.json");
-      if (!response.ok) throw new Error(`demo.json: ${response.status} ${response.statusText}`);
-      const plan = await response.text();
-      update({ plan });
-      worker.send({ kind: "plan", json: plan });
-      addEventListener("hashchange", openAddress, { signal });
-      openAddress();
-    } catch (error) {
-      update({ error: messageOf(error) });
+    if (!moment || !this.#exists(moment.script)) {
+      const last = moment === undefined ? this.work.lastStep : undefined;
+      this.openStep(last !== undefined && this.#exists(last) ? last : this.#firstStep);
+      if (moment !== undefined) this.error = t("This link is damaged, so the demo starts at its beginning.");
+      return;
     }
-  }, []);
-
-  function send(request: PlayerRequest): void {
-    update({ error: "" });
-    // The address names a moment only until the run departs from it.
-    if (request.kind === "open" || request.kind === "act") history.replaceState(null, "", location.pathname);
-    worker.send(request);
+    const { script, atMs } = moment;
+    const namesOnlyStep = atMs === 0 && script.actions.length === 0;
+    const saved = namesOnlyStep ? this.work.resume(script) : void this.work.branch(script);
+    this.#open(saved ?? moment, { isOwn: namesOnlyStep, isPaused: !(namesOnlyStep && script.isCourse) });
   }
-  return { ...state, send, run: (line) => send({ kind: "act", action: { kind: "command", line } }) };
+
+  /** Opens a step where the reader has left it. */
+  openStep(step: Partial<Script>): void {
+    const script = { ...this.script, ...step, actions: [] };
+    this.#clearAddress();
+    this.#open(this.work.resume(script) ?? { script, atMs: 0 }, { isOwn: true, isPaused: false });
+  }
+
+  #open(moment: Moment, { isOwn, isPaused }: { isOwn: boolean; isPaused: boolean }): void {
+    this.script = this.work.lastStep = moment.script;
+    this.progress = null;
+    this.#isOwn = isOwn;
+    this.#isOpening = true;
+    this.send({ kind: "open", ...moment, isPaused });
+  }
+
+  /** The address names a moment only until the run departs from it. */
+  #clearAddress(): void {
+    if (location.hash !== "") history.replaceState(null, "", location.pathname + location.search);
+  }
+
+  startOver(scope: "step" | "all"): void {
+    const names = scope === "all" ? [...this.drafts.keys()] : this.plane?.story?.tour?.lesson?.files ?? [];
+    for (const name of names) this.edit(name, undefined);
+    if (scope === "all") this.work.forgetAll();
+    else this.work.forgetRun(this.script);
+    this.openStep(scope === "all" ? this.#firstStep : {});
+  }
+
+  /** Puts the run into the address, for a reload that the storage would not let it survive. */
+  prepareReload(): void {
+    if (!this.work.hasUnsaved) return;
+    history.replaceState(null, "", `#${encodeLink({ script: this.script, atMs: this.player?.atMs ?? 0 })}`);
+  }
+
+  #onMessage(message: WorkerMessage): void {
+    if (message.kind === "error") {
+      this.error = message.message;
+      this.progress = undefined;
+    } else if (message.kind === "progress") {
+      this.progress = message.share;
+      if (message.share === null) this.#isOpening = false;
+    } else if (this.#isOpening) return;
+    if (message.kind === "script") this.#onScript(message.script, new Map(message.files));
+    if (message.kind === "view") this.#onView(message.plane, message.player);
+    this.onChange();
+  }
+
+  #onScript(script: Script, files: ReadonlyMap<string, string>): void {
+    // A draft follows what the shell does to its file, but not the earlier versions that a replay brings.
+    for (const [name, text] of this.progress === undefined && this.#isOwn ? this.drafts : []) {
+      if (text === this.files.get(name) && text !== files.get(name)) this.edit(name, files.get(name));
+    }
+    this.script = script;
+    this.files = files;
+    this.#savedAtMs = -Infinity;
+    if (this.#isOwn && script.actions.length > 0) this.work.saveRun(script);
+  }
+
+  #onView(plane: ControlPlaneView, player: PlayerView): void {
+    this.plane = plane;
+    this.player = player;
+    this.progress = undefined;
+    if (!this.#isOwn) return;
+    const tour = plane.story?.tour;
+    const title = tour?.steps[tour.index]?.title.en;
+    if (tour?.lesson !== undefined && tour.state === "done" && title !== undefined) this.work.finish(title);
+    if (this.script.actions.length > 0 && (player.isPaused || Math.abs(player.endMs - this.#savedAtMs) >= saveTimeMs)) {
+      this.work.saveTime({ script: this.script, atMs: this.#savedAtMs = player.endMs });
+    }
+  }
+
+  send(request: PlayerRequest): void {
+    this.error = "";
+    if (request.kind === "act") {
+      this.#isOwn = true;
+      this.#clearAddress();
+    }
+    this.#worker.send(request);
+    this.onChange();
+  }
+
+  /** Runs a command as if it had been typed, with the editor's text of each file that it names. */
+  run(line: string): void {
+    for (const name of this.drafts.keys()) if (line.includes(name)) this.writeDraft(name);
+    this.send({ kind: "act", action: { kind: "command", line } });
+  }
+
+  /** @param text undefined discards the draft */
+  edit(name: string, text: string | undefined): void {
+    if (text === undefined) {
+      this.drafts.delete(name);
+      this.work.forgetFile(name);
+    } else {
+      this.drafts.set(name, text);
+      this.work.saveFile(name, text);
+    }
+    this.onChange();
+  }
+
+  /** Gives the terminal the editor's text of a file. */
+  writeDraft(name: string): void {
+    const text = this.drafts.get(name);
+    if (text === undefined || text === this.files.get(name) || text.length > scriptLimits.textLength) return;
+    this.send({ kind: "act", action: { kind: "file", name, text } });
+  }
 }
 
 /** Returns the map's feed. Each button runs the command that a user could type. */
-export function planeOf({ plane, player, script, send, run }: Simulator, { showsErrors = true }): PlaneFeed {
+export function planeOf(simulator: Simulator, { showsErrors = true }): PlaneFeed {
+  const { plane, player } = simulator;
+  const run = (line: string) => simulator.run(line);
   const last = player?.terminal.at(-1);
   const word = (target: string) => target.replace(/^node\//, "");
   return {
@@ -101,13 +224,9 @@ export function planeOf({ plane, player, script, send, run }: Simulator, { shows
       if (action !== "tour") {
         return run(`sauropod chaos ${action === "isolate" ? "partition" : action} ${word(target)}`);
       }
-      send({
-        kind: "open",
-        script: { seed: script.seed, step: Number(target), actions: [] },
-        atMs: 0,
-        isPaused: false,
-      });
+      simulator.openStep({ step: Number(target) });
     },
+    openPod: (pod) => simulator.send({ kind: "inspect", pod }),
     drain: (nodes) => run(`kubectl drain ${nodes.join(" ")} --ignore-daemonsets --delete-emptydir-data`),
     heal(target, cordoned) {
       if (cordoned.length === 0 || plane?.faults.length) run(`sauropod chaos heal ${word(target)}`);

@@ -1,0 +1,55 @@
+import assert from "node:assert/strict";
+import { englishOf } from "../../../addons/dashboard/mod.ts";
+import { readSitePlan } from "../../../experiments/demo/site.ts";
+import { programFile } from "../../../platform/program/mod.ts";
+import { Reader } from "./reader.ts";
+
+const tour = programFile("tests/sim/demo/testdata/wait_for_reader.yaml");
+const plan = await readSitePlan({ file: undefined, tour, workers: 3 }, () => {});
+
+Deno.test("a plain wait for an absent Deployment lasts until the reader has given it a ready pod", async () => {
+  const reader = await Reader.open(plan, { step: 0 });
+  await reader.wait(15);
+  assert.equal(reader.missing, "deployment/hello does not exist.");
+  await reader.type("kubectl create deployment hello --image nginx --replicas 0");
+  await reader.wait(10);
+  assert.match(reader.missing, /0 of the 1 ready pods/);
+  await reader.type("kubectl scale deployment hello --replicas 1");
+  await reader.wait(15);
+  assert.equal(reader.story.tour?.state, "done");
+});
+
+Deno.test("the reader's Services get requests and say why those fail, and their pods show what became of them", async () => {
+  const reader = await Reader.open(plan, { step: -1 });
+  await reader.type(`set -e
+    kubectl run crash --image busybox --restart Never -- sh -c 'echo sorry; exit 1'
+    kubectl run done --image busybox --restart Never -- true
+    kubectl run unknown --image httpd
+    kubectl expose deployment web --name sound --port 80 --target-port 8080
+    kubectl expose deployment web --name wrong --port 80 --target-port 9999
+    kubectl expose deployment web --name udp --port 53 --protocol UDP
+    kubectl expose deployment web --name empty --port 80 --selector app=typo
+    kubectl expose deployment web --name deleted --port 80
+    kubectl expose pod unknown --port 80
+    kubectl delete service deleted`);
+  await reader.wait(10);
+  const { services = [], pods = [] } = reader.story.stage ?? {};
+  assert.deepEqual(
+    Object.fromEntries(services.map(({ name, problem, okRate }) => [name, problem ? englishOf(problem) : okRate > 0])),
+    {
+      web: true,
+      sound: true,
+      wrong: "a pod refuses connections on port 9999",
+      udp: "the page sends it no requests",
+      empty: "no pod has the labels app=typo",
+      unknown: "its responses are not modelled",
+    },
+  );
+  assert.deepEqual(
+    pods.filter(({ name, owner }) => name === owner).map(({ status, isNotModelled }) => [status, isNotModelled]),
+    [["Running", true], ["Completed", false], ["Error", false]],
+  );
+  const { containers, events } = reader.session.guide.podDetails("default/crash");
+  assert.partialDeepStrictEqual(containers, [{ state: "Error (1)", log: "sorry\n" }]);
+  assert.partialDeepStrictEqual(events, [{ reason: "Scheduled" }, { reason: "Started" }]);
+});
