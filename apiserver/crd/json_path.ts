@@ -101,7 +101,7 @@ function plainLiteral(literal: string): unknown {
   return Number.isNaN(number) ? literal : number;
 }
 
-function findAll(path: JsonPath, value: unknown): unknown[] {
+export function findAll(path: JsonPath, value: unknown): unknown[] {
   let found: unknown[] = [value];
   for (const step of path) found = found.flatMap((each) => applyStep(step, each));
   return found;

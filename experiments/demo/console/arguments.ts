@@ -3,11 +3,22 @@ import { kebabCase, withPlainDashes } from "../../../base/values/mod.ts";
 import type { Flag } from "../../../cluster/model/mod.ts";
 import { CommandError, needsInstalledVersion } from "./types.ts";
 
-/** The flags of a command, by their names in camel case. A flag without `value` is a switch. */
-export type FlagForms = Readonly<Record<string, Pick<Flag, "value" | "short">>>;
+/** A flag without `value` is a switch. */
+interface FlagForm extends Pick<Flag, "value" | "short"> {
+  /** The value of the flag if none is attached with `=`. The next word is then not its value. */
+  readonly implied?: string;
+  /** The advice that using the flag prints. */
+  readonly deprecation?: string;
+}
+
+/** The flags of a command, by their names in camel case. */
+export type FlagForms = Readonly<Record<string, FlagForm>>;
 
 export class Arguments {
-  readonly operands: string[] = [];
+  /** The operands before and after `--`. */
+  readonly beforeDashes: string[] = [];
+  readonly afterDashes: string[] = [];
+  readonly #forms: FlagForms;
   readonly #values = new Map<string, string[]>();
 
   /**
@@ -15,23 +26,27 @@ export class Arguments {
    * @throws CommandError for a flag that is not among `forms`, or that lacks its value
    */
   constructor(words: readonly string[], forms: FlagForms, command: { readonly name: string; readonly code: number }) {
-    const remaining = words.values();
-    for (const typed of remaining) {
+    this.#forms = forms;
+    const remaining = words.toReversed();
+    for (let typed; (typed = remaining.pop()) !== undefined;) {
       const word = withPlainDashes(typed);
       if (word === "--") {
-        this.operands.push(...remaining);
+        this.afterDashes.push(...remaining.reverse());
         break;
       }
       const [, flag, attached] = /^(--[^=]*)(?:=(.*))?$/s.exec(word) ?? /^(-.)(?:=?(.+))?$/s.exec(word) ?? [];
       if (flag === undefined) {
-        this.operands.push(word);
+        this.beforeDashes.push(word);
         continue;
       }
       const found = Object.entries(forms).find(([name, { short }]) => [short, `--${kebabCase(name)}`].includes(flag));
       if (found === undefined) throw needsInstalledVersion(`The flag ${flag} of ${command.name}`, command.code);
       const [name, form] = found;
       const isSwitch = form.value === undefined;
-      const value = attached ?? (isSwitch ? "true" : remaining.next().value);
+      // Further short flags may follow a short switch, as in `-it`.
+      const isCombined = isSwitch && /^-\w\w/.test(word);
+      if (isCombined) remaining.push(`-${attached}`);
+      const value = isCombined ? "true" : attached ?? (isSwitch ? "true" : form.implied ?? remaining.pop());
       if (value === undefined) {
         const shown = flag.startsWith("--") ? flag : `'${flag.slice(1)}' in ${flag}`;
         throw new CommandError(`error: flag needs an argument: ${shown}\n${seeHelp(command.name)}`, command.code);
@@ -41,6 +56,20 @@ export class Arguments {
       }
       this.#values.set(name, [...this.all(name), value]);
     }
+  }
+
+  get operands(): string[] {
+    return [...this.beforeDashes, ...this.afterDashes];
+  }
+
+  /** Returns a flag's names as messages give them, such as `-r, --replicas`. */
+  spellings(name: string): string {
+    return [this.#forms[name]?.short ?? [], `--${kebabCase(name)}`].flat().join(", ");
+  }
+
+  /** Returns the items of a flag that may be repeated, and whose values are separated by commas. */
+  list(name: string): string[] {
+    return this.all(name).flatMap((value) => value === "" ? [] : value.split(","));
   }
 
   /** Returns every value of a flag that may be repeated. */

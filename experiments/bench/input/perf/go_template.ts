@@ -83,9 +83,10 @@ interface Action {
 }
 
 /** Splits a template into texts and actions, without comments and trimmed spaces. */
-function piecesOf(source: string): (string | Action)[] {
+export function piecesOf(source: string): (string | Action)[] {
   const pieces: (string | Action)[] = [];
-  const token = /\s*(?:((?<=\s)-)?(\}\})|\/\*[^]*?\*\/|("(?:[^"\\\n]|\\["\\nt])*"|`[^`]*`|:=|[()|]|[.$\w+-]+))/y;
+  const token =
+    /\s*(?:((?<=\s)-)?(\}\})|\/\*[^]*?\*\/|("(?:[^"\\\n]|\\["\\nt])*"|`[^`]*`|:=|\)(?:\.\w+)*|[(|,]|[.$\w+-]+))/y;
   let at = 0;
   let line = 1;
   let trimsStart = false;

@@ -1,87 +1,97 @@
 import { omitUndefined } from "../../../../base/objects.ts";
-import { isNotFound } from "../../../../client/errors.ts";
-import { discover, kindText } from "./discovery.ts";
+import { pathOf } from "../../../../api/resources.ts";
+import { nullIfNotFound } from "../../../../client/errors.ts";
+import { needsInstalledVersion } from "../types.ts";
+import { kindText } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
-import { filenameFlag, type Found, locate, readFiles, selectObjects, selectorFlag, targetOf } from "./selection.ts";
+import { type Found, nameText, selectionFlags, selectObjects, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
+import { dryRunFlag, Writer } from "./writer.ts";
 
-const forceWarning = "Warning: Immediate deletion does not wait for confirmation that the running resource has been " +
+const forceWarning = "Immediate deletion does not wait for confirmation that the running resource has been " +
   "terminated. The resource may continue to run on the cluster indefinitely.";
+
+const policies = new Map([["background", "Background"], ["foreground", "Foreground"], ["orphan", "Orphan"]]);
 
 export const deleteCommand: KubectlCommand = {
   summary: "delete objects, and wait until they are gone",
   examples: ["delete pod -l app=web", "delete deployment web", "delete -f app.yaml"],
   flags: {
-    ...filenameFlag,
-    ...selectorFlag,
-    all: {},
+    ...selectionFlags,
+    ...dryRunFlag,
+    output: { short: "-o", value: "name" },
+    cascade: { value: "=background|foreground|orphan", implied: "background" },
+    ignoreNotFound: {},
     force: {},
+    now: {},
     gracePeriod: { value: "<seconds>" },
     wait: {},
     timeout: { value: "<duration>" },
   },
   async run(session) {
-    const { given, client, timeoutMs } = session;
+    const { given } = session;
+    const writer = new Writer(session);
+    if (writer.printer !== null) {
+      throw kubectlError(`unexpected -o output mode: ${given.text("output")}. We only support '-o name'`);
+    }
     const gracePeriodSeconds = gracePeriodOf(session);
-    const chosen = await choose(session);
-    if (chosen.length === 0 && session.failures.length === 0) return session.print("No resources found");
-    const isImmediate = gracePeriodSeconds === 0;
-    if (isImmediate && chosen.length > 0) session.print(forceWarning);
-    let deleted: Found[] = [];
-    for (const each of chosen) {
-      const { name, namespace } = targetOf(each.object);
-      const options = { propagationPolicy: "Background", ...omitUndefined({ gracePeriodSeconds }) } as const;
-      await session.attempt(async () => {
-        // The garbage collector may have followed the deletion of an owner that was chosen too.
-        await client.delete(each.info, name, namespace, options).catch((error) => {
-          if (!isNotFound(error)) throw error;
-        });
-        session.print(`${kindText(each.info)} "${name}" ${isImmediate ? "force deleted" : "deleted"}`);
-        deleted.push(each);
-      });
-    }
-    if (given.text("wait") === "false") return;
-    await session.until(timeoutMs, async () => {
-      while (deleted[0] !== undefined && await session.isGone(deleted[0].info, deleted[0].object)) {
-        deleted = deleted.slice(1);
-      }
-      return deleted.length === 0;
-    });
-    for (const { info, object } of deleted) {
-      if (await session.isGone(info, object)) continue;
-      session.failures.push(`error: timed out waiting for the condition on ${info.resource}/${object.metadata?.name}`);
-    }
+    const ignoresMissing = given.isSet("ignoreNotFound");
+    const chosen = await selectObjects(session, given.operands, { ignoresMissing, action: "deleting" });
+    if (chosen.length + session.failures.length === 0 && !ignoresMissing) return session.print("No resources found");
+    if (gracePeriodSeconds === 0) session.warn(forceWarning);
+    await deleteObjects(session, writer, chosen, gracePeriodSeconds);
   },
 };
 
+/** Deletes the objects, and waits until they are gone. */
+export async function deleteObjects(
+  session: Session,
+  { dryRun, suffix }: Writer,
+  chosen: readonly Found[],
+  gracePeriodSeconds?: number,
+): Promise<void> {
+  const { given, timeoutMs } = session;
+  const propagationPolicy = policies.get(given.text("cascade") ?? "background");
+  if (propagationPolicy === undefined) throw needsInstalledVersion(`The flag --cascade=${given.text("cascade")}`);
+  const body = omitUndefined({
+    propagationPolicy,
+    gracePeriodSeconds,
+    dryRun: dryRun === "server" ? ["All"] : undefined,
+  });
+  const outcome = `${gracePeriodSeconds === 0 ? "force " : ""}deleted${suffix}`;
+  const deleted: Found[] = [];
+  for (const each of chosen) {
+    const { name, namespace } = targetOf(each.object);
+    await session.attempt(async () => {
+      // The garbage collector may have followed the deletion of an owner that was chosen too.
+      if (dryRun !== "client") {
+        await session.request("DELETE", pathOf(each.info, namespace, name), { body }).catch(nullIfNotFound);
+      }
+      if (!given.isSet("quiet")) {
+        session.print(given.text("output") === "name" ? nameText(each) : `${kindText(each.info)} "${name}" ${outcome}`);
+      }
+      deleted.push(each);
+    });
+  }
+  if (given.text("wait") === "false" || dryRun !== "none") return;
+  await session.until(timeoutMs, async () => {
+    while (deleted[0] !== undefined && await session.isGone(deleted[0].info, deleted[0].object)) deleted.shift();
+    return deleted.length === 0;
+  });
+  for (const { info, object } of deleted) {
+    if (await session.isGone(info, object)) continue;
+    session.failures.push(`error: timed out waiting for the condition on ${info.resource}/${object.metadata?.name}`);
+  }
+}
+
 /** As in kubectl, only `--force` deletes at once, and a period of zero without it means one second. */
 function gracePeriodOf(session: Session): number | undefined {
-  const seconds = session.integer("gracePeriod") ?? -1;
+  const given = session.integer("gracePeriod") ?? -1;
+  if (session.given.isSet("now") && given !== -1) {
+    throw kubectlError("--now and --grace-period cannot be specified together");
+  }
+  const seconds = session.given.isSet("now") ? 1 : given;
   if (!session.given.isSet("force")) return seconds < 0 ? undefined : Math.max(1, seconds);
   if (seconds > 0) throw kubectlError("--force and --grace-period greater than 0 cannot be specified together");
   return 0;
-}
-
-async function choose(session: Session): Promise<Found[]> {
-  const { given, client } = session;
-  if (given.all("filename").length === 0) {
-    if (given.operands.length > 0) return await selectObjects(session, given.operands);
-    throw kubectlError("You must provide one or more resources by argument or filename.");
-  }
-  if (given.operands.length > 0 || given.text("selector") !== undefined || given.isSet("all")) {
-    throw kubectlError(
-      "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well",
-    );
-  }
-  const objects = readFiles(session);
-  const served = await discover(session);
-  const found: Found[] = [];
-  for (const each of objects) {
-    await session.attempt(async () => {
-      const { info, object } = locate(session, served, each);
-      const { name, namespace } = targetOf(object);
-      found.push({ info, object: await client.get(info, name, namespace) });
-    }, `error when deleting "${each.file}": `);
-  }
-  return found;
 }

@@ -15,6 +15,7 @@ interface Discovered {
   readonly resource: string;
   readonly responseKind?: { readonly kind?: string };
   readonly scope: string;
+  readonly verbs?: readonly string[];
   readonly singularResource?: string;
   readonly shortNames?: readonly string[];
   readonly categories?: readonly string[];
@@ -24,12 +25,12 @@ interface Discovered {
 const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /** Returns all served resources, in the order in which kubectl prefers them. */
-export async function discover(session: Session): Promise<ResourceInfo[]> {
+export async function discover(session: Session): Promise<(ResourceInfo & { readonly verbs: readonly string[] })[]> {
   const core = await session.request<GroupList>("GET", "/api", { accept });
   const others = await session.request<GroupList>("GET", "/apis", { accept });
   return [...core.items ?? [], ...others.items ?? []].flatMap(({ metadata, versions = [] }) =>
     versions.flatMap(({ version, resources = [] }) =>
-      resources.map((each) => infoOf(each, metadata?.name ?? "", version))
+      resources.map((each) => ({ ...infoOf(each, metadata?.name ?? "", version), verbs: each.verbs ?? [] }))
     )
   );
 }
@@ -71,4 +72,9 @@ export function findResources(served: readonly ResourceInfo[], list: string): Re
 /** Returns a kind as kubectl prints it, such as `pod` or `deployment.apps`. */
 export function kindText({ kind, group }: ResourceInfo): string {
   return group === "" ? kind.toLowerCase() : `${kind.toLowerCase()}.${group}`;
+}
+
+/** Returns a kind as kubectl's errors name it, such as `Deployment.apps`. */
+export function groupKindText({ kind, group }: ResourceInfo): string {
+  return group === "" ? kind : `${kind}.${group}`;
 }

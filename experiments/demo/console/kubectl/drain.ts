@@ -51,7 +51,7 @@ export const drain: KubectlCommand = {
       const problems = await drainNode(session, name, timeoutMs);
       if (problems.length === 0) session.print(`node/${name} drained`);
       else {
-        session.print(
+        session.printError(
           `error: unable to drain node "${name}" due to error: ${problemsText(problems)}, continuing command...`,
         );
         pending.push(` ${name}`);
@@ -88,12 +88,12 @@ async function drainNode(session: Session, node: string, timeoutMs: number): Pro
   const leaving = (await listPodsOnNodes(session, [node])).filter(isToBeEvicted);
   const linesOf = (notes: Map<string, string[]>) => [...notes].map(([text, names]) => `${text}: ${names.join(", ")}`);
   if (refused.size > 0) return linesOf(refused).map((line) => `cannot delete ${line}`);
-  if (warned.size > 0) session.print(`Warning: ${linesOf(warned).join("; ")}`);
+  if (warned.size > 0) session.warn(linesOf(warned).join("; "));
   const problems = await evictAll(session, leaving, timeoutMs);
   if (problems.length === 0) return [];
-  session.print(`There are pending pods in node "${node}" when an error occurred: ${problemsText(problems)}`);
+  session.printError(`There are pending pods in node "${node}" when an error occurred: ${problemsText(problems)}`);
   const pending = (await listPodsOnNodes(session, [node])).filter(isToBeEvicted);
-  for (const { metadata } of pending) session.print(`pod/${metadata?.name}`);
+  for (const { metadata } of pending) session.printError(`pod/${metadata?.name}`);
   return problems;
 }
 
@@ -114,7 +114,7 @@ async function evictAll(session: Session, leaving: readonly Pod[], timeoutMs: nu
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       if (error.code === 429) {
-        session.print(`${evictionError(pod)} (will retry after ${evictionRetryMs / 1_000}s): ${error.message}`);
+        session.printError(`${evictionError(pod)} (will retry after ${evictionRetryMs / 1_000}s): ${error.message}`);
         remaining.set(pod, clock.monotonic() + evictionRetryMs);
         return;
       }

@@ -1,15 +1,26 @@
-import { encodeYaml } from "../../../../api/codec/yaml.ts";
-import { stringifyWithBigints } from "../../../../api/go_text.ts";
-import { sortKeys } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
-import { apiVersionOf, pathOf, type ResourceInfo } from "../../../../api/resources.ts";
+import { pathOf, type ResourceInfo } from "../../../../api/resources.ts";
 import { ApiError } from "../../../../api/status.ts";
 import { omitUndefined } from "../../../../base/objects.ts";
 import { CommandError, needsInstalledVersion } from "../types.ts";
 import { kubectlError } from "./errors.ts";
-import { type Found, nameText, type Reference, referencesOf, selectorFlag } from "./selection.ts";
+import { filenameFlag } from "./files.ts";
+import { type Item, Listing, sorted } from "./output/listing.ts";
+import { outputFlags } from "./output/printer.ts";
+import {
+  allNamespacesFlag,
+  missingTypeText,
+  type Reference,
+  referencesOf,
+  selectorFlag,
+  withKind,
+} from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
-import { type ServerTable, tableText } from "./table.ts";
+import type { ServerTable } from "./table.ts";
+import { watchObjects } from "./watch.ts";
+
+/** A response is an object, a list or a table. */
+type Body = KubeObject & ServerTable & { readonly items?: KubeObject[] | null };
 
 export const get: KubectlCommand = {
   summary: "list objects of any kind, or show one",
@@ -19,50 +30,80 @@ export const get: KubectlCommand = {
     "get all -A",
     "get pods -l app=web --show-labels",
     "get deployment/web -o yaml",
-    "get events",
+    "get service web -o jsonpath={.spec.clusterIP}",
+    "get pods --watch",
   ],
   flags: {
     ...selectorFlag,
+    ...filenameFlag,
+    ...allNamespacesFlag,
+    ...outputFlags,
+    output: { short: "-o", value: `wide|${outputFlags.output.value}|custom-columns=...` },
     fieldSelector: { value: "<selector>" },
-    allNamespaces: { short: "-A" },
-    output: { short: "-o", value: "wide|yaml|json|name" },
+    sortBy: { value: "<path>" },
+    labelColumns: { short: "-L", value: "<key,...>" },
+    watch: { short: "-w" },
     showLabels: {},
+    showKind: {},
     noHeaders: {},
+    ignoreNotFound: {},
   },
   async run(session) {
     const { given } = session;
-    const format = given.text("output") ?? "";
-    if (!["", "wide", "yaml", "json", "name"].includes(format)) {
-      throw needsInstalledVersion(`The output format ${format}`);
-    }
-    if (given.operands.length === 0) {
-      throw new CommandError("You must specify the type of resource to get, such as pods, deployments or nodes.");
-    }
-    const isTable = format === "" || format === "wide";
-    if (given.isSet("showLabels") && !isTable) {
-      throw kubectlError(`--show-labels option cannot be used with ${format} printer`);
+    if (given.operands.length === 0 && !given.text("filename")) {
+      const advice =
+        'Use "kubectl explain <resource>" for a detailed description of that resource (e.g. kubectl explain pods).';
+      throw new CommandError(
+        `${missingTypeText("get")}\n\n${session.usageError(`Required resource not specified.\n${advice}`).message}`,
+      );
     }
     const references = await referencesOf(session, given.operands);
-    for (const { info } of references.filter(({ name }) => name !== undefined)) {
-      if (given.text("fieldSelector")) throw kubectlError("name cannot be provided when a selector is specified");
-      if (info.namespaced && given.isSet("allNamespaces")) {
-        throw kubectlError("a resource cannot be retrieved by name across all namespaces");
-      }
+    const listing = new Listing(session);
+    const accept = `application/json${listing.needsTables ? ";as=Table;v=v1;g=meta.k8s.io" : ""}`;
+    if (given.isSet("watch")) return await watch(session, references, listing, accept);
+    let items: Item[] = [];
+    for (const reference of references) {
+      await session.attempt(async () =>
+        void items.push(...itemsOf(reference.info, await read(session, reference, accept)))
+      );
     }
-    await (isTable ? printTables(session, references) : printObjects(session, references, format));
+    const sortBy = given.text("sortBy");
+    if (sortBy) items = sorted(items, sortBy, listing.needsTables);
+    if (items.length === 0 && given.isSet("ignoreNotFound")) return;
+    const asList = references.length > 1 || references[0]?.name === undefined;
+    if (asList || items.length > 0) {
+      listing.print(items, {
+        asList,
+        hasKinds: new Set(references.map(({ info }) => info)).size > 1,
+      });
+    }
+    if (listing.needsTables && items.length + session.failures.length === 0) {
+      const isInNamespace = !given.isSet("allNamespaces") && references.every(({ info }) => info.namespaced);
+      session.printError(
+        isInNamespace ? `No resources found in ${session.namespace} namespace.` : "No resources found",
+      );
+    }
   },
 };
 
-async function read<T>(session: Session, { info, name }: Reference, accept: string): Promise<T> {
-  const { given } = session;
-  const namespace = given.isSet("allNamespaces") ? undefined : session.namespace;
-  const query = new URLSearchParams(
-    omitUndefined({ labelSelector: given.text("selector"), fieldSelector: given.text("fieldSelector") }),
+function queryOf({ given }: Session): URLSearchParams {
+  return new URLSearchParams(
+    omitUndefined({
+      labelSelector: given.text("selector"),
+      fieldSelector: given.text("fieldSelector"),
+      includeObject: given.text("sortBy") ? "Object" : undefined,
+    }),
   );
+}
+
+async function read(session: Session, { info, name, namespace }: Reference, accept: string): Promise<Body> {
+  const query = queryOf(session);
   try {
-    return await session.request<T>("GET", `${pathOf(info, namespace, name)}?${query}`, { accept });
+    return await session.request<Body>("GET", `${pathOf(info, namespace, name)}?${query}`, { accept });
   } catch (error) {
-    if (!(error instanceof ApiError) || error.code !== 400 || query.size === 0) throw error;
+    if (!(error instanceof ApiError)) throw error;
+    if (error.code === 404 && session.given.isSet("ignoreNotFound")) return {};
+    if (error.code !== 400 || query.size === 0) throw error;
     const message =
       `Unable to find "${info.group}/${info.version}, Resource=${info.resource}" that match label selector ` +
       `"${query.get("labelSelector") ?? ""}", field selector "${query.get("fieldSelector") ?? ""}": ${error.message}`;
@@ -70,60 +111,30 @@ async function read<T>(session: Session, { info, name }: Reference, accept: stri
   }
 }
 
-async function printTables(session: Session, references: readonly Reference[]): Promise<void> {
-  const { given } = session;
-  const tables = new Map<ResourceInfo, ServerTable>();
-  for (const reference of references) {
-    await session.attempt(async () => {
-      const table = await read<ServerTable>(session, reference, "application/json;as=Table;v=v1;g=meta.k8s.io");
-      const rows = [...tables.get(reference.info)?.rows ?? [], ...table.rows ?? []];
-      if (rows.length > 0) tables.set(reference.info, { ...table, rows });
-    });
-  }
-  const style = {
-    isWide: given.text("output") === "wide",
-    hasKinds: new Set(references.map(({ info }) => info)).size > 1,
-    hasNamespaces: given.isSet("allNamespaces"),
-    hasLabels: given.isSet("showLabels"),
-    hasHeaders: !given.isSet("noHeaders"),
-  };
-  if (tables.size > 0) {
-    session.print(
-      [...tables].map(([info, table]) => tableText(info, table, style)).join(style.hasHeaders ? "\n\n" : "\n"),
-    );
-  } else if (session.failures.length === 0) {
-    const isInNamespace = !style.hasNamespaces && references.every(({ info }) => info.namespaced);
-    session.print(isInNamespace ? `No resources found in ${session.namespace} namespace.` : "No resources found");
-  }
+function itemsOf(info: ResourceInfo, body: Body, columns = body.columnDefinitions): Item[] {
+  const objects = body.metadata?.name === undefined ? body.items ?? [] : [body];
+  const rows = columns === undefined ? objects.map((object) => ({ object, cells: [] })) : body.rows ?? [];
+  return rows.map(({ object = {}, cells }) => ({ ...withKind(info, object), cells, columns }));
 }
 
-async function printObjects(session: Session, references: readonly Reference[], format: string): Promise<void> {
-  const found: Found[] = [];
-  for (const reference of references) {
-    await session.attempt(async () => {
-      const body = await read<KubeObject & { items?: KubeObject[] | null }>(session, reference, "application/json");
-      const objects = reference.name === undefined ? body.items ?? [] : [body];
-      for (const object of objects) found.push({ info: reference.info, object });
-    });
+async function watch(
+  session: Session,
+  [reference, ...others]: readonly Reference[],
+  listing: Listing,
+  accept: string,
+): Promise<void> {
+  if (reference === undefined || others.length > 0) throw kubectlError("you may only specify a single resource type");
+  if (session.given.text("sortBy")) throw needsInstalledVersion("A watch with --sort-by");
+  const { info, name, namespace } = reference;
+  const first = await read(session, reference, accept);
+  const query = queryOf(session);
+  // A watch without a version starts with the present state. An object's own version may be too old for one.
+  if (name !== undefined) query.set("fieldSelector", `metadata.name=${name}`);
+  else {
+    listing.print(itemsOf(info, first));
+    query.set("resourceVersion", first.metadata?.resourceVersion ?? "");
   }
-  if (format === "name") return found.forEach((each) => session.print(nameText(each)));
-  const items = found.map(({ info, object }) => {
-    const { managedFields: _hidden, ...metadata } = object.metadata ?? {};
-    return { ...object, apiVersion: apiVersionOf(info), kind: info.kind, metadata };
-  });
-  const isSingle = references.length === 1 && references[0]?.name !== undefined;
-  const value = isSingle ? items[0] : { apiVersion: "v1", kind: "List", metadata: { resourceVersion: "" }, items };
-  if (value !== undefined) session.print(format === "json" ? jsonText(value) : yamlText(value));
-}
-
-/** Go's encoder escapes the characters that are special in HTML. */
-function jsonText(value: object): string {
-  return stringifyWithBigints(sortKeys(value), 4).replace(
-    /[<>&]/g,
-    (each) => `\\u00${each.charCodeAt(0).toString(16)}`,
-  );
-}
-
-function yamlText(value: object): string {
-  return encodeYaml(sortKeys(value), { indentsLists: false }).replace(/\n$/, "");
+  for await (const object of watchObjects(session, `${pathOf(info, namespace)}?watch=true&${query}`, accept)) {
+    listing.print(itemsOf(info, object, first.columnDefinitions));
+  }
 }

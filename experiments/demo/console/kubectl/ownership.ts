@@ -10,9 +10,12 @@ import { applyManager } from "../../../../cluster/operations/lifecycle/apply_obj
 import { type Found, targetOf } from "./selection.ts";
 import type { Session } from "./session.ts";
 
+/** The manager of rollbacks and `set image`. What the student adds by `set env` or `patch` outlasts an apply. */
+export const reclaimedManager = "kubectl";
+
 const strategyFields = { "f:type": {}, "f:rollingUpdate": { ".": {}, "f:maxSurge": {}, "f:maxUnavailable": {} } };
 
-/** Makes the manager of applies the only owner of a workload's pod spec and strategy. No value changes. */
+/** Makes the manager of applies the only owner of those fields. No value changes. */
 export async function reclaimFields({ client }: Session, { info, object }: Found): Promise<void> {
   if (info.group !== "apps") return;
   const before: readonly ManagedFieldsEntry[] = object.metadata?.managedFields ?? [];
@@ -22,7 +25,11 @@ export async function reclaimFields({ client }: Session, { info, object }: Found
   if (getPath(object, "spec", "strategy", "rollingUpdate") !== undefined) {
     own.fieldsV1 = applyMergePatch(own.fieldsV1, { "f:spec": { "f:strategy": strategyFields } });
   }
-  for (const { fieldsV1 } of managedFields.filter(({ operation }) => operation === "Update")) {
+  for (
+    const { fieldsV1 } of managedFields.filter(({ operation, manager }) =>
+      operation === "Update" && !manager?.startsWith(`${reclaimedManager}-`)
+    )
+  ) {
     const template = asRecord(getPath(fieldsV1, "f:spec", "f:template"));
     if (template["f:spec"] === undefined) continue;
     own.fieldsV1 = applyMergePatch(own.fieldsV1, { "f:spec": { "f:template": { "f:spec": template["f:spec"] } } });

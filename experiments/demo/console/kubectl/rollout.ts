@@ -1,5 +1,5 @@
 import { type Rollout, rolloutHistory } from "../../../../addons/dashboard/core/rollout.ts";
-import { equalJson, getPath } from "../../../../api/json_value.ts";
+import { asRecord, equalJson, getPath, setPath } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { applyJsonPatch } from "../../../../api/patch/json_patch.ts";
 import { controllerRevisions, replicaSets } from "../../../../api/resources.ts";
@@ -7,10 +7,16 @@ import { escapeForTerminal } from "../../../../base/printable.ts";
 import { alignColumns } from "../../../../base/text_table.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
 import type { FlagForms } from "../arguments.ts";
+import { flat } from "./describe/layout.ts";
+import { templateLines } from "./describe/pod.ts";
+import { groupKindText } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
+import { filenameFlag } from "./files.ts";
+import { reclaimedManager } from "./ownership.ts";
 import { daemonSetProgress, deploymentProgress, type Progress, statefulSetProgress } from "./rollout_progress.ts";
 import { type Found, nameText, selectObjects, selectorFlag, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
+import { Writer } from "./writer.ts";
 
 const progressByKind = new Map<string, (object: KubeObject) => Progress>([
   ["Deployment", deploymentProgress],
@@ -35,12 +41,14 @@ function onWorkloads(
   return {
     summary,
     examples: [example],
-    flags: { ...selectorFlag, ...flags },
+    flags: { ...selectorFlag, ...filenameFlag, ...flags },
     async run(session) {
-      if (session.given.operands.length === 0) throw kubectlError("required resource not specified");
+      if (session.given.operands.length === 0 && !session.given.text("filename")) {
+        throw kubectlError("required resource not specified");
+      }
       const all = await selectObjects(session, session.given.operands, { needsName: false });
       if (all.length + session.failures.length === 0) {
-        session.print(`No resources found in ${session.namespace} namespace.`);
+        session.printError(`No resources found in ${session.namespace} namespace.`);
       }
       for (const found of all) {
         if (found.info.group === "apps" && progressByKind.has(found.info.kind)) {
@@ -51,13 +59,9 @@ function onWorkloads(
   };
 }
 
-function groupKindText({ info: { kind, group } }: Found): string {
-  return group === "" ? kind : `${kind}.${group}`;
-}
-
 function noVisitorText(what: string, found: Found): string {
   const { group, kind } = found.info;
-  return `error retrieving ${what} for "${groupKindText(found)}", no visitor method exists for {${group} ${kind}}`;
+  return `error retrieving ${what} for "${groupKindText(found.info)}", no visitor method exists for {${group} ${kind}}`;
 }
 
 /** Returns a name such as `deployments.apps "web"`. */
@@ -69,7 +73,7 @@ export const rolloutStatus = onWorkloads({
   summary: "follow a rollout until it is complete",
   example: "rollout status deployment/web",
   flags: { timeout: { value: "<duration>" }, watch: { short: "-w" } },
-  unsupported: (found) => `no status viewer has been implemented for ${groupKindText(found)}`,
+  unsupported: (found) => `no status viewer has been implemented for ${groupKindText(found.info)}`,
   async act(session, { info, object }) {
     const { name, namespace } = targetOf(object);
     let lastLine = "";
@@ -110,8 +114,12 @@ export const rolloutRestart = onWorkloads({
 export const rolloutHistoryCommand = onWorkloads({
   summary: "list the revisions of a workload",
   example: "rollout history deployment/web",
+  flags: { revision: { value: "<number>" } },
   unsupported: (found) => noVisitorText("history", found),
   async act(session, found) {
+    const wanted = session.integer("revision") ?? 0;
+    if (wanted < 0) throw kubectlError(`revision must be a positive integer: ${wanted}`);
+    if (wanted > 0) return await printRevision(session, found, wanted);
     const rows = (await historyOf(session, found)).toReversed()
       .map(({ revision, cause }) => [`${revision}`, escapeForTerminal(cause) || "<none>"]);
     const lines = rows.length === 0
@@ -120,6 +128,40 @@ export const rolloutHistoryCommand = onWorkloads({
     session.print([nameText(found), ...lines].join("\n"));
   },
 });
+
+async function printRevision(session: Session, found: Found, wanted: number): Promise<void> {
+  const record = (await recordsOf(session, found)).find((each) =>
+    rolloutHistory(found.object.metadata?.uid ?? "", [each])[0]?.revision === wanted
+  );
+  if (record === undefined) throw kubectlError("unable to find the specified revision");
+  const template = asRecord(getPath(record, "spec", "template") ?? getPath(record, "data", "spec", "template"));
+  const cause = record.metadata?.annotations?.[changeCause];
+  if (cause && found.info.kind === "Deployment") setPath(template, ["metadata", "annotations", changeCause], cause);
+  // kubectl leaves the tabs of this description to the terminal.
+  session.print([`${nameText(found)} with revision #${wanted}`, ...flat(templateLines(template)), ""].join("\n"));
+}
+
+function pauseCommand(verb: "pause" | "resume", summary: string): KubectlCommand {
+  const paused = verb === "pause";
+  const unsupported = (found: Found) => `${resourceText(found)} ${paused ? "pausing" : "resuming"} is not supported`;
+  return onWorkloads({
+    summary,
+    example: `rollout ${verb} deployment/web`,
+    unsupported,
+    async act(session, found) {
+      const { info, object } = found;
+      if (info.kind !== "Deployment") throw kubectlError(unsupported(found));
+      if ((getPath(object, "spec", "paused") ?? false) === paused) {
+        throw kubectlError(`${resourceText(found)} is ${paused ? "already" : "not"} paused`);
+      }
+      await session.client.patch(info, targetOf(object), "merge", { spec: { paused: paused || null } });
+      session.print(`${nameText(found)} ${verb}d`);
+    },
+  });
+}
+
+export const rolloutPause = pauseCommand("pause", "let changes of a Deployment start no rollout");
+export const rolloutResume = pauseCommand("resume", "roll the changes of a paused Deployment out");
 
 export const rolloutUndo = onWorkloads({
   summary: "go back to the previous revision",
@@ -148,7 +190,7 @@ export const rolloutUndo = onWorkloads({
       return session.print(`${nameText(found)} skipped rollback (current template already matches revision ${wanted})`);
     }
     const patch = isDeployment ? [...chosen.patch, restoredCause(object, chosen)] : chosen.patch;
-    await session.client.patch(info, targetOf(object), "json", patch);
+    await new Writer(session).patch(found, "json", patch, { manager: reclaimedManager });
     session.print(`${nameText(found)} rolled back`);
   },
 });
@@ -163,8 +205,11 @@ function restoredCause({ metadata }: KubeObject, { cause }: Rollout): object {
   };
 }
 
-async function historyOf({ client }: Session, { info, object }: Found): Promise<Rollout[]> {
+async function historyOf(session: Session, found: Found): Promise<Rollout[]> {
+  return rolloutHistory(found.object.metadata?.uid ?? "", await recordsOf(session, found));
+}
+
+async function recordsOf({ client }: Session, { info, object }: Found): Promise<KubeObject[]> {
   const records = info.kind === "Deployment" ? replicaSets : controllerRevisions;
-  const { items } = await client.list(records, { namespace: targetOf(object).namespace });
-  return rolloutHistory(object.metadata?.uid ?? "", items);
+  return (await client.list(records, { namespace: targetOf(object).namespace })).items;
 }

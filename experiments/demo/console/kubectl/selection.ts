@@ -1,23 +1,37 @@
 /** Reads which objects a command means: by kind and name, by selector, or by file. */
-import { YamlSyntaxError } from "../../../../api/codec/yaml.ts";
-import { asRecord, text } from "../../../../api/json_value.ts";
+
 import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../../api/resources.ts";
 import { omitUndefined } from "../../../../base/objects.ts";
-import { parseManifests } from "../../../../cluster/operations/lifecycle/manifest_text.ts";
-import { maxFileLength, maxFileObjects } from "../limits.ts";
-import { type CommandError, needsInstalledVersion } from "../types.ts";
+import { nullIfNotFound } from "../../../../client/errors.ts";
 import { discover, findResource, findResources, kindText } from "./discovery.ts";
-import { kubectlError } from "./errors.ts";
+import { kubectlError, requirePathSegment } from "./errors.ts";
+import { filenameFlag, readManifests } from "./files.ts";
 import type { Session } from "./session.ts";
 
 export const selectorFlag = { selector: { short: "-l", value: "<selector>" } } as const;
-export const filenameFlag = { filename: { short: "-f", value: "<file>" } } as const;
+export const allNamespacesFlag = { allNamespaces: { short: "-A" } } as const;
+export const selectionFlags = { ...selectorFlag, ...filenameFlag, all: {} } as const;
+
+const noResourcesText = `You must provide one or more resources by argument or filename.
+Example resource specifications include:
+   '-f rsrc.yaml'
+   '--filename=rsrc.json'
+   '<resource> <name>'
+   '<resource>'`;
+
+export function missingTypeText(verb: string): string {
+  return `You must specify the type of resource to ${verb}. Use "kubectl api-resources" for a complete list of supported resources.`;
+}
 
 /** One object, or without a name all those of a resource that match the selector. */
 export interface Reference {
   readonly info: ResourceInfo;
   readonly name?: string;
+  /** Absent for all namespaces. */
+  readonly namespace?: string;
+  /** The manifest that names the object. */
+  readonly file?: string;
 }
 
 export interface Found<T extends KubeObject = KubeObject> {
@@ -34,8 +48,38 @@ export function targetOf({ metadata }: KubeObject): { name: string; namespace: s
   return { name: metadata?.name ?? "", namespace: metadata?.namespace ?? "" };
 }
 
-/** Reads `KIND[,KIND] [NAME...]` or `KIND/NAME...`. @throws CommandError */
-export async function referencesOf(session: Session, operands: readonly string[]): Promise<Reference[]> {
+/** The items of a list do not name their kind. */
+export function withKind<T extends KubeObject>(info: ResourceInfo, object: T): Found<T> {
+  return { info, object: { ...object, apiVersion: apiVersionOf(info), kind: info.kind } };
+}
+
+/** Separates the objects from the words `KEY=VALUE` and `KEY-` that follow them. */
+export function splitChanges(operands: readonly string[], noun: string): { targets: string[]; changes: string[] } {
+  const isChange = (word: string) => /^[^=].*(=|-$)/s.test(word);
+  const misplaced = operands.find((word, at) => !isChange(word) && isChange(operands[at - 1] ?? ""));
+  if (misplaced !== undefined) {
+    throw kubectlError(`all resources must be specified before ${noun} changes: ${misplaced}`);
+  }
+  return { targets: operands.filter((word) => !isChange(word)), changes: operands.filter(isChange) };
+}
+
+/** Reads `KIND[,KIND] [NAME...]`, `KIND/NAME...` or the files of `-f`. @throws CommandError */
+export async function referencesOf(
+  session: Session,
+  operands: readonly string[],
+  { labelSelector = session.given.text("selector"), readsFiles = true }: SelectOptions = {},
+): Promise<Reference[]> {
+  const { given, namespace } = session;
+  const hasSelector = labelSelector || given.text("fieldSelector") || given.isSet("all");
+  if (readsFiles && given.all("filename").length > 0) {
+    if (operands.length > 0 || hasSelector) {
+      throw kubectlError(
+        "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well",
+      );
+    }
+    return (await readManifests(session)).map(({ info, object, file }) => ({ info, file, ...targetOf(object) }));
+  }
+  if (operands.length === 0) throw kubectlError(noResourcesText);
   const served = await discover(session);
   const [kinds = "", ...names] = operands;
   const pairs = operands.filter((each) => each.includes("/"));
@@ -51,12 +95,15 @@ export async function referencesOf(session: Session, operands: readonly string[]
       names.length === 0 ? [{ info }] : names.map((name) => ({ info, name }))
     );
   if (references.length === 0) throw kubectlError("you must specify at least one resource");
-  for (const { name } of references) {
+  for (const { info, name } of references) {
     if (name === undefined) continue;
     requirePathSegment(name, "resource name");
-    if (session.given.text("selector")) throw kubectlError("name cannot be provided when a selector is specified");
+    if (hasSelector) throw kubectlError("name cannot be provided when a selector is specified");
+    if (info.namespaced && given.isSet("allNamespaces")) {
+      throw kubectlError("a resource cannot be retrieved by name across all namespaces");
+    }
   }
-  return references;
+  return given.isSet("allNamespaces") ? references : references.map((each) => ({ ...each, namespace }));
 }
 
 function referenceOfPair(pair: string, served: readonly ResourceInfo[]): Reference {
@@ -68,92 +115,41 @@ function referenceOfPair(pair: string, served: readonly ResourceInfo[]): Referen
   return { info: findResource(served, kind), name };
 }
 
-/** Refuses a name that would make a request's path mean another object, such as the whole collection. */
-export function requirePathSegment(name: string, what: "resource name" | "namespace"): void {
-  if (name === "") throw kubectlError(`${what} may not be empty`);
-  const character = /[/%]/.exec(name)?.[0];
-  if (name === "." || name === "..") throw kubectlError(`invalid ${what} "${name}": [may not be '${name}']`);
-  if (character) throw kubectlError(`invalid ${what} "${name}": [may not contain '${character}']`);
-  if (!name.isWellFormed()) throw kubectlError(`invalid ${what}: it is not valid Unicode`);
+interface SelectOptions {
+  /** Whether a bare kind without `--all` or a selector is refused, which is the default. */
+  readonly needsName?: boolean;
+  readonly ignoresMissing?: boolean;
+  /** The default is the value of `--selector`. */
+  readonly labelSelector?: string | undefined;
+  /** Whether `-f` counts, which is the default. */
+  readonly readsFiles?: boolean;
+  /** The verb in the message about a file's missing object. */
+  readonly action?: string;
 }
 
-/**
- * Reads the objects that a command is to change. One that does not exist is noted as a failure.
- * @param options.needsName refuses a bare kind without `--all` or a selector
- */
+/** Reads the objects that a command means. One that does not exist is noted as a failure. */
 export async function selectObjects<T extends KubeObject>(
   session: Session,
   operands: readonly string[],
-  { needsName = true } = {},
+  options: SelectOptions = {},
 ): Promise<Found<T>[]> {
-  const { client, given, namespace } = session;
-  const labelSelector = given.text("selector");
+  const { client, given } = session;
+  const { needsName = true, ignoresMissing, labelSelector = given.text("selector"), action } = options;
   const found: Found<T>[] = [];
-  for (const { info, name } of await referencesOf(session, operands)) {
+  for (const { info, name, namespace, file } of await referencesOf(session, operands, options)) {
     if (name === undefined) {
       if (needsName && !labelSelector && !given.isSet("all")) {
         throw kubectlError("resource(s) were provided, but no name was specified");
       }
-      const { items } = await client.list<T>(info, { namespace, ...omitUndefined({ labelSelector }) });
-      found.push(...items.map((object) => ({ info, object })));
-    } else if (given.isSet("all")) throw kubectlError("name cannot be provided when a selector is specified");
-    else {await session.attempt(async () =>
-        void found.push({ info, object: await client.get<T>(info, name, namespace) })
-      );}
+      const { items } = await client.list<T>(info, omitUndefined({ namespace, labelSelector }));
+      found.push(...items.map((object) => withKind(info, object)));
+      continue;
+    }
+    await session.attempt(async () => {
+      const reading = client.get<T>(info, name, namespace);
+      const object = await (ignoresMissing ? reading.catch(nullIfNotFound) : reading);
+      if (object !== null) found.push(withKind(info, object));
+    }, action && file && `error when ${action} "${file}": `);
   }
   return found;
-}
-
-export interface FileObject {
-  readonly file: string;
-  readonly object: KubeObject;
-}
-
-/** Parses the files of `-f`. Nothing is changed if one of them is missing or is no manifest. @throws CommandError */
-export function readFiles({ given, context: { files } }: Session): FileObject[] {
-  return given.all("filename").flatMap((each) => files.has(each) ? each : each.split(",")).flatMap((file) => {
-    const content = files.get(file) ?? files.get(file.replace(/^\.\//, ""));
-    if (content === undefined) throw missingFileError(file, [...files.keys()]);
-    if (content.length > maxFileLength) throw kubectlError(`${file} has more than ${maxFileLength} characters`);
-    try {
-      const parsed = parseManifests(content).take(maxFileObjects + 1).toArray();
-      if (parsed.length > maxFileObjects) throw kubectlError(`${file} has more than ${maxFileObjects} objects`);
-      return parsed.map(({ object }) => ({ file, object }));
-    } catch (error) {
-      if (error instanceof TypeError) throw kubectlError(`error validating "${file}": ${error.message}`);
-      if (!(error instanceof YamlSyntaxError)) throw error;
-      throw kubectlError(`error parsing ${file}: error converting YAML to JSON: ${error.message}`);
-    }
-  });
-}
-
-function missingFileError(file: string, names: readonly string[]): CommandError {
-  if (file === "-" || /^https?:/.test(file)) return needsInstalledVersion("Reading standard input or a URL");
-  const list = names.length === 0 ? "There are no files here." : `The files here are ${names.join(", ")}.`;
-  return kubectlError(`the path "${file}" does not exist\n${list}`);
-}
-
-/** Returns a file's object with its resource, in the namespace that it goes to. @throws CommandError */
-export function locate(session: Session, served: readonly ResourceInfo[], { file, object }: FileObject): Found {
-  const { namespace: ownNamespace, ...metadata } = asRecord(object.metadata);
-  const name = text(metadata.name);
-  const own = text(ownNamespace);
-  const info = served.find((each) => each.kind === object.kind && apiVersionOf(each) === object.apiVersion);
-  if (info === undefined) {
-    throw kubectlError(
-      `resource mapping not found for name: "${name}" namespace: "${own}" from "${file}": ` +
-        `no matches for kind "${object.kind}" in version "${object.apiVersion}"\nensure CRDs are installed first`,
-    );
-  }
-  requirePathSegment(name, "resource name");
-  if (!info.namespaced) return { info, object: { ...object, metadata } };
-  const namespace = own || session.namespace;
-  requirePathSegment(namespace, "namespace");
-  if (session.given.text("namespace") && namespace !== session.namespace) {
-    throw kubectlError(
-      `the namespace from the provided object "${own}" does not match the namespace "${session.namespace}". ` +
-        `You must pass '--namespace=${own}' to perform this operation.`,
-    );
-  }
-  return { info, object: { ...object, metadata: { ...metadata, namespace } } };
 }

@@ -4,12 +4,13 @@ import { stringifyWithBigints } from "../../../../api/go_text.ts";
 import { ApiError, errorFromBody } from "../../../../api/status.ts";
 import { fromLatin1, fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { goDurationNanos } from "../../../../api/string_formats.ts";
-import { kebabCase } from "../../../../base/values/mod.ts";
+
 import { nullIfNotFound, TransportError } from "../../../../client/errors.ts";
 import { createRestClient } from "../../../../client/rest.ts";
 import type { RestClient, Transport } from "../../../../client/types.ts";
 import type { ResourceInfo } from "../../../../api/resources.ts";
 import { poll } from "../../../../platform/async/poll.ts";
+import type { Streams } from "../../shell/types.ts";
 import { type Arguments, type FlagForms, seeHelp } from "../arguments.ts";
 import { withDeadline } from "../deadline.ts";
 import { pollMs } from "../limits.ts";
@@ -22,7 +23,11 @@ export interface KubectlCommand {
   readonly examples: readonly string[];
   /** Every command also takes `--namespace` and `--help`. */
   readonly flags: FlagForms;
-  run(session: Session): Promise<void>;
+  /** The flags that must be given. */
+  readonly required?: readonly string[];
+  /** The default is true. */
+  readonly hasOperands?: boolean;
+  run(session: Session): void | Promise<void>;
 }
 
 const userAgent = "kubectl";
@@ -35,27 +40,67 @@ export class Session {
   readonly context: ConsoleContext;
   readonly client: RestClient;
   readonly failures: string[] = [];
-  readonly #transport: Transport;
+  /** Sends a request with a deadline, and prints the server's warnings. */
+  readonly transport: Transport;
+  readonly #warnings = new Set<string>();
 
   constructor(name: string, given: Arguments, context: ConsoleContext) {
     this.name = name;
     this.given = given;
     this.context = context;
     const timeoutError = () => new TransportError("unknown", "context deadline exceeded");
-    this.#transport = (path, init) =>
-      withDeadline(context, timeoutError, (signal) => context.subject.transport(path, { ...init, signal }));
-    this.client = createRestClient(this.#transport, { encoding: "json", userAgent });
+    this.transport = async (path, init) => {
+      const response = await withDeadline(
+        context,
+        timeoutError,
+        (signal) => context.subject.transport(path, { ...init, signal }),
+      );
+      for (const [, warning = ""] of response.headers.get("warning")?.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g) ?? []) {
+        this.warn(fromUtf8(fromLatin1(warning)).replace(/\\(.)/g, "$1"));
+      }
+      return response;
+    };
+    this.client = createRestClient(this.transport, { encoding: "json", userAgent });
   }
 
   get namespace(): string {
-    return this.given.text("namespace") || "default";
+    return this.given.text("namespace") || this.context.kubeconfig.namespace || "default";
+  }
+
+  get now(): number {
+    return this.context.subject.platform.clock.now();
+  }
+
+  /** Returns a session for what this command does during a later line of the terminal, or after Ctrl-C. */
+  withStreams(streams: Streams): Session {
+    return new Session(this.name, this.given, {
+      ...this.context,
+      signal: streams.signal,
+      write: (text) => streams.stdout(text),
+      print: (text) => streams.stdout(`${text}\n`),
+      printError: (text) => streams.stderr(`${text}\n`),
+    });
   }
 
   print(text: string): void {
     this.context.print(text);
   }
 
-  /** Sends a request that the typed client has no method for, and prints the server's warnings. @throws ApiError */
+  write(text: string): void {
+    this.context.write(text);
+  }
+
+  printError(text: string): void {
+    this.context.printError(text);
+  }
+
+  /** Prints each warning once. */
+  warn(text: string): void {
+    if (!this.#warnings.has(text)) this.printError(`Warning: ${text}`);
+    this.#warnings.add(text);
+  }
+
+  /** Sends a request that the typed client has no method for. @throws ApiError */
   async request<T>(
     method: string,
     path: string,
@@ -65,23 +110,18 @@ export class Session {
       readonly body?: object;
     } = {},
   ): Promise<T> {
-    const response = await this.#transport(path, {
+    const response = await this.transport(path, {
       method,
       headers: { accept, "user-agent": userAgent, ...body && { "content-type": contentType } },
       ...body && { body: utf8(stringifyWithBigints(body)) },
     });
-    if (!path.includes("dryRun=")) {
-      for (const [, warning = ""] of response.headers.get("warning")?.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g) ?? []) {
-        this.print(`Warning: ${fromUtf8(fromLatin1(warning)).replace(/\\(.)/g, "$1")}`);
-      }
-    }
     if (!response.ok) throw errorFromBody(response.status, await response.json().catch(() => null));
     // The response is not validated: the cast trusts the server to follow the API.
     return parseWithBigints(await response.text()) as T;
   }
 
   /** Runs the work for one object. If the server refuses it, the command goes on and fails at its end. */
-  async attempt(work: () => Promise<void>, during = ""): Promise<void> {
+  async attempt(work: () => void | Promise<void>, during = ""): Promise<void> {
     try {
       await work();
     } catch (error) {
@@ -92,11 +132,16 @@ export class Session {
 
   /** Returns the value of `--timeout`. Zero and no flag both mean that there is none. */
   get timeoutMs(): number {
-    const text = this.given.text("timeout") ?? "0";
+    return this.durationMs("timeout") || Infinity;
+  }
+
+  durationMs(name: string): number | undefined {
+    const text = this.given.text(name);
+    if (text === undefined) return undefined;
     const nanos = goDurationNanos(text);
-    if (nanos !== undefined) return nanos === 0n ? Infinity : Number(nanos) / 1e6;
+    if (nanos !== undefined) return Number(nanos) / 1e6;
     const problem = /^\d+$/.test(text) ? "missing unit in duration" : "invalid duration";
-    throw this.#invalidFlag("timeout", `time: ${problem} "${text}"`);
+    throw this.#invalidFlag(name, `time: ${problem} "${text}"`);
   }
 
   integer(name: string): number | undefined {
@@ -113,7 +158,7 @@ export class Session {
   #invalidFlag(name: string, problem: string): CommandError {
     const value = this.given.text(name);
     return kubectlError(
-      `invalid argument "${value}" for "--${kebabCase(name)}" flag: ${problem}\n${seeHelp(this.name)}`,
+      `invalid argument "${value}" for "${this.given.spellings(name)}" flag: ${problem}\n${seeHelp(this.name)}`,
     );
   }
 

@@ -1,0 +1,102 @@
+/** Creates ConfigMaps and Secrets from literals and files. */
+import { configMapKeyProblems } from "../../../../../api/names.ts";
+import { configMaps, secrets } from "../../../../../api/resources.ts";
+import { encodeBase64 } from "../../../../../base/base64.ts";
+import { utf8 } from "../../../../../base/bytes.ts";
+import { needsInstalledVersion } from "../../types.ts";
+import { kubectlError } from "../errors.ts";
+import { readPath } from "../files.ts";
+import type { Session } from "../session.ts";
+import { splitPair, unlessEmpty } from "../values.ts";
+import { generatorCommand } from "./generator.ts";
+
+const sourceFlags = {
+  fromLiteral: { value: "<key=value>" },
+  fromFile: { value: "[key=]<path>" },
+  fromEnvFile: { value: "<file>" },
+};
+
+type Entry = readonly [key: string, value: string];
+
+export const createConfigMap = generatorCommand({
+  summary: "store settings for pods",
+  examples: ["create configmap settings --from-literal=colour=blue"],
+  flags: sourceFlags,
+  info: configMaps,
+  failure: "failed to create configmap: ",
+  async generate(session, name) {
+    const { files, literals, variables } = await readSources(session);
+    const data = dataOf([...files, ...literals, ...variables], {
+      invalid: (key) => `"${key}" is not a valid key name for a ConfigMap: `,
+      repeated: (key) =>
+        `cannot add key "${key}", another key by that name already exists in Data for ConfigMap "${name}"`,
+    });
+    return { data };
+  },
+});
+
+export const createSecret = generatorCommand({
+  summary: "store passwords and keys for pods",
+  examples: ["create secret generic login --from-literal=password=example"],
+  flags: { ...sourceFlags, type: { value: "<type>" } },
+  info: secrets,
+  failure: "failed to create secret ",
+  async generate(session) {
+    const { files, literals, variables } = await readSources(session);
+    const data = dataOf([...literals, ...files, ...variables].map(([key, text]) => [key, encodeBase64(utf8(text))]), {
+      invalid: (key) => `"${key}" is not valid key name for a Secret `,
+      repeated: (key) => `cannot add key ${key}, another key by that name already exists`,
+    });
+    return { data, type: session.given.text("type") || undefined };
+  },
+});
+
+function dataOf(
+  entries: readonly Entry[],
+  messages: Record<"invalid" | "repeated", (key: string) => string>,
+): object | undefined {
+  const data = new Map<string, string>();
+  for (const [key, value] of entries) {
+    const problems = configMapKeyProblems(key);
+    if (problems.length > 0) throw kubectlError(messages.invalid(key) + problems.join(","));
+    if (data.has(key)) throw kubectlError(messages.repeated(key));
+    data.set(key, value);
+  }
+  return unlessEmpty(Object.fromEntries(data));
+}
+
+async function readSources(session: Session): Promise<Record<"files" | "literals" | "variables", Entry[]>> {
+  const { given } = session;
+  if (given.text("fromEnvFile") && (given.text("fromFile") || given.text("fromLiteral"))) {
+    throw kubectlError("from-env-file cannot be combined with from-file or from-literal");
+  }
+  const read = async (flag: string) =>
+    (await Array.fromAsync(given.list(flag), (source) => fileEntries(session, source))).flat();
+  return {
+    files: await read("fromFile"),
+    literals: given.all("fromLiteral").map((source) => {
+      const [key, value] = splitPair(source);
+      if (key === "" || value === undefined) throw kubectlError(`invalid literal source ${source}, expected key=value`);
+      return [key, value];
+    }),
+    variables: (await read("fromEnvFile")).flatMap(([, text]) => variablesOf(text)),
+  };
+}
+
+async function fileEntries(session: Session, source: string): Promise<Entry[]> {
+  const [key, path = source] = splitPair(source);
+  if (key === "") throw kubectlError(`key name for file path ${path} missing`);
+  if (path === "") throw kubectlError(`file path for key name ${key} missing`);
+  const files = await readPath(session, path);
+  if (files === null) throw kubectlError(`error reading ${path}: no such file or directory`);
+  if (path !== source && !files.has(path)) throw kubectlError("cannot give a key name for a directory path");
+  return [...files].map(([file, text]) => [path === source ? file.replace(/^.*\//, "") : key, text]);
+}
+
+function variablesOf(text: string): Entry[] {
+  return text.split(/\r?\n/).map((line) => line.trimStart()).filter((line) => /^[^#]/.test(line)).map((line) => {
+    const [key, value] = splitPair(line);
+    if (value === undefined) throw needsInstalledVersion(`Taking ${key} from the environment`);
+    return [key, value];
+  });
+}
