@@ -1,0 +1,73 @@
+/** Removes from results what differs from run to run, and the differences that docs/demo-terminal.md names. */
+import { asRecord, getPath, sortKeys } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+
+export interface Result {
+  readonly code: number;
+  readonly stdout: string;
+  readonly stderr: string;
+}
+
+const uids = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
+
+/** @param isSeparate whether each program had its own copy of the objects */
+export function comparableResult(line: string, { code, stdout, stderr }: Result, isSeparate: boolean): string {
+  const [out, error] = [stdout, withoutAdvice(stderr)].map((text) => {
+    const stable = (isSeparate ? withoutIdentity(text) : text)
+      .replace(/(?<=^| {2})(\d+[ms])+( \(x\d+ over \w+\))?( {2,}|$)/gm, "AGE  ")
+      .replace(/deleted from \S+ namespace/g, "deleted")
+      .replace(/ +$/gm, "")
+      // kubectl leaves the order of events within one second open.
+      .replace(/(^( {2}|AGE +)(Normal|Warning) .*\n)+/gm, (block) => `${sortedLines(block)}\n`);
+    // These are in the random order of a Go map, and a drain's attempts vary in number.
+    if (/^(label|annotate) .*--list/.test(line)) return sortedLines(stable);
+    return line.startsWith("drain")
+      ? [...new Set(stable.split(/^Warning: |[,;] |[[\]\n]/m))].sort().join("\n")
+      : stable;
+  });
+  return `exit ${code}\n${out}\nstderr:\n${error?.trimEnd()}\n`;
+}
+
+function sortedLines(text: string): string {
+  return text.trimEnd().split("\n").sort().join("\n");
+}
+
+function withoutAdvice(stderr: string): string {
+  return stderr
+    .replace(/^[WI]\d{4} .*?\] /gm, "")
+    .replace(/^Error: /, "error: ")
+    // kubectl 1.35 hides this error behind that of its second attempt with autoscaling/v1.
+    .replace(
+      /^(error: failed to create autoscaling\/v2 HPA|.*\(AlreadyExists\): horizontalpodautoscalers).*/m,
+      "EXISTS",
+    )
+    .replaceAll("cannot delete cannot delete", "cannot delete")
+    .replace(/^(The files here are|The use of CPU) .*\n/m, "")
+    .replace(/error executing jsonpath .*?Error executing template: (.*?)\. Printing more.*/s, "$1");
+}
+
+function withoutIdentity(text: string): string {
+  return text.replace(/judge-\d+-\d+-(real|ours)/g, "NAMESPACE").replace(uids, "UID")
+    .replace(/(agent|kube-api-access)-\w{5}\b/g, "$1-X")
+    .replace(/\d{4}-\d\d-\d\dT[\d:]+Z/g, "TIME")
+    .replace(/127(\.\d+){3}/g, "IP")
+    .replace(/((?:resourceVersion|nodePort|nodeName)"?: ).*/g, "$1X")
+    // Controllers and kubelets write a stored object's status and revision at their own pace.
+    .replace(
+      /^status:\n(?=( .*\n)* {2}conditions:)( .*\n)+|^ {4}"status": \{\n(?=( {5}.*\n)* {8}"conditions":)( {5}.*\n)+/gm,
+      "",
+    )
+    .replace(/(deployment.kubernetes.io\/revision"?: )"\d+"/g, "$1X");
+}
+
+/** Returns what the commands have written into the objects. */
+export function comparableObjects(objects: readonly KubeObject[]): string {
+  const written = objects.filter(({ metadata }) => (metadata?.ownerReferences?.[0]?.kind ?? "CronJob") === "CronJob")
+    .map((object) => {
+      const { status: _status, ...rest } = asRecord(object);
+      const { "deployment.kubernetes.io/revision": _revision, ...annotations } = object.metadata?.annotations ?? {};
+      const { nodeName: _node, ...spec } = asRecord(getPath(object, "spec"));
+      return { ...rest, spec, metadata: { name: object.metadata?.name, labels: object.metadata?.labels, annotations } };
+    });
+  return withoutIdentity(JSON.stringify(sortKeys(written), null, 1));
+}
