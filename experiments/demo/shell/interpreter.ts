@@ -8,7 +8,16 @@ import { maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } f
 import { notModelledCode, type Run } from "./programs.ts";
 import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
 import { builtIns, unsupportedSyntax } from "./support.ts";
-import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
+import {
+  commandOf,
+  endsAtFirstFailure,
+  type FunctionDefinition,
+  literalOf,
+  nodesOf,
+  type Script,
+  statementOf,
+  wordOf,
+} from "./syntax.ts";
 import type { Dialect, FileSystem, Process } from "./types.ts";
 import { runUtility, silent } from "./utilities.ts";
 
@@ -75,7 +84,7 @@ export class Interpreter {
   readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
   readonly #jobs = new Set<Promise<unknown>>();
   #mayExit = false;
-  #isOneCommand = false;
+  #endsAtFailure = false;
   /** For how long the commands in a pipe or a function have slept since a command outside them ran. */
   #sleptMs = 0;
 
@@ -168,7 +177,7 @@ export class Interpreter {
   }
 
   #onFailedOpen(): void {
-    if (!this.#isOneCommand) this.#process.notModelled("the rest of a script after a failed redirection");
+    if (!this.#endsAtFailure) this.#process.notModelled("the rest of a script after a failed redirection");
   }
 
   #printError(text: string): void {
@@ -179,7 +188,7 @@ export class Interpreter {
   /** For a failed `cd` or a missing variable, bash's exit code is 1, and that of the other shells is mostly 2. */
   #noteError(text: string): void {
     if (this.#options.dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
-      this.#process.notModelled("the exit code of sh for an error of its own");
+      this.#process.notModelled("the exact exit code of sh for an error of its own", { keepsOutcome: true });
     }
   }
 
@@ -198,7 +207,7 @@ export class Interpreter {
       if (first !== undefined) Object.assign(node, { name: first, args: [...rest, ...node.args] });
       else if (alias !== "") this.#giveUp("an alias that is more than a list of words");
     }
-    this.#isOneCommand = nodesOf(own).filter(({ type }) => type === "SimpleCommand").length === 1;
+    this.#endsAtFailure = endsAtFirstFailure(own);
     const unsupported = unsupportedSyntax(script, dialect);
     if (unsupported !== undefined) this.#giveUp(unsupported);
     this.#rewriter.rewrite(script, { ...routing, execsLast });
@@ -262,7 +271,9 @@ export class Interpreter {
     const process = this.#process;
     const { timers, clock } = process.host.platform;
     const reportDelay = () =>
-      process.notModelled("output that passes through a pipe, a function or a file before its command has ended");
+      process.notModelled("output that passes through a pipe, a function or a file before its command has ended", {
+        keepsOutcome: true,
+      });
     const held = { 1: "", 2: "" };
     let delay: { cancel(): void } | undefined;
     let written = Promise.resolve();

@@ -60,3 +60,10 @@ export function statementsIn(command: Command): Statement[] {
       return [];
   }
 }
+
+/** Tells whether a script is only simple commands that `&&` joins. */
+export function endsAtFirstFailure(script: Script): boolean {
+  const [only, ...others] = nodesOf(script).filter((node) => node.type === "Statement");
+  return only !== undefined && others.length === 0 && only.operators.every((each) => each === "&&") &&
+    only.pipelines.every(({ commands, negated }) => commands.length === 1 && !negated);
+}

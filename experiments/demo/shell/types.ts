@@ -30,8 +30,9 @@ export interface Streams {
   /**
    * Reports that the process may differ from a real one from now on. No redirection can hide the report.
    * @param what a noun phrase, such as `the command vi`
+   * @param options.keepsOutcome says that the process still succeeds or fails as the real one does
    */
-  notModelled(what: string): void;
+  notModelled(what: string, options?: { readonly keepsOutcome: boolean }): void;
 }
 
 export interface Process extends Streams {
