@@ -22,7 +22,7 @@ export const demo = defineVerb({
     },
     tour: {
       value: "<directory>",
-      help: "a directory of experiment files to play instead of the built-in tour",
+      help: "a directory of experiment files or lessons to play instead of the built-in tour",
       parse: path,
     },
     virtual: { help: "simulate the cluster in the browser, where you can pause it and speed it up" },

@@ -26,7 +26,8 @@ const publishMark = "# sauropod: publish";
 export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
   const plan = await readPlan(options, "virtual time", onNote);
   if (options.tour !== undefined) await requirePlayable(plan, onNote);
-  const isBuiltIn = options.tour === undefined && options.file === undefined;
+  // The texts and the tasks of the course count on three nodes.
+  const isBuiltIn = options.tour === undefined && options.file === undefined && options.workers === 3;
   const course = isBuiltIn ? await readTour(programFile("examples/demo/course")) : [];
   const texts = await publicTextsOf({ ...plan, steps: [...plan.steps, ...course] }, onNote);
   const cluster = await plainCluster({ controlPlanes: 3, workers: 6, zones: 3, timers: "upstream" });

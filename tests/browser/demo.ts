@@ -11,7 +11,7 @@ const steps: readonly (readonly [title: string, moment: RegExp, summary: RegExp]
   ["1/8 Self-healing", /web: a new pod is placed/, /became ready: 1/],
   ["2/8 A rolling update", /web: .* ending/, /became ready: 3/],
   ["3/8 A bad update is rolled back", /^(starting|not ready)$/, /did not become ready: 1/],
-  ["4/8 Scaling on load", /^thumbs v1$/, /took thumbs from 1 to 3 pods/],
+  ["4/8 Scaling on load", /^Pod thumbs v1$/, /took thumbs from 1 to 3 pods/],
   ["5/8 A node is lost", /silent for \d s; the limit is 4 s here/, /web: \d+ of .* failed.*Kubernetes waits 300 s/],
   ["6/8 A zone is lost", /^down$/, /web: \d+ of .* failed.*Kubernetes waits 50 s/],
   ["7/8 The store loses its leader", /^down$/, /became the store's leader/],
@@ -77,7 +77,7 @@ try {
   kubectl("create deployment cache --replicas=0 --image=sauropod.dev/echo:1");
   kubectl("patch deployment cache -p", JSON.stringify(withData));
   kubectl("patch deployment cache -p", '{"spec":{"replicas":1,"template":{"spec":{"nodeName":"worker-3"}}}}');
-  await admin.sees(/^cache v/, admin.find("group", "worker-3"));
+  await admin.sees(/^Pod cache v/, admin.find("group", "worker-3"));
   const question = page.waitForEvent("dialog").then(async (dialog) => (await dialog.dismiss(), dialog.message()));
   await press("Drain", "zone-c");
   assert.match(await question, /The emptyDir data of cache-\S+ will be lost/);

@@ -68,6 +68,8 @@ try {
   await student.sees("no container runs");
   await picture("0");
   await student.audit();
+  await student.click("Contents");
+  await student.click("Free practice");
   for (const number of Deno.args.length > 0 ? Deno.args : steps.map((_, i) => i + 1)) {
     await playStep(Number(number) - 1);
   }
@@ -81,7 +83,7 @@ try {
   await student.click("Pause");
   await student.click("Terminal");
   await type("kubectl get nodes", /worker-3 +Ready/);
-  await type(`helm "${markup}"`, "needs the installed version");
+  await type(`helm "${markup}"`, /not modelled|not available in this console/);
   await student.click("zone-c");
   await student.click("Cut off zone-c");
   await student.sees("zone-c is cut off", account);

@@ -52,7 +52,7 @@ export const runByTutorial: readonly string[] = [
 
 /**
  * The first command of these pages needs a cluster or a program of its own. The named test runs the same command with
- * other arguments, and has the given text where it does. The tests of demo.md and logging.md are in `soak:long`, not in CI.
+ * other arguments, and has the given text where it does. The tests of demo.md, lessons.md and logging.md are in `soak:long`, not in CI.
  */
 export const runWithOtherArguments: Readonly<Record<string, readonly [test: string, text: string]>> = {
   "addons.md": ["tests/long/addons_test.ts", "addons enable ingress"],
@@ -67,6 +67,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "images.md": ["tests/long/image_build_test.ts", '"image", "build"'],
   "ingress.md": ["tests/long/addons_test.ts", "addons enable ingress"],
   "kind.md": ["tests/long/kind_test.ts", '"kind", "create", "cluster"'],
+  "lessons.md": ["tests/soak/demo_site_test.ts", '"demo", "--export"'],
   "logging.md": ["tests/soak/observing_test.ts", "addons enable logging"],
   "macos.md": ["tests/e2e/portable_test.ts", "so the nodes are simulated"],
   "multi-cluster-services.md": ["tests/long/multicluster_services_test.ts", '"federation", "kubeconfig", "--path"'],

@@ -18,13 +18,16 @@ function serveFiles(directory: string): Deno.HttpServer<Deno.NetAddr> {
 
 for (const name of browserNames) {
   const program = await findBrowser(name);
-  const title = `the exported demo plays its whole tour in ${name}, with its controls, a link, commands and the survey`;
+  const title =
+    `the exported demo plays its course and tour in ${name}, with its controls, a link, commands and the survey`;
   testWith([program ?? name], title, async () => {
     await using test = await TestHome.make();
     await test.clusterOk("demo", "--export", `${test.home}/site`);
     await using server = serveFiles(`${test.home}/site`);
     const LINK = `http://127.0.0.1:${server.addr.port}/class/`;
     const env = { ...test.env, LINK, ...name === "firefox" && { FIREFOX: program ?? "" } };
-    assert.equal(succeeded(await inBrowser(["site.ts"], env)), "");
+    for (const program of [["site.ts"], ["saved_work.ts"], ["pictures.ts", name === "firefox" ? "zh" : "en"]]) {
+      assert.equal(succeeded(await inBrowser(program, env)), "");
+    }
   });
 }

@@ -17,7 +17,7 @@ parts:
   - text:
       en: "Now make a mistake: roll out an image that does not exist."
       zh: 现在故意犯个错：发布一个不存在的镜像。
-    run: kubectl set image deployment/web server=sauropod.dev/echo:99
+    run: kubectl set image deployment/web server=sauropod.dev/echo:404
     until:
       - { event: container-failed }
     reason:

@@ -7,9 +7,9 @@ picture: raft
 manifests: [manifests/web.yaml]
 parts:
   - text:
-      en: etcd has three members, which agree by the Raft protocol. One leads, and a write counts once two have it. Stop the leader for 15 seconds.
-      zh: etcd 有三个成员，它们通过 Raft 协议达成一致。其中一个是领导者，一次写入被两个成员保存后才算成功。让领导者停止 15 秒。
-    run: sauropod chaos kill leader --for 15s
+      en: etcd has three members, which agree by the Raft protocol. One leads, and a write counts once two have it. Stop the leader.
+      zh: etcd 有三个成员，它们通过 Raft 协议达成一致。其中一个是领导者，一次写入被两个成员保存后才算成功。现在停止领导者。
+    run: sauropod chaos kill leader --for 1h
     until:
       - { event: leader-elected }
     for: 4s
@@ -17,9 +17,9 @@ parts:
       en: The others missed the leader's heartbeats, began a new term and voted. Two of three are a majority, so writes go on.
       zh: 其余成员收不到领导者的心跳，于是开始新的任期并投票。三个中的两个构成多数，所以写入得以继续。
   - text:
-      en: Now stop two members. Compare the requests to the Kubernetes API with those to web.
-      zh: 现在停止两个成员，比较发往 Kubernetes API 和发往 web 的请求。
-    run: sauropod chaos kill store-0,store-1
+      en: Now stop the new leader too. Compare the requests to the Kubernetes API with those to web.
+      zh: 再停止新的领导者，比较发往 Kubernetes API 和发往 web 的请求。
+    run: sauropod chaos kill leader --for 1h
     until:
       - { event: requests-failed }
     for: 4s

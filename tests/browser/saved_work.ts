@@ -1,0 +1,78 @@
+/** Checks that the exported demo at LINK keeps a reader's work, also without storage. PICTURES gets a screenshot of a pod. */
+import assert from "node:assert/strict";
+import { given, launch } from "./browser.ts";
+import { markup, Visitor } from "./visitor.ts";
+
+await using browser = await launch();
+await using student = await Visitor.at(`${given("LINK")}#lesson=11`, browser);
+const { page } = student;
+const pictures = Deno.env.get("PICTURES");
+const editor = page.getByLabel("YAML");
+await page.setViewportSize({ width: 1280, height: 720 });
+
+async function type(line: string): Promise<void> {
+  if (!await page.getByLabel("Command").isVisible()) await student.click("Terminal");
+  await page.getByLabel("Command").fill(line);
+  await page.keyboard.press("Enter");
+}
+
+async function seesInFile(name: string, text: string): Promise<void> {
+  await student.click("Manifests");
+  await page.getByLabel("File").selectOption(name);
+  await student.sees(text, editor);
+  await student.click("Close");
+}
+
+await student.sees("a pod refuses connections on port 8000");
+await page.locator(".pod").first().click();
+await student.sees(/listens on .*:8080/, page.getByRole("dialog"));
+await student.sees("Scheduled", page.getByRole("dialog"));
+if (pictures) await page.screenshot({ path: `${pictures}/pod.png` });
+await student.audit();
+await student.click("Close");
+
+// The shell changes a file that was edited before, and the editor follows.
+await student.click("shop.yaml");
+await student.append("kind: Deployment", " # first");
+await page.getByLabel("File").selectOption("mine.yaml");
+await editor.fill("# never applied");
+await student.click("Close");
+await type(`cat > note.yaml <<'END'\n# ${markup}\nEND\nsed -i 's/first/second/; s/8000/8080/' shop.yaml\nkubectl apply -f shop.yaml`);
+await student.sees("Next lesson");
+await student.audit();
+
+await student.click("中文");
+await student.sees("下一课");
+assert.match(await page.title(), /学习/);
+await student.click("English");
+await student.click("Next lesson");
+await student.sees("12/14");
+await student.sees("✓", student.find("button", /^11\/14/));
+await seesInFile("mine.yaml", "# never applied");
+await student.click("Back");
+await student.sees("Next lesson");
+await seesInFile("shop.yaml", "# second");
+await seesInFile("note.yaml", markup);
+
+await student.click("Start over");
+await student.click("Restart this step");
+await student.sees("a pod refuses connections on port 8000");
+await type("grep -c second shop.yaml; grep targetPort shop.yaml");
+await student.sees(/0\s+targetPort: 8000/);
+
+await page.addInitScript(() =>
+  Object.defineProperty(globalThis, "localStorage", {
+    get() {
+      throw new DOMException("Access is denied", "SecurityError");
+    },
+  })
+);
+page.on("dialog", (dialog) => dialog.accept());
+await page.reload();
+await student.sees("storage is full or disabled");
+await type("kubectl scale deployment web --replicas 4");
+await student.sees("4 ready, 4 desired");
+const [download] = await Promise.all([page.waitForEvent("download"), student.click("Download my work")]);
+assert.match(await Deno.readTextFile(await download.path()), /\$ kubectl scale/);
+await student.click("中文");
+await student.sees("就绪 4，期望 4");
