@@ -38,6 +38,8 @@ export interface PartView {
 
 export interface LessonView {
   readonly part: PartView;
+  /** The parts before it, which the reader can look at again. */
+  readonly earlier: readonly Pick<LessonView, "part" | "focus">[];
   readonly partIndex: number;
   readonly partCount: number;
   readonly isPassed: boolean;

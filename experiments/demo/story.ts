@@ -87,6 +87,7 @@ export class Story implements AsyncDisposable {
     this.#autoscalers.subscribe({ updated: (old, now) => this.#events.autoscaler(this.#nowMs, old, now) });
     this.#autoscalers.start();
     await this.view.start();
+    this.#assignColours(this.view.pods.list());
     this.#isTelling = true;
     this.#countdowns.start();
     this.timeline.onEvent = (event) => this.#onEvent(event);
@@ -97,9 +98,15 @@ export class Story implements AsyncDisposable {
   }
 
   #onPodAdded(pod: Readonly<Pod>): void {
-    // A workload gets its colour with its first pod, and not when a page first looks, so that a replay has the same.
-    mapPodsOf([pod], [], { showsSystem: false, colourOf: (owner) => this.#colourOf(owner) });
-    if (this.#isTelling) this.#events.podCreated(this.#nowMs, pod);
+    if (!this.#isTelling) return;
+    this.#assignColours([pod]);
+    this.#events.podCreated(this.#nowMs, pod);
+  }
+
+  /** A workload gets its colour with its first pod, and not when a page first looks, so that a replay has the same. */
+  #assignColours(pods: readonly Readonly<Pod>[]): void {
+    const drawn = mapPodsOf(pods, [], { showsSystem: false, showsEnded: true, colourOf: () => 0 });
+    for (const { namespace, owner } of drawn) this.#colourOf(`${namespace}/${owner}`);
   }
 
   #colourOf(owner: string): number {
@@ -124,8 +131,9 @@ export class Story implements AsyncDisposable {
     const { table } = await subject.changeFaults(null);
     if (table.version >= this.view.faults.version) this.view.faults = table;
     this.#followFaults();
-    for (const name of this.#countdowns.followControllers(states)) this.#events.controllersTakenOver(this.#nowMs, name);
     this.#store.update(this.#nowMs, states, this.view.faults, this.traffic.probe.last);
+    // A controller manager can take over only after the store has a leader, so that is told first.
+    for (const name of this.#countdowns.followControllers(states)) this.#events.controllersTakenOver(this.#nowMs, name);
     this.#events.services(this.#nowMs, this.traffic.services(), this.lostNodes());
   }
 

@@ -68,6 +68,7 @@ export const sentences = {
 
 /** The sentences that say what a task still lacks, and why the requests to a Service fail. */
 export const diagnoses = {
+  needsCommand: "The command failed. If you have changed the cluster, Start over restores it.",
   needsObject: "{0} does not exist.",
   needsModel: "A part of {0} is not modelled, so it cannot count. Open its pod to see which.",
   needsPods: "{0} has {1} of the {2} ready pods that it needs.",
@@ -79,7 +80,7 @@ export const diagnoses = {
   needsContent: "The response of {0} does not contain “{1}”.",
   needsTime: "That looks right. It must stay so for {0} s.",
   needsComponent: "No new Deployment has reached {0} yet.",
-  needsEvent: "The cluster has yet to react.",
+  needsEvent: "Watch how the cluster reacts…",
   serviceIsAbsent: "it does not exist",
   selectsNothing: "no pod has the labels {0}",
   noneIsReady: "none of its pods is ready",

@@ -1,6 +1,6 @@
 /** The entry of an exported demo, whose cluster runs in a worker of this page. */
 import { render } from "preact";
-import { useState } from "preact/hooks";
+import { useLayoutEffect, useState } from "preact/hooks";
 import { messageOf } from "./data/api.ts";
 import { useAsyncValue } from "./data/hooks.ts";
 import { LessonStage } from "./lessons/lesson_stage.tsx";
@@ -24,6 +24,9 @@ function Demo({ simulator }: { simulator: Simulator }) {
   const [edited, setEdited] = useState<string | null>(null);
   const { player, progress, error } = simulator;
   const story = simulator.plane?.story;
+  // An exercise has no button that would open the terminal.
+  const isExercise = Boolean(story?.tour?.lesson?.part.hints.length);
+  useLayoutEffect(() => void (isExercise && setHasTerminal(true)), [isExercise, story?.tour?.index]);
   const busy = progress !== undefined && (
     <p class="busy" role="status">
       <progress aria-label={t("Loading…")} value={progress ?? 0} />
@@ -70,6 +73,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
         {tour?.lesson
           ? (
             <LessonStage
+key={tour.index}
               {...shared}
               tour={tour}
               lesson={tour.lesson}

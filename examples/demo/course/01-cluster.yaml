@@ -13,8 +13,8 @@ parts:
       zh: 我们用 `kubectl` 命令与集群对话。来查询一下 Pod：点击“运行”，或在终端中输入命令。
     run: kubectl get pods
     reason:
-      en: These are the pods in the picture. The Service web gives them one address, and shares the client's requests among them.
-      zh: 这些就是图中的 Pod。Service web 为它们提供同一个地址，并把客户端的请求分给它们。
+      en: These are the pods in the picture. The Service `web` gives them one address, and shares the client's requests among them.
+      zh: 这些就是图中的 Pod。Service `web` 为它们提供同一个地址，并把客户端的请求分给它们。
   - text:
       en: A Deployment says how many copies you want. Ask for five.
       zh: Deployment 声明你想要多少个副本。把它改成五个。

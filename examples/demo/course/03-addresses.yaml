@@ -16,8 +16,8 @@ parts:
       en: A new pod gets a new IP, so no client can rely on one. The cluster IP stays for as long as the Service exists.
       zh: 新的 Pod 会得到新的 IP，所以客户端不能依赖它。而只要 Service 存在，集群 IP 就不变。
   - text:
-      en: A program need not know even that address. Ask the cluster's DNS for the Service's name, from inside the pod toolbox.
-      zh: 程序连这个地址也不必知道。在 toolbox 这个 Pod 里，向集群的 DNS 查询 Service 的名字。
+      en: A program need not know even that address. Ask the cluster's DNS for the Service's name, from inside the pod `toolbox`.
+      zh: 程序连这个地址也不必知道。在 `toolbox` 这个 Pod 里，向集群的 DNS 查询 Service 的名字。
     run: kubectl exec toolbox -- nslookup web.default.svc.cluster.local
     reason:
       en: The answer is the cluster IP in the picture. The name consists of the Service, its namespace and the cluster's domain.

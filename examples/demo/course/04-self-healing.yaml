@@ -20,6 +20,7 @@ parts:
     run: kubectl run crasher --image busybox -- sh -c 'sleep 3; exit 1'
     until:
       - { event: container-failed }
+    for: 10s
     reason:
       en: "The kubelet restarts a container that exits, within the same pod, and waits longer each time: that is CrashLoopBackOff. A restart cannot repair a bug."
       zh: 容器退出后，kubelet 会在同一个 Pod 内重启它，而且每次等得更久，这就是 CrashLoopBackOff。重启并不能修复程序的缺陷。

@@ -7,8 +7,8 @@ picture: resources
 manifests: [manifests/sizes.yaml]
 parts:
   - text:
-      en: Each node has 16 CPU cores, and each pod of large requests 10. The bars show what is reserved. Four pods need 40 of the cluster's 48 cores. Will they fit?
-      zh: 每个节点有 16 个 CPU 核，large 的每个 Pod 请求 10 个。条形图表示已预留的部分。四个 Pod 需要集群 48 个核中的 40 个，放得下吗？
+      en: Each node has 16 CPU cores, and each pod of `large` requests 10. The bars show what is reserved. Four pods need 40 of the cluster's 48 cores. Will they fit?
+      zh: 每个节点有 16 个 CPU 核，`large` 的每个 Pod 请求 10 个。条形图表示已预留的部分。四个 Pod 需要集群 48 个核中的 40 个，放得下吗？
     run: kubectl scale deployment large --replicas 4
     until:
       - { event: pod-unschedulable }
@@ -16,8 +16,8 @@ parts:
       en: A pod must fit on one node, and no node has 10 cores left, so the fourth stays Pending. Click it to read the scheduler's reason.
       zh: 一个 Pod 必须完整地放在一个节点上，而没有哪个节点还剩 10 个核，所以第四个一直处于 Pending。点击它可以看到调度器给出的原因。
   - text:
-      en: Your turn. A pod of the Deployment small requests 3 cores. Scale it to as many pods as fit in the gaps, and no more.
-      zh: 轮到你了。Deployment small 的每个 Pod 请求 3 个核。把它扩容到恰好填满空隙，不多也不少。
+      en: Your turn. A pod of the Deployment `small` requests 3 cores. Scale it to as many pods as fit in the gaps, and no more.
+      zh: 轮到你了。Deployment `small` 的每个 Pod 请求 3 个核。把它扩容到恰好填满空隙，不多也不少。
     until:
       - { ready: deployment/small, replicas: 6 }
     hints:

@@ -7,8 +7,8 @@ picture: configuration
 manifests: [manifests/greeter.yaml]
 parts:
   - text:
-      en: Settings live outside the image, in a ConfigMap. These pods answer with its GREETING. Change it, and watch their answers.
-      zh: 配置不放在镜像里，而是放在 ConfigMap 中。这些 Pod 用其中的 GREETING 作为响应。修改它，观察 Pod 的响应。
+      en: Settings live outside the image, in a ConfigMap. These pods answer with its GREETING. This command changes that in the file and applies the file. Watch the answers.
+      zh: 配置不放在镜像里，而是放在 ConfigMap 中。这些 Pod 用其中的 GREETING 作为响应。下面的命令会在文件中修改它并应用该文件。请观察 Pod 的响应。
     run: sed -i s/Hello/Welcome/ greeter.yaml && kubectl apply -f greeter.yaml
     for: 2s
     reason:

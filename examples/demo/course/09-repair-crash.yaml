@@ -6,8 +6,8 @@ title:
 manifests: [manifests/orders.yaml]
 parts:
   - text:
-      en: "The pods of orders keep crashing. Find out why, and repair it: two pods of orders must answer “Orders are taken in EUR” through port 80 of its Service."
-      zh: orders 的 Pod 不断崩溃。请找出原因并修复：orders 的两个 Pod 必须通过其 Service 的 80 端口响应“Orders are taken in EUR”。
+      en: "The pods of `orders` keep crashing. Find out why, and repair it: two pods of `orders` must answer “Orders are taken in EUR” through port 80 of its Service."
+      zh: "`orders` 的 Pod 不断崩溃。请找出原因并修复：`orders` 的两个 Pod 必须通过其 Service 的 80 端口响应“Orders are taken in EUR”。"
     until:
       - { ready: deployment/orders, replicas: 2 }
       - { answers: deployment/orders, service: orders, port: 80, contains: Orders are taken in EUR }

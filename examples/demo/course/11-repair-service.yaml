@@ -6,8 +6,8 @@ title:
 manifests: [manifests/shop.yaml]
 parts:
   - text:
-      en: "The pods of shop are ready, yet every request fails. Find out why, and repair it: two pods of shop must answer “The shop is open” through port 80 of its Service."
-      zh: shop 的 Pod 都已就绪，但所有请求都失败了。请找出原因并修复：shop 的两个 Pod 必须通过其 Service 的 80 端口响应“The shop is open”。
+      en: "The pods of `shop` are ready, yet every request fails. Find out why, and repair it: two pods of `shop` must answer “The shop is open” through port 80 of its Service."
+      zh: "`shop` 的 Pod 都已就绪，但所有请求都失败了。请找出原因并修复：`shop` 的两个 Pod 必须通过其 Service 的 80 端口响应“The shop is open”。"
     until:
       - { ready: deployment/shop, replicas: 2 }
       - { answers: deployment/shop, service: shop, port: 80, contains: The shop is open }

@@ -7,18 +7,18 @@ picture: zones
 manifests: [manifests/web.yaml, manifests/billing.yaml]
 parts:
   - text:
-      en: A zone is one data centre. web is spread over three zones, and billing has both its pods in zone-a. Cut that zone's power, and compare the two.
-      zh: 一个可用区就是一个数据中心。web 分散在三个可用区，billing 的两个 Pod 都在 zone-a。切断这个可用区的电源，比较两者。
+      en: A zone is one data centre. `web` is spread over three zones, and `billing` has both its pods in zone-a. Cut that zone's power, and compare the two.
+      zh: 一个可用区就是一个数据中心。`web` 分散在三个可用区，`billing` 的两个 Pod 都在 zone-a。切断这个可用区的电源，比较两者。
     run: sauropod chaos kill zone=zone-a
     until:
       - { event: node-not-ready }
     for: 6s
     reason:
-      en: "web recovers, because it has pods elsewhere. billing stays down: copies help only if they do not fail together."
-      zh: web 恢复了，因为它在别处还有 Pod。billing 仍不可用：只有不会同时失效的副本才有用。
+      en: "`web` recovers, because it has pods elsewhere. `billing` stays down: copies help only if they do not fail together."
+      zh: "`web` 恢复了，因为它在别处还有 Pod。`billing` 仍不可用：只有不会同时失效的副本才有用。"
   - text:
-      en: Your turn. Bring two pods of billing back into service. The other zones still have room.
-      zh: 轮到你了。让 billing 的两个 Pod 恢复服务。其他可用区还有空余。
+      en: Your turn. Bring two pods of `billing` back into service. The other zones still have room.
+      zh: 轮到你了。让 `billing` 的两个 Pod 恢复服务。其他可用区还有空余。
     until:
       - { ready: deployment/billing, replicas: 2 }
       - { answers: deployment/billing, service: billing, port: 80 }
@@ -28,5 +28,5 @@ parts:
       - en: Remove it in the editor, or run `sed -i s/zone-a/zone-b/ billing.yaml && kubectl apply -f billing.yaml`.
         zh: 在编辑器中删除它，或运行 `sed -i s/zone-a/zone-b/ billing.yaml && kubectl apply -f billing.yaml`。
     reason:
-      en: billing has pods in a zone with power again. The cluster kept taking commands, because the control plane is spread over the zones too.
-      zh: billing 又有 Pod 运行在有电的可用区了。集群一直能接受命令，因为控制平面同样分散在各可用区。
+      en: "`billing` has pods in a zone with power again. The cluster kept taking commands, because the control plane is spread over the zones too."
+      zh: "`billing` 又有 Pod 运行在有电的可用区了。集群一直能接受命令，因为控制平面同样分散在各可用区。"

@@ -28,7 +28,7 @@ import { readObjects } from "../../engine/input/mod.ts";
 import { defaultContainerTimes } from "../../engine/limits.ts";
 import type { TourStep } from "../plan.ts";
 import { taskHoldMs } from "./checks.ts";
-import { awaitedEvents, type Check, type Part } from "./types.ts";
+import { awaitedEvents, type Check, isOfState, type Part } from "./types.ts";
 
 const verbatim = parsed((given) => given.trim());
 const inBothLanguages = converted(object({ en: verbatim }, { zh: verbatim }), ({ en, zh = en }) => ({ en, zh }));
@@ -64,8 +64,7 @@ const part = converted(
     if ((rest.run ?? "").length > scriptLimits.lineLength) {
       throw new ValueError(`run may have ${scriptLimits.lineLength} characters`);
     }
-    const hasState = checks.some((each) => "ready" in each || "answers" in each);
-    return { ...rest, hints, checks, holdMs: holdMs ?? (hasState ? taskHoldMs : 0) };
+    return { ...rest, hints, checks, holdMs: holdMs ?? (checks.some(isOfState) ? taskHoldMs : 0) };
   },
 );
 

@@ -8,7 +8,7 @@ import type { Narrator } from "../narrator.ts";
 import { ApplyTrace } from "./apply_trace.ts";
 import { checkAnswers, type CheckDeps, checkReady, missing } from "./checks.ts";
 import { DataObjects } from "./data_objects.ts";
-import { awaitedEvents, type Check, type Lesson, type Part } from "./types.ts";
+import { awaitedEvents, type Check, isOfState, type Lesson, type Part } from "./types.ts";
 
 interface LessonDeps extends CheckDeps {
   readonly subject: Subject;
@@ -94,10 +94,10 @@ export class LessonRunner {
     this.#lastLineId = narrator.lineCount;
     if (at.isPassed) return;
     const { run, checks, holdMs } = this.#part;
-    if (run !== undefined) {
-      at.hasRun ||= terminal().some(({ id, line, exitCode }) =>
-        id > at.lastCommandId && exitCode === 0 && wordsOf(line) === wordsOf(run)
-      );
+    if (run !== undefined && !at.hasRun) {
+      const attempts = terminal().filter(({ id, line }) => id > at.lastCommandId && wordsOf(line) === wordsOf(run));
+      at.hasRun = attempts.some(({ exitCode }) => exitCode === 0);
+      at.missing = !at.hasRun && attempts.at(-1)?.exitCode ? [missing("needsCommand")] : [];
       if (!at.hasRun) return;
     }
     const found = (await Promise.all(checks.map((each) => this.#missingOf(each)))).filter((each) => each !== null);
@@ -106,7 +106,8 @@ export class LessonRunner {
     const leftMs = holdMs - Math.round(nowMs - (at.holdsSinceMs ?? nowMs));
     // Two checks of one workload find the same fault.
     const distinct = found.filter(({ values }, i) => found.findIndex((each) => each.values[0] === values[0]) === i);
-    at.missing = found.length === 0 && leftMs > 0 ? [missing("needsTime", Math.ceil(leftMs / 1_000))] : distinct;
+    const holding = checks.some(isOfState) ? missing("needsTime", Math.ceil(leftMs / 1_000)) : missing("needsEvent");
+    at.missing = found.length === 0 && leftMs > 0 ? [holding] : distinct;
     at.isPassed = at.missing.length === 0;
     if (at.isPassed) at.told.clear();
   }
@@ -123,17 +124,18 @@ export class LessonRunner {
   view(): LessonView {
     const { index, isPassed, hasRun, missing } = this.#at;
     const { parts, files } = this.#lesson;
-    const { text, run, hints, reason } = this.#part;
-    const passedChecks = parts.slice(0, index + Number(isPassed)).flatMap(({ checks }) => checks);
+    const focusAfter = (count: number) =>
+      parts.slice(0, count).flatMap(({ checks }) => checks).findLast((each) => "reached" in each)?.reached;
     return {
-      part: { text, run, hints, reason },
+      part: this.#part,
+      earlier: parts.slice(0, index).map((part, i) => ({ part, focus: focusAfter(i + 1) })),
       partIndex: index,
       partCount: parts.length,
       isPassed,
       hasRun,
       missing,
       files: files.map(([name]) => name),
-      focus: passedChecks.findLast((each) => "reached" in each)?.reached,
+      focus: focusAfter(index + Number(isPassed)),
       trace: this.#trace.records(),
       objects: this.#objects?.view() ?? [],
       responses: this.#objects?.responses ?? {},

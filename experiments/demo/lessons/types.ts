@@ -50,3 +50,8 @@ export type Check =
   | AnswersCheck
   | { readonly event: keyof typeof awaitedEvents }
   | { readonly reached: ApplyComponent };
+
+/** Whether a check can cease to hold. */
+export function isOfState(check: Check): boolean {
+  return "ready" in check || "answers" in check;
+}

@@ -29,7 +29,7 @@ const snapshotEntries = 1_000;
 const maxTerminalEntries = 30;
 /** The account lists only the commands that can change the cluster. */
 const actingCommand =
-  /^\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
+  /(^|&&|[;|])\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
 
 export class Session {
   readonly subject: VirtualSubject;

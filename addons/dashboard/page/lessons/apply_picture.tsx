@@ -10,7 +10,8 @@ export function ApplyPicture({ lesson: { focus, trace }, nodes }: { lesson: Less
   const stateOf = (component: ApplyComponent) => component === focus ? "active" : isReached(component) ? "reached" : "";
   const records = trace.filter(({ component }) => isReached(component));
   const recordOf = (component: ApplyComponent) => records.findLast((each) => each.component === component);
-  const [pod, binding, start] = [recordOf("controller-manager"), recordOf("scheduler"), recordOf("kubelet")];
+  const created = records.filter(({ component }) => component === "controller-manager");
+  const [binding, start] = [recordOf("scheduler"), recordOf("kubelet")];
 
   const box = (component: ApplyComponent, children: ComponentChildren, isInvolved = true) => (
     <div class={`component ${component} ${isInvolved ? stateOf(component) : ""}`}>
@@ -42,7 +43,7 @@ export function ApplyPicture({ lesson: { focus, trace }, nodes }: { lesson: Less
             </ol>
           ),
         )}
-        {box("controller-manager", t("creates {0} {1}", pod?.kind ?? "", pod?.name ?? ""))}
+        {box("controller-manager", t("creates {0}", created.map(({ kind }) => kind).join(", ")))}
         {box("scheduler", t("chooses {0}", binding?.detail ?? ""))}
         {applyComponents.slice(0, numberOf("scheduler")).map(wire)}
         <span class={`wire to-nodes ${isReached("kubelet") ? "active" : ""}`} />

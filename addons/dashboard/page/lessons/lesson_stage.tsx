@@ -1,5 +1,6 @@
 /** The page of a lesson: its text beside one picture. */
 import type { ComponentChildren } from "preact";
+import { useState } from "preact/hooks";
 import type { StageView } from "../../demo_types.ts";
 import type { StoryView } from "../../types.ts";
 import { Account } from "../map/account.tsx";
@@ -11,7 +12,7 @@ import { TourHeader } from "../map/tour_bar.tsx";
 import { ApplyPicture } from "./apply_picture.tsx";
 import { Task, type TaskProps } from "./task.tsx";
 
-interface LessonStageProps extends TaskProps {
+interface LessonStageProps extends Omit<TaskProps, "onReview"> {
   readonly story: StoryView;
   readonly stage: StageView;
   readonly plane: PlaneFeed;
@@ -19,7 +20,13 @@ interface LessonStageProps extends TaskProps {
 }
 
 export function LessonStage({ story, stage, plane, panel, ...task }: LessonStageProps) {
-  const { tour, lesson, simulator } = task;
+  const { tour, simulator } = task;
+  /** The earlier part that the reader looks at again. The cluster stays as it is. */
+  const [reviewed, setReviewed] = useState(-1);
+  const earlier = task.lesson.earlier[reviewed];
+  if (earlier === undefined && reviewed >= 0) setReviewed(-1);
+  const lesson = earlier === undefined ? task.lesson : { ...task.lesson, ...earlier, partIndex: reviewed, isPassed: true, hasRun: true, missing: [] };
+  const traffic = story.traffic.filter(({ name }) => tour.picture === "raft" || name !== "Kubernetes API");
   const isApply = tour.picture === "apply";
   return (
     <div class="stage demo lesson">
@@ -27,14 +34,14 @@ export function LessonStage({ story, stage, plane, panel, ...task }: LessonStage
         <TourHeader tour={tour} plane={plane} isFinished={({ title }) => simulator.work.isFinished(title.en)} />
       </div>
       <div class="reading">
-        <Task key={`${tour.index} ${lesson.partIndex}`} {...task} />
+        <Task key={lesson.partIndex} {...task} lesson={lesson} onReview={setReviewed} />
         {!isApply && <Account lines={story.account.filter(({ isSummary }) => !isSummary)} />}
       </div>
       <div class="doing">
         {isApply
           ? <ApplyPicture lesson={lesson} nodes={stage.nodes} />
           : <ClusterPicture story={story} stage={stage} plane={plane} hasLinks={false} />}
-        {!isApply && tour.picture !== "addresses" && <Plots traffic={story.traffic} />}
+        {!isApply && tour.picture !== "addresses" && <Plots traffic={traffic} />}
         {panel}
       </div>
       <Notes story={story} stage={stage} plane={plane} />

@@ -13,22 +13,26 @@ export interface TaskProps {
   readonly simulator: Simulator;
   onRun(line: string): void;
   onEdit(file: string): void;
+  onReview(partIndex: number): void;
 }
 
-export function Task({ tour, lesson, simulator, onRun, onEdit }: TaskProps) {
+export function Task({ tour, lesson, simulator, onRun, onEdit, onReview }: TaskProps) {
   const { part: { text, run, hints, reason }, partIndex, partCount, isPassed, hasRun, missing, files } = lesson;
   const [hintCount, setHintCount] = useState(0);
   const awaitsCluster = missing.some(({ sentence }) => sentence === "needsEvent");
   const isLast = tour.index + 1 >= tour.steps.length;
+  const isReviewed = partIndex < lesson.earlier.length;
   function goOn(): void {
-    if (tour.state !== "done") simulator.send({ kind: "act", action: { kind: "next" } });
+    if (isReviewed) onReview(partIndex + 1);
+    else if (tour.state !== "done") simulator.send({ kind: "act", action: { kind: "next" } });
     else simulator.openStep(isLast ? { step: -1, isCourse: false } : { step: tour.index + 1 });
   }
   return (
     <section class="card task" aria-label={t("Lesson")}>
       <div class="row">
+        {partIndex > 0 && <Button look="link" icon="previous" label={t("Previous part")} onClick={() => onReview(partIndex - 1)} />}
         <small class="grows">{t("Part {0} of {1}", partIndex + 1, partCount)}</small>
-        {files.map((name) => <Button key={name} look="link" onClick={() => onEdit(name)}>{name}</Button>)}
+        {files.map((name) => <Button key={name} look="link" icon="pencil" onClick={() => onEdit(name)}>{name}</Button>)}
       </div>
       <p>
         <Prose text={text} />
@@ -68,7 +72,7 @@ export function Task({ tour, lesson, simulator, onRun, onEdit }: TaskProps) {
         )}
         {isPassed && (
           <Button look="primary" onClick={goOn}>
-            {tour.state !== "done" ? t("Continue") : isLast ? t("Free practice") : t("Next lesson")}
+            {partIndex + 1 < partCount ? t("Continue") : isLast ? t("Free practice") : t("Next lesson")}
           </Button>
         )}
       </div>

@@ -49,6 +49,7 @@ export function PodBox({ pod, isLost, hasLink, plane }: PodBoxProps) {
         </b>
         {tour?.picture === "resources" && <em>{t("{0} cores", `${cpuMillis / 1_000}`)}</em>}
         <span>{words}</span>
+        {tour?.lesson && tour.picture === "cluster" && name !== labelOf(pod) && <em class="name">{name}</em>}
         {restarts > 0 && <em>{t("restarts: {0}", restarts)}</em>}
         {isNotModelled && <em>⚠ {t("not modelled")}</em>}
         {tour?.picture === "addresses" && ip && (

@@ -79,8 +79,8 @@ function routesIn(parent: HTMLElement, { story, stage, lostNodes }: RoutesProps)
       key: `${namespace}/${name}`,
       // On a narrow page the Service is below the client.
       path: service.y < client.bottom
-        ? `M${client.right} ${client.middle + lane * laneWidth}H${service.x}`
-        : `M${client.centre} ${client.bottom}V${service.y}`,
+        ? `M${client.right} ${client.middle + lane % 2 * laneWidth}H${service.x}`
+        : `M${client.centre} ${client.bottom}V${service.middle}H${service.centre}`,
       dots: okRate > 0 ? "good" : failureRate > 0 ? "bad" : null,
       isBroken: false,
     };

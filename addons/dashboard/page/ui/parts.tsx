@@ -89,6 +89,7 @@ const icons = {
   clock: "M3 12a9 9 0 1 0 18 0a9 9 0 1 0-18 0M12 7v5l3 2",
   previous: "M6 5v14M18 6l-8 6 8 6z",
   next: "M18 5v14M6 6l8 6-8 6z",
+  pencil: "M4 20l1-5L16 4l4 4L9 19z",
   plus: "M12 5v14M5 12h14",
   moon: "M20 14A8 8 0 1 1 10 4a7 7 0 0 0 10 10",
   leave: "M10 4H5v16h5M10 12h10M16 8l4 4-4 4",

@@ -1,0 +1,41 @@
+import assert from "node:assert/strict";
+import { readSitePlan } from "../site.ts";
+import { Session } from "./session.ts";
+import { isAbridgeable } from "./simulation_kind.ts";
+
+const plan = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {});
+const scriptOf = (line: string, step = -1) => ({
+  seed: 1,
+  step,
+  actions: [{ kind: "command", line, atMs: 1 } as const],
+});
+
+Deno.test("only a fault that may reach the control plane needs the full simulation", () => {
+  const isAbridged = (line: string, step?: number) => isAbridgeable(plan, scriptOf(line, step));
+  assert.deepEqual(plan.steps.map((_, step) => isAbridged("", step)), [
+    true,
+    true,
+    true,
+    true,
+    true,
+    false,
+    false,
+    false,
+  ]);
+  assert.ok(isAbridged("sauropod chaos pause worker-1 --for 30s; chaos heal"));
+  for (const targets of ["leader", "zone=zone-a", "worker-1,store-0", "$target", "control-plane-0 --for 5s"]) {
+    assert.equal(isAbridged(`chaos status; chaos kill ${targets}`), false, targets);
+  }
+});
+
+Deno.test("Services keep their addresses and node ports in the replay that a fault of the store asks for", async () => {
+  const specsOf = ({ story }: Session) => story.view.services.list().map(({ spec }) => spec);
+  const abridged = await Session.start(plan, scriptOf("kubectl expose deployment web --name=own --type=NodePort"));
+  await abridged.advance(500);
+  abridged.add({ kind: "command", line: "chaos kill leader" });
+  assert.ok(abridged.needsReplay);
+  const full = await Session.start(plan, abridged.script);
+  await full.advance(1_000);
+  assert.deepEqual(full.terminal.map(({ exitCode }) => exitCode), [0, 0]);
+  assert.deepEqual(specsOf(full), specsOf(abridged));
+});
