@@ -112,7 +112,7 @@ export interface ApiServerConfig extends ServerConfig {
 
 export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "metrics"> {
   readonly store: Store;
-  /** Returns the source of a new object's UID and generated name, by its resource and name. The default is `random`. */
+  /** Returns the source of a new object's UID, generated name and addresses, by its resource and name. The default is `random`. */
   readonly objectRandom?: ((key: string) => Platform["random"]) | undefined;
   /** The client for kubelets. If omitted, log, exec and attach return 503. */
   readonly kubelets?: HttpClient;

@@ -250,3 +250,16 @@ Deno.test("a simulated container is ready, or is restarted, when real probes wou
     }
   }
 });
+
+Deno.test("a simulated probe of sauropod.dev/echo fails on any port but its own", () => {
+  const podWith = (fields: object) => ({
+    spec: { containers: [{ name: "c", image: "sauropod.dev/echo:1", ...fields }] },
+  });
+  const readyAfterMs = (fields: object) =>
+    simulatedReadyAfterMs(podWith({ readinessProbe: { tcpSocket }, ...fields }), "c");
+  equal(readyAfterMs({}), Infinity);
+  equal(readyAfterMs({ image: "another" }), 0);
+  for (const value of ["80", "redacted-1"]) equal(readyAfterMs({ env: [{ name: "PORT", value }] }), 0);
+  equal(simulatedProbeKill(podWith({ livenessProbe: { tcpSocket } }), "c")?.kind, "liveness");
+  equal(simulatedProbeKill(podWith({ livenessProbe: { tcpSocket: { port: 8080 } } }), "c"), undefined);
+});

@@ -16,6 +16,8 @@ export interface HandlerDeps {
   readonly timers: Timers;
   readonly streams: { dial(...target: Parameters<Streams["dial"]>): Promise<{ close(): void }> };
   readonly runtime: ContainerRuntime;
+  /** With a model, handlers run only in the containers that it covers. */
+  readonly model?: ContainerRuntime["model"];
   readonly callHttps: CallHttps;
   readonly dialHttp2: DialHttp2;
 }
@@ -36,7 +38,7 @@ export interface HandlerResult {
 
 /** Returns the means to run a container's probes and hooks, or null if the pod's annotations stand for them. */
 export function handlersFor(handlers: HandlerDeps | null, pod: Readonly<Pod>, container: string): HandlerDeps | null {
-  return handlers?.runtime.model?.covers(pod, container) === false ? null : handlers;
+  return handlers?.model?.covers(pod, container) === false ? null : handlers;
 }
 
 /** Runs a probe once. Never rejects. */

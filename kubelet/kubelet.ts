@@ -378,7 +378,15 @@ class Kubelet {
     const { model } = runtime;
     if (model !== undefined) {
       const dialHttp2 = () => Promise.reject(new Error("gRPC is not modelled"));
-      return { timers, streams: model, runtime, features: this.#features, callHttps: model.callHttps, dialHttp2 };
+      return {
+        timers,
+        streams: model,
+        runtime,
+        model,
+        features: this.#features,
+        callHttps: model.callHttps,
+        dialHttp2,
+      };
     }
     if (!runtime.reachable) return null;
     if (probes === undefined) throw new TypeError(`the ${runtime.name} runtime needs a way to probe pods`);

@@ -19,19 +19,20 @@ const noAllocation: Allocation = { side: [], onTaken: () => {} };
 
 /** Returns the IP and node port allocations and releases for a Service write. Other kinds have none. */
 export function sideWritesFor(
-  registry: Pick<WriteDeps, "cidrs" | "clock" | "random" | "strategy">,
+  registry: Pick<WriteDeps, "cidrs" | "clock" | "objectRandom" | "random" | "strategy">,
   strategy: Strategy,
   object: KubeObject,
   old: KubeObject | null,
   isDryRun: boolean,
 ): Allocation {
   if (strategy.info !== services) return noAllocation;
+  const { namespace, name } = object.metadata ?? {};
   // Computed lazily, because most Services need no node port.
   let ports: Set<number> | undefined;
   const allocation = allocateIpsAndNodePorts(object, old, {
     cidrs: [...registry.cidrs, ...openRanges(registry.strategy(serviceCidrs))],
     isDryRun,
-    random: registry.random,
+    random: registry.objectRandom?.(`addresses of ${namespace}/${name}`) ?? registry.random,
     addressTaken: (address) => registry.strategy(ipAddresses).cache.get("", address) !== undefined,
     portTaken: (port) =>
       (ports ??= new Set(strategy.cache.list("").flatMap((it) => nodePortsOf(parseCached(it))))).has(port),

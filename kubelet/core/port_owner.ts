@@ -43,8 +43,8 @@ export function portOwner(
 }
 
 /** Returns the port on which a container of `sauropod.dev/echo` listens, if its manifest decides that. */
-function echoPortOf({ image = "", command = [], env = [], envFrom = [] }: Container): number | undefined {
-  if (!/^sauropod\.dev\/echo(:|@|$)/.test(image) || command.length > 0) return undefined;
+function echoPortOf({ image = "", command = [], args = [], env = [], envFrom = [] }: Container): number | undefined {
+  if (!/^sauropod\.dev\/echo(:|@|$)/.test(image) || command.length + args.length > 0) return undefined;
   const variable = env.findLast(({ name }) => name === "PORT");
   if (variable === undefined) return envFrom.length === 0 ? defaultEchoPort : undefined;
   return /^[1-9]\d*$/.test(variable.value ?? "") ? Number(variable.value) : undefined;

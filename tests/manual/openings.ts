@@ -85,6 +85,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
 
 /** These pages are lists to look things up in, and begin with no task. */
 export const lists: readonly string[] = [
+  "demo-images.md",
   "differences.md",
   "features.md",
   "performance.md",

@@ -101,9 +101,9 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
   async #runMain(processes: Processes, argv: readonly string[]): Promise<void> {
     const write = (text: string) => this.write(text);
     let isExact = true;
-    const notModelled = (what: string) => {
-      if (isExact) write(`${sentenceOf(what)}\n`);
-      isExact = false;
+    const notModelled: Streams["notModelled"] = (what, options) => {
+      if (isExact && !options?.keepsOutcome) write(`${sentenceOf(what)}\n`);
+      isExact &&= options?.keepsOutcome === true;
       this.mark(what);
     };
     const streams = { stdin: "", signal: this.ended, stdout: write, stderr: write, notModelled };
@@ -157,8 +157,8 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
     let output = "";
     let isExact = true;
     const write = (text: string) => void (output += text);
-    const notModelled = (what: string) => {
-      isExact = false;
+    const notModelled: Streams["notModelled"] = (what, options) => {
+      isExact &&= options?.keepsOutcome === true;
       this.mark(what);
     };
     const exitCode = await this.exec(command, { stdin: "", signal, stdout: write, stderr: write, notModelled });

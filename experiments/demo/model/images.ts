@@ -1,5 +1,6 @@
 /** The table of modelled images (docs/demo-images.md). The texts of their files are Sauropod's own. */
 import { parseImage } from "../../../base/image_name.ts";
+import { closestSpelling } from "../../../base/values/names.ts";
 import type { ModelLaunch } from "../../../kubelet/portable.ts";
 import type { Dialect } from "../shell/types.ts";
 import { alpinePrograms, busyboxPrograms, debianPrograms } from "./installed.ts";
@@ -41,22 +42,33 @@ export interface Image {
 
 export const terminalPrograms = { curl, wget, nslookup, nc };
 
-/** Returns the name of a program in the search path, and any other path unchanged. */
-export function programNameOf(path: string): string {
-  return path.replace(/^(\/usr(\/local)?)?\/s?bin\/(?=[^/]+$)/, "");
-}
-
 const byDefault = (...command: string[]) => (args: readonly string[]) => args.length > 0 ? args : command;
 const mayBeInstalled = (path: string) => /^\/(usr|lib|etc\/init\.d)\//.test(path);
 /** An image with many packages is known to lack only a command line that was given as one word. */
 const isCommandLine = (name: string) => name.includes(" ");
+
+const busyboxAccounts = Object.entries({
+  root: 0,
+  daemon: 1,
+  bin: 2,
+  sys: 3,
+  sync: 4,
+  mail: 8,
+  "www-data": 33,
+  operator: 37,
+  nobody: 65534,
+});
 
 const busybox: Image = {
   version: "",
   sh: "ash",
   workingDir: "/",
   programs: { hostname, id, whoami, wget, nslookup, nc, httpd },
-  files: { "/etc/passwd": "root:x:0:0:root:/root:/bin/sh\nnobody:x:65534:65534:nobody:/home:/bin/false\n" },
+  files: {
+    "/etc/passwd": busyboxAccounts.map(([name, id]) =>
+      `${name}:x:${id}:${id}:${name}:${id === 0 ? "/root:/bin/sh" : "/:/bin/false"}\n`
+    ).join(""),
+  },
   links: { "/lib64": "lib" },
   directories: ["/var/www", "/var/spool"],
   partialDirectories: [],
@@ -69,6 +81,7 @@ const busybox: Image = {
 const alpine: Image = {
   ...busybox,
   programs: { hostname, id, whoami, wget, nslookup, nc },
+  files: {},
   links: { "/var/run": "/run" },
   directories: ["/media", "/mnt", "/opt", "/run", "/srv", "/var/tmp"],
   partialDirectories: ["/sbin", "/usr/local", "/usr/share", "/var/lib", "/var/log"],
@@ -98,7 +111,7 @@ function nginxImage(version: string, base: Image): Image {
     commandOf: byDefault("nginx", "-g", "daemon off;"),
     envOf: () => ({ NGINX_VERSION: version }),
     lacks: (name) =>
-      base.lacks(name) && !/^(curl|envsubst|n?gettext|nginx-debug|njs|\.?\/docker-entrypoint\..*)$/.test(name),
+      base.lacks(name) && !/^(curl|envsubst|n?gettext|nginx-debug|njs|\/docker-entrypoint\.d\/.*)$/.test(name),
   };
 }
 
@@ -210,10 +223,18 @@ const repositories = new Map<string, Repository>([
   ["registry.k8s.io/pause", (tag) => /^3\.([1256789]|10)$/.test(tag) ? pauseImage : undefined],
 ]);
 
+/** Whether a name is on a host that cannot exist, or would be an official image but is a typo or says that it is none. */
+function isMistaken(repository: string): boolean {
+  if (repository.includes("/")) return /^[^/]*\.invalid(:\d+)?\//.test(repository);
+  if (/exist|no-?such|invalid|missing|wrong/.test(repository)) return true;
+  return !repositories.has(repository) && closestSpelling(repository, repositories.keys()) !== null;
+}
+
 /** Returns null for an image that is known not to exist, and undefined for one that is not modelled. */
 export function findImage(reference: string): Image | null | undefined {
   const name = parseImage(reference);
   if (name === null) return null;
   const repository = name.repository.replace(/^((index\.)?docker\.io\/)?(library\/)?/, "");
+  if (isMistaken(repository)) return null;
   return name.digest === "" ? repositories.get(repository)?.(name.tag) : undefined;
 }

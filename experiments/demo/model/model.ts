@@ -9,9 +9,10 @@ import type { CallHttps } from "../../../platform/mod.ts";
 import type { ClusterView } from "../../engine/driver/cluster_view.ts";
 import { podPartOf } from "../../engine/input/objects.ts";
 import type { ProgramModel, Subject } from "../../engine/subjects/subject.ts";
+import { withoutSystemDirectory } from "../shell/paths.ts";
 import { type ContainerDeps, ContainerInstance } from "./container.ts";
 import { commandsOf, containerNamed, emptiedSourcesOf, ignoredSettingsOf, obstacleOf } from "./coverage.ts";
-import { findImage, programNameOf, terminalPrograms } from "./images.ts";
+import { findImage, terminalPrograms } from "./images.ts";
 import { maxMarks, requestTimeoutMs } from "./limits.ts";
 import { clientOf, type Destination, Network, terminalClient, type TerminalHandler } from "./network.ts";
 import { sentenceOf } from "./not_modelled.ts";
@@ -83,7 +84,9 @@ export class ClusterModel implements Model, ContainerModel, ProgramModel {
   #needsShell(pod: Readonly<PodTemplateSpec>, container: Container): boolean {
     const image = this.covers(pod, container.name) && findImage(container.image ?? "");
     if (!image) return false;
-    return commandsOf(container, image).some(([name = ""]) => !Object.hasOwn(image.programs, programNameOf(name)));
+    return commandsOf(container, image).some(([name = ""]) =>
+      !Object.hasOwn(image.programs, withoutSystemDirectory(name))
+    );
   }
 
   covers(pod: Readonly<PodTemplateSpec>, name: string): boolean {
@@ -205,7 +208,9 @@ export class ClusterModel implements Model, ContainerModel, ProgramModel {
     const { method = "GET", path = "/", body = "", timeoutMs = requestTimeoutMs, signal } = options;
     const { network } = this.#deps;
     const client = clientOf(options.from);
-    const ip = network.resolve(client, host);
+    // A forwarded port also reaches a server that listens only on the pod's address, as on a live cluster.
+    const isForwarded = client.pod && host === "127.0.0.1" && "failure" in network.sockets.find(client.ip, port, true);
+    const ip = isForwarded ? client.ip : network.resolve(client, host);
     if (typeof ip !== "string") return await network.wait(ip, { timeoutMs, signal });
     const headers = { host: `${host}:${port}`, ...options.headers };
     return await network.send(client, { ip, port }, { method, path, headers, body }, { timeoutMs, signal });

@@ -82,6 +82,9 @@ Deno.test("volumes of modelled containers are shared, updated and kept", () =>
     assert.deepEqual([await served("whole"), await served("shared")], ["één", "你好"]);
     assert.match(await cluster.text(`kubectl exec whole -- touch ${html}/a`), /Read-only file system/);
     assert.equal(await cluster.ok("kubectl exec db -- redis-cli incr n"), "1");
+    // The containers outlive their kubelet, whose successor must still be able to stop them.
+    await cluster.ok(`chaos kill kubelet-${cluster.pod("db").spec?.nodeName} --for 2s`);
+    await cluster.wait(5);
     await cluster.ok("kubectl delete pod db");
     await cluster.apply(page("two"), redis);
     await cluster.wait(70);
@@ -168,10 +171,19 @@ Deno.test("a tag is modelled, known to be missing, or unknown", () => {
   for (const image of ["nginx", "docker.io/library/nginx:1.14.2", "nginx:stable-alpine", "redis:alpine", "busybox:1"]) {
     assert.ok(findImage(image), image);
   }
-  for (const image of ["nginx:1.91", "nginx:1.161", "nginx:latst", "gcr.io/google-samples/kubernetes-bootcamp:v10"]) {
+  for (
+    const image of [
+      "nginx:1.91",
+      "nginx:1.161",
+      "nginx:latst",
+      "ngnix",
+      "busybx:1",
+      "gcr.io/google-samples/kubernetes-bootcamp:v10",
+    ]
+  ) {
     assert.equal(findImage(image), null, image);
   }
-  for (const image of ["nginx:1.33", "nginx:1.7.9", "nginx:perl", "nginx:1.27.9", "ngnix", "example.com/nginx"]) {
+  for (const image of ["nginx:1.33", "nginx:1.7.9", "nginx:perl", "nginx:1.27.9", "redmine", "example.com/nginx"]) {
     assert.equal(findImage(image), undefined, image);
   }
 });

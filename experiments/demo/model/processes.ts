@@ -2,10 +2,11 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { podNames } from "../../../kubelet/portable.ts";
+import { withoutSystemDirectory } from "../shell/paths.ts";
 import type { Host, Process, Streams as ShellStreams } from "../shell/types.ts";
 import type { ContainerInstance } from "./container.ts";
 import type { ContainerFiles } from "./files.ts";
-import { type Image, programNameOf } from "./images.ts";
+import type { Image } from "./images.ts";
 import type { Network } from "./network.ts";
 import { NotModelled, sentenceOf } from "./not_modelled.ts";
 import { bindPrograms, type System } from "./programs/system.ts";
@@ -98,7 +99,7 @@ export class Processes implements System {
 
   /** @throws Error with the words of runc, if the real container could not start this program */
   requireExecutable(path: string): void {
-    const name = programNameOf(path);
+    const name = withoutSystemDirectory(path);
     const quoted = `exec: ${JSON.stringify(path)}`;
     const file = path.includes("/") ? this.files.find(resolvePath(this.#cwd, path)) : undefined;
     if (this.#programs.has(name)) return;
@@ -120,7 +121,7 @@ export class Processes implements System {
   ): Promise<number> {
     const streams = this.#streamsOf(given);
     const process = { ...streams, ...this.#surroundings(streams.notModelled, hasTty), name, args, isInit };
-    const program = this.#programs.get(programNameOf(name)) ?? this.#container.deps.shell()?.runProcess;
+    const program = this.#programs.get(withoutSystemDirectory(name)) ?? this.#container.deps.shell()?.runProcess;
     try {
       if (program !== undefined) return await program(process);
       streams.notModelled(`the command ${name}`);

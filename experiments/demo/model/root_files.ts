@@ -30,7 +30,9 @@ export function rootFilesOf(options: RootOptions, storage: VolumeStorage, clock:
   for (const path of ["/home", options.workingDir, ...image.directories]) ensureInode(root, path);
   ensureInode(root, "/root").mode = 0o700;
   ensureInode(root, "/tmp").mode = 0o1777;
-  for (const [path, text] of Object.entries(image.files)) ensureInode(root, path, fileOf(text));
+  for (const [path, text] of Object.entries(image.files)) {
+    ensureInode(root, path, fileOf(text, text.startsWith("#!") ? 0o755 : 0o644));
+  }
   for (const [path, target] of Object.entries(image.links)) ensureInode(root, path, { ...common, mode: 0o777, target });
   for (const fd of [1, 2]) ensureInode(root, `/proc/1/fd/${fd}`, { ...common, mode: 0o666, write: options.log });
   ensureInode(root, "/dev/null", { ...common, mode: 0o666, write: () => {} });

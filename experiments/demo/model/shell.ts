@@ -1,9 +1,10 @@
 /** The part of the model that needs the shell, and is loaded with it. */
 import { Bash } from "just-bash";
+import { withoutSystemDirectory } from "../shell/paths.ts";
 import { ownUtilityNames } from "../shell/programs.ts";
 import { builtIns, otherBuiltIns, unsupportedSyntax, utilities } from "../shell/support.ts";
 import { literalOf, nodesOf, type Script } from "../shell/syntax.ts";
-import { type Image, programNameOf } from "./images.ts";
+import type { Image } from "./images.ts";
 
 export { runProcess, Shell } from "../shell/mod.ts";
 
@@ -22,7 +23,7 @@ const provided: ReadonlySet<string> = new Set([
 export function unknownPartsOf([path = "", flags = "", text = ""]: readonly string[], image: Image): string[] {
   const isMissing = (name: string) =>
     !provided.has(name) && !Object.hasOwn(image.programs, name) && !name.includes("/");
-  const name = programNameOf(path);
+  const name = withoutSystemDirectory(path);
   if (image.lacks(name)) return [];
   if (isMissing(name)) return [`the command ${path}`];
   const script = shells.includes(name) && /^-\w*c\w*$/.test(flags) ? parse(text) : undefined;

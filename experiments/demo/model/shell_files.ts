@@ -5,6 +5,10 @@ import { type ContainerFiles, FileError } from "./files.ts";
 import { maxFileBytes } from "./limits.ts";
 import { type Inode, resolvePath } from "./storage.ts";
 
+/** Real images have these paths, so that even the answer that one is missing would be wrong. */
+const systemPath =
+  /^\/(proc\/|sys\/|dev\/(u?random|zero|shm|tty)|(usr\/)?lib\/|etc\/(passwd|group|shadow|issue|profile|ssl|apt|apk|\w+[-_](release|version))(\/|$))/;
+
 function isBinary(options: Parameters<FileSystem["readFile"]>[1]): boolean {
   const encoding = typeof options === "string" ? options : options?.encoding;
   return encoding === "binary" || encoding === "latin1";
@@ -28,6 +32,12 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     const mayExist = inode === undefined && parent.isPartial && (rest.length === 1 || parent !== files.find("/etc"));
     if (mayExist) notModelled(`the image's file ${path}`);
     return files.read(path);
+  }
+
+  function exists(path: string): boolean {
+    const isFound = files.find(path) !== undefined;
+    if (!isFound && systemPath.test(path)) notModelled(`the image's file ${path}`);
+    return isFound;
   }
 
   function writer(appends: boolean): FileSystem["writeFile"] {
@@ -74,8 +84,11 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     readFileBuffer: async (path) => read(path),
     writeFile: writer(false),
     appendFile: writer(true),
-    exists: async (path) => files.find(path) !== undefined,
-    stat: async (path) => statOf(files.stat(path)),
+    exists: async (path) => exists(path),
+    async stat(path) {
+      if (!exists(path)) throw new FileError("ENOENT");
+      return statOf(files.stat(path));
+    },
     lstat: async (path) => statOf(files.stat(path, false)),
     async mkdir(path, options) {
       if (options?.recursive) files.makeDirectories(path);

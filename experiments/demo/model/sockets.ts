@@ -27,6 +27,8 @@ export interface Call {
 export interface Server {
   /** Whether it listens only on 127.0.0.1. */
   readonly isLocal?: boolean;
+  /** Whether it listens only on the pod's address. */
+  readonly refusesLoopback?: boolean;
   http(request: HttpRequest, call: Call): Timed<HttpResult>;
 }
 
@@ -85,7 +87,9 @@ export class Sockets {
     const owners = this.#at(ip);
     const owner = owners.find(({ servers }) => servers.has(port));
     const server = owner?.servers.get(port);
-    if (server !== undefined) return owner?.isStarting || server.isLocal && !isLocal ? failure("refused") : server;
+    if (server !== undefined) {
+      return owner?.isStarting || (isLocal ? server.refusesLoopback : server.isLocal) ? failure("refused") : server;
+    }
     return owners.some(({ isUnknown }) => isUnknown)
       ? failure("notModelled", 0, `the program in the pod at ${ip}`)
       : failure("refused");

@@ -16,11 +16,6 @@ export function newFileSystem(
   return new InMemoryFs(files, { maxTotalBytes: maxBytes });
 }
 
-/** Returns the name of a program in one of the system's directories, and any other text unchanged. */
-export function withoutSystemDirectory(path: string): string {
-  return path.replace(/^(\/usr(\/local)?)?\/s?bin\/(?=[^/]+$)/, "");
-}
-
 const commandStat: FsStat = {
   isFile: true,
   isDirectory: false,

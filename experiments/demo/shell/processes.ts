@@ -1,8 +1,9 @@
 /** Finds the program that a name stands for, and runs it: one of the host's, a shell, a utility or a script. */
 import type { CommandName } from "just-bash";
-import { outputDevices, withoutSystemDirectory } from "./files.ts";
+import { outputDevices } from "./files.ts";
 import { Interpreter, type InterpreterOptions, type ShellState, type Usage } from "./interpreter.ts";
 import { maxProcessDepth } from "./limits.ts";
+import { withoutSystemDirectory } from "./paths.ts";
 import { ownUtility, ownUtilityNames, refuse } from "./programs.ts";
 import { builtIns, otherBuiltIns, utilities, workstationUtilities } from "./support.ts";
 import { commandOf, statementOf, wordOf } from "./syntax.ts";

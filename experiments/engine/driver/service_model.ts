@@ -206,7 +206,7 @@ export class ServiceModel {
       pod,
       condition: this.condition(null, backend.ip),
       isStopped: this.#view.isStopped(backend.node),
-      isPortClosed: pod !== undefined && isPortClosed(pod, backend.port),
+      isPortClosed: pod !== undefined && backend.protocol === "TCP" && isPortClosed(pod, backend.port),
       servesFromMs: pod?.metadata?.uid === backend.uid ? this.#servesFromMs(pod, backend) : null,
     };
     this.#states.set(backend, state);

@@ -354,7 +354,7 @@ export const planted: readonly Planted[] = [
   {
     name: "numbered-ports",
     weak: [
-      web({ container: { readinessProbe: { httpGet: { port: 8081 } } } }),
+      web({ container: { image: "a", readinessProbe: { httpGet: { port: 8081 } } } }),
       service({ ports: [{ port: 80 }] }),
       budget(),
     ],

@@ -21,8 +21,6 @@ export async function echoServer(process: Process, system: System): Promise<numb
   function http(request: HttpRequest, call: Call): Timed<HttpResult> {
     const { method, path, body } = request;
     const pathname = path.replace(/\?.*/s, "");
-    // The real program binds the pod's address, and not the loopback one.
-    if (call.from === "127.0.0.1") return failure("refused");
     if (pathname === "/healthz") return text(200, "ok");
     const asked = upstream === undefined ? undefined : ask(upstream, env, system, call);
     if (asked && "failure" in asked && asked.failure === "notModelled") return asked;
@@ -50,7 +48,7 @@ export async function echoServer(process: Process, system: System): Promise<numb
     return { ...text(200, `${lines.join("\n")}\n`), latencyMs };
   }
 
-  using listener = system.listen(port, { http });
+  using listener = system.listen(port, { http, refusesLoopback: true });
   if (listener === null) {
     return fail(process, "error: Uncaught (in promise) AddrInUse: Address already in use (os error 98)");
   }

@@ -1,5 +1,6 @@
 /** The files of the modelled nginx image. They have the effect of the real ones, in Sauropod's own words. */
 export const nginxFiles: Readonly<Record<string, string>> = {
+  "/docker-entrypoint.sh": '#!/bin/sh\nexec "$@"\n',
   "/etc/nginx/nginx.conf": `# The main configuration of the modelled image. Sites go into conf.d.
 user nginx;
 pid /run/nginx.pid;
