@@ -72,6 +72,17 @@ consoleTest("apply removes what a file no longer has, also from an object that a
   const template = getPath(await subject.client.get(deployments, "web", "default"), "spec", "template");
   equal(getPath(template, "spec", "nodeSelector"), undefined);
   equal(getPath(template, "metadata", "annotations", "sauropod.dev/start-time"), "1000ms");
+  await shell.ok(
+    "sleep 5; kubectl rollout undo deploy/web; kubectl set env deploy/web KEPT=yes; kubectl apply -f app.yaml",
+  );
+  const reapplied = await shell.ok("kubectl get deploy/web -o yaml");
+  match(reapplied, /KEPT/);
+  doesNotMatch(reapplied, /nodeSelector/);
+  await shell.ok("kubectl set image deploy/web server=a:2; sleep 60");
+  equal(
+    await shell.ok("kubectl get deploy/web -o yaml | sed s/a:2/a:3/ | kubectl apply -f -"),
+    "deployment.apps/web configured",
+  );
   equal(await shell.run("kubectl delete -f svc.yaml -f typo.yaml"), {
     code: 1,
     text: 'error: the path "typo.yaml" does not exist\nThe files here are app.yaml, svc.yaml.',
@@ -260,3 +271,29 @@ consoleTest("a command ends when the API does not respond, and at once when it i
   await timers.sleep(5_000);
   match(await shell.ok("kubectl get nodes"), /worker-3/);
 }, { isAbridged: false });
+
+consoleTest("a CRD can be applied in virtual time, and its objects patched", async (shell) => {
+  const schema = { openAPIV3Schema: { type: "object", properties: { size: { type: "string", pattern: "^[SML]$" } } } };
+  shell.files.set(
+    "crd.yaml",
+    manifest({
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: "hats.example.com" },
+      spec: {
+        group: "example.com",
+        scope: "Namespaced",
+        names: { kind: "Hat", plural: "hats" },
+        versions: [{ name: "v1", served: true, storage: true, schema }],
+      },
+    }),
+  );
+  shell.files.set(
+    "hat.yaml",
+    manifest({ apiVersion: "example.com/v1", kind: "Hat", metadata: { name: "a" }, size: "M" }),
+  );
+  await shell.ok(
+    "kubectl apply -f crd.yaml && sleep 1 && kubectl apply -f hat.yaml && sed s/M/L/ hat.yaml | kubectl apply -f -",
+  );
+  equal(await shell.ok("kubectl get hat a -o jsonpath={.size}"), "L");
+});

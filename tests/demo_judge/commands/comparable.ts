@@ -12,7 +12,11 @@ const uids = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 /** @param isSeparate whether each program had its own copy of the objects */
 export function comparableResult(line: string, { code, stdout, stderr }: Result, isSeparate: boolean): string {
-  const [out, error] = [stdout, withoutAdvice(stderr)].map((text) => {
+  // kubectl prints an object that it has generated or edited in the order of its Go struct.
+  const sorted = isSeparate
+    ? stdout.replace(/^\{\n.*?^\}/gms, (json) => JSON.stringify(sortKeys(JSON.parse(json)), null, 4))
+    : stdout;
+  const [out, error] = [sorted, withoutAdvice(stderr)].map((text) => {
     const stable = (isSeparate ? withoutIdentity(text) : text)
       .replace(/(?<=^| {2})(\d+[ms])+( \(x\d+ over \w+\))?( {2,}|$)/gm, "AGE  ")
       .replace(/deleted from \S+ namespace/g, "deleted")
@@ -36,6 +40,7 @@ function withoutAdvice(stderr: string): string {
   return stderr
     .replace(/^[WI]\d{4} .*?\] /gm, "")
     .replace(/^Error: /, "error: ")
+    .replace(/(Did you mean this\?\n)(\t.*\n)+/, "$1$2")
     // kubectl 1.35 hides this error behind that of its second attempt with autoscaling/v1.
     .replace(
       /^(error: failed to create autoscaling\/v2 HPA|.*\(AlreadyExists\): horizontalpodautoscalers).*/m,
@@ -48,8 +53,13 @@ function withoutAdvice(stderr: string): string {
 
 function withoutIdentity(text: string): string {
   return text.replace(/judge-\d+-\d+-(real|ours)/g, "NAMESPACE").replace(uids, "UID")
-    .replace(/(agent|kube-api-access)-\w{5}\b/g, "$1-X")
+    .replace(/(agent|my-app|kube-api-access)-\w{5}\b/g, "$1-X")
     .replace(/\d{4}-\d\d-\d\dT[\d:]+Z/g, "TIME")
+    // kubectl saves a generated object in the order of its Go struct, and without empty annotations.
+    .replace(
+      /\{.*ServiceAccount.*\}/g,
+      (saved) => saved.match(/[\w-]+/g)?.filter((word) => word !== "annotations").sort().join() ?? "",
+    )
     .replace(/127(\.\d+){3}/g, "IP")
     .replace(/((?:resourceVersion|nodePort|nodeName)"?: ).*/g, "$1X")
     // Controllers and kubelets write a stored object's status and revision at their own pace.

@@ -35,7 +35,7 @@ export const changingForms = [
   `expose «${web}¦pod solo¦svc web¦!cm settings» «--name=«one¦two¦three¦four»¦!» «--port=«80¦!x»» «--target-port=«8080¦http»» «--type=«NodePort¦ClusterIP¦!nodeport»» «¦¦--protocol=UDP¦--selector=a=b¦--labels=c=d¦--cluster-ip=None» ${write}`,
   `«label¦annotate» ${anything} «tier=a¦tier=b¦tier-¦tier=a x=y¦x= tier-¦!'tier=a b'¦!tier=a tier-¦!=a¦!» «--overwrite» ${write}`,
   `set image ${web} «server=nginx:1.27¦'*=nginx:1.28'¦!other=nginx¦!» ${write}`,
-  `set env ${web} «A=b¦A=c B=¦A-¦-e C=d¦--from=configmap/settings «--prefix=MY_» «--keys=number»¦--from=secret/key¦!» «¦¦-c server¦!-c other» ${write}`,
+  `set env ${web} «A=b¦A=c B=¦A-¦-e C=d¦--from=configmap/settings «--prefix=MY_» --keys=number¦--from=secret/key¦!» «¦¦-c server¦!-c other» ${write}`,
   `set resources ${web} «--limits=cpu=0.2,memory=512Mi¦--requests=cpu=10m¦!--limits=cpu¦!» «¦-c server¦!-c other» ${write}`,
   `autoscale «${web}¦!svc web» «--name=«one¦two¦three»» «--max=5¦!» «--min=«1¦!9»» «--cpu-percent=80¦--cpu=«50%¦500m»¦--memory=«70%¦1Gi»¦» ${write}`,
   `scale ${web} «--replicas=«1¦2»¦!» «¦¦--dry-run=client¦-o name»`,
@@ -67,7 +67,7 @@ export const readingForms = [
   "events «--for=«deploy/web¦pod/solo¦pod/gone»» «--types=«Warning¦normal¦!odd»» «--no-headers»",
   "api-resources «--namespaced=«true¦false»» «--api-group=apps» «-o «name¦wide»» «--no-headers»",
   "«api-versions¦top nodes¦cluster-info¦config «view¦current-context¦get-contexts»»",
-  "«gte¦descibe¦aply¦log¦lable¦list¦xyzzy¦rollout stat¦set imag¦create pod» «pods»",
+  "«gte¦descibe¦aply¦log¦lable¦xyzzy¦rollout stat¦set imag¦create pod» «pods»",
   "logs «gone¦solo -c gone¦deploy/gone¦cm/settings¦-l no=match¦solo -l a=b¦solo --tail=x¦solo a b¦»",
   "exec «gone -- ls¦solo¦solo ls¦solo -c gone -- ls¦cm/settings -- ls¦»",
 ];

@@ -60,7 +60,8 @@ export class CommandJudge implements Disposable {
     this.#kubectl = kubectl;
     // The console would add annotations to the pods of a cluster that it knows to be simulated.
     const cluster = { ...subject.cluster, spec: { ...subject.cluster.spec, hollowNodes: 0 } };
-    this.#console = new TestConsole({ ...subject, cluster });
+    const dial = () => Promise.reject(new Error("The pods are simulated."));
+    this.#console = new TestConsole({ ...subject, cluster, dial });
   }
 
   async runFixedLines(): Promise<void> {

@@ -63,6 +63,8 @@ async function applyPatch(
   { info, object }: Found,
   current: KubeObject,
 ): Promise<Result> {
+  const found = { info, object: current };
+  if (writer.dryRun === "client") return [found, "configured"];
   const saved = current.metadata?.annotations?.[lastApplied];
   if (saved === undefined) {
     session.warn(
@@ -75,7 +77,6 @@ async function applyPatch(
     { original: parseSaved(saved), current, wanted: asRecord(withLastApplied(object)) },
     info.type,
   );
-  const found = { info, object: current };
   if (Object.keys(patch).length === 0) return [found, "unchanged"];
   return [await writer.patch(found, patchTypeOf(info), patch, clientSide), "configured"];
 }

@@ -4,7 +4,7 @@ import { nullIfNotFound } from "../../../../client/errors.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { kindText } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
-import { type Found, nameText, selectionFlags, selectObjects, targetOf } from "./selection.ts";
+import { type Found, nameText, referencesOf, selectionFlags, selectObjects, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { dryRunFlag, Writer } from "./writer.ts";
 
@@ -36,7 +36,11 @@ export const deleteCommand: KubectlCommand = {
     }
     const gracePeriodSeconds = gracePeriodOf(session);
     const ignoresMissing = given.isSet("ignoreNotFound");
-    const chosen = await selectObjects(session, given.operands, { ignoresMissing, action: "deleting" });
+    // A dry run on the client does not check that named objects exist.
+    const named = writer.dryRun === "client" ? await referencesOf(session, given.operands) : [];
+    const chosen = named[0]?.name !== undefined
+      ? named.map(({ info, name = "" }) => ({ info, object: { metadata: { name } } }))
+      : await selectObjects(session, given.operands, { ignoresMissing, action: "deleting" });
     if (chosen.length + session.failures.length === 0 && !ignoresMissing) return session.print("No resources found");
     if (gracePeriodSeconds === 0) session.warn(forceWarning);
     await deleteObjects(session, writer, chosen, gracePeriodSeconds);

@@ -16,12 +16,13 @@ export function eventAge(
   return `${formatAge(series?.lastObservedTime ?? lastTimestamp, now)} (x${series?.count ?? count} over ${first})`;
 }
 
-/** Times have whole seconds, so the order of writing decides among equal ones. */
+/** Times have whole seconds, so the order of writing decides among equal ones. A scheduler may write after a kubelet. */
 export function inOrder(all: readonly CoreV1Event[]): CoreV1Event[] {
   const secondOf = ({ series, lastTimestamp, eventTime }: CoreV1Event) =>
     Math.floor(Date.parse(series?.lastObservedTime ?? lastTimestamp ?? eventTime ?? "") / 1_000);
   return all.toSorted((a, b) =>
-    secondOf(a) - secondOf(b) || Number(a.metadata?.resourceVersion) - Number(b.metadata?.resourceVersion)
+    secondOf(a) - secondOf(b) || Number(b.reason === "Scheduled") - Number(a.reason === "Scheduled") ||
+    Number(a.metadata?.resourceVersion) - Number(b.metadata?.resourceVersion)
   );
 }
 

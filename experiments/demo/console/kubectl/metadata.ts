@@ -2,7 +2,7 @@
 import { labelValueProblems } from "../../../../api/names.ts";
 import { kubectlError } from "./errors.ts";
 import { sortedEntries } from "./output/json.ts";
-import { selectionFlags, selectObjects, splitChanges } from "./selection.ts";
+import { requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { splitPair } from "./values.ts";
 import { writeFlags, Writer } from "./writer.ts";
@@ -31,9 +31,7 @@ async function changeMetadata(session: Session, noun: Noun): Promise<void> {
   const field = `${noun}s` as const;
   const { targets, changes } = splitChanges(given.operands, noun);
   const { added, removed } = parseChanges(changes, noun);
-  if (targets.length === 0 && !given.text("filename")) {
-    throw kubectlError("one or more resources must be specified as <resource> <name> or <resource>/<name>");
-  }
+  requireTargets(session, targets);
   if (changes.length === 0 && !given.isSet("list")) throw kubectlError(`at least one ${noun} update is required`);
   const chosen = await selectObjects(session, targets);
   for (const found of chosen) {

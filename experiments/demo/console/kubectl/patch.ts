@@ -6,7 +6,7 @@ import type { PatchType } from "../../../../client/types.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { intentOf } from "./apply.ts";
 import { kubectlError } from "./errors.ts";
-import { filenameFlag, readPath } from "./files.ts";
+import { filenameFlag, readManifests, readPath } from "./files.ts";
 import { type Found, selectObjects } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { patchTypeOf } from "./three_way_patch.ts";
@@ -29,7 +29,10 @@ export const patch: KubectlCommand = {
     if (type !== "json" && type !== "merge" && type !== "strategic") {
       throw kubectlError(`--type must be one of [json merge strategic], not "${type}"`);
     }
-    for (const found of await selectObjects(session, session.given.operands)) {
+    // kubectl takes a file's object for the state before the patch.
+    const { operands } = session.given;
+    const isFile = session.given.text("filename") && operands.length === 0;
+    for (const found of await (isFile ? readManifests(session) : selectObjects(session, operands))) {
       await session.attempt(async () => {
         const patched = writer.dryRun === "client"
           ? patchLocally(found, type, body)

@@ -12,6 +12,7 @@ import { templateLines } from "./describe/pod.ts";
 import { groupKindText } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
 import { filenameFlag } from "./files.ts";
+import { warnOfMarkedPods } from "./not_modelled.ts";
 import { reclaimedManager } from "./ownership.ts";
 import { daemonSetProgress, deploymentProgress, type Progress, statefulSetProgress } from "./rollout_progress.ts";
 import { type Found, nameText, selectObjects, selectorFlag, targetOf } from "./selection.ts";
@@ -85,6 +86,7 @@ export const rolloutStatus = onWorkloads({
       lastLine = progress.line;
       return progress.isDone || session.given.text("watch") === "false";
     });
+    warnOfMarkedPods(session, [{ info, object }]);
     if (!isDone) throw kubectlError("timed out waiting for the condition");
   },
 });

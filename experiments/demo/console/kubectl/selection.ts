@@ -63,6 +63,12 @@ export function splitChanges(operands: readonly string[], noun: string): { targe
   return { targets: operands.filter((word) => !isChange(word)), changes: operands.filter(isChange) };
 }
 
+const noTargetsText = "one or more resources must be specified as <resource> <name> or <resource>/<name>";
+
+export function requireTargets({ given }: Session, targets: readonly string[]): void {
+  if (targets.length === 0 && !given.text("filename")) throw kubectlError(noTargetsText);
+}
+
 /** Reads `KIND[,KIND] [NAME...]`, `KIND/NAME...` or the files of `-f`. @throws CommandError */
 export async function referencesOf(
   session: Session,

@@ -130,6 +130,12 @@ export class Session {
     }
   }
 
+  /** Ends the command if an attempt has failed. */
+  requireNoFailures(): void {
+    const last = this.failures.pop();
+    if (last !== undefined) throw new CommandError(last);
+  }
+
   /** Returns the value of `--timeout`. Zero and no flag both mean that there is none. */
   get timeoutMs(): number {
     return this.durationMs("timeout") || Infinity;

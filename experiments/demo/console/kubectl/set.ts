@@ -5,7 +5,7 @@ import { needsInstalledVersion } from "../types.ts";
 import { kubectlError, rewordAs } from "./errors.ts";
 import { reclaimedManager } from "./ownership.ts";
 import { podTemplateOf } from "./pod_template.ts";
-import { type Found, nameText, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
+import { type Found, nameText, requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { parseResources, splitPair } from "./values.ts";
 import { writeFlags, Writer } from "./writer.ts";
@@ -21,19 +21,31 @@ function podSpecOf(found: Found): PodSpec {
 
 function containersNamed({ initContainers = [], containers }: PodSpec, name = "*"): Container[] {
   if (name !== "*" && name.includes("*")) throw needsInstalledVersion("A pattern for the names of containers");
-  return [...initContainers, ...containers].filter((each) => name === "*" || each.name === name);
+  return [...containers, ...initContainers].filter((each) => name === "*" || each.name === name);
+}
+
+interface Targets {
+  readonly writer: Writer;
+  readonly chosen: readonly Found[];
+}
+
+/** kubectl reads the objects before it checks the changes, and changes none if one is missing. */
+async function readTargets(session: Session, words: readonly string[]): Promise<Targets> {
+  const writer = new Writer(session);
+  const chosen = await selectObjects(session, words);
+  session.requireNoFailures();
+  return { writer, chosen };
 }
 
 /** Lets `change` edit each object's pod spec. kubectl says nothing about an object that stays the same. */
 async function editPodSpecs(
   session: Session,
-  targets: readonly string[],
+  { writer, chosen }: Targets,
   what: "image" | "env" | "resources",
   change: (spec: PodSpec, found: Found) => void,
 ): Promise<void> {
-  const writer = new Writer(session);
   const failure = `failed to patch ${what} update to pod template${what === "resources" ? "" : ":"} `;
-  for (const found of await selectObjects(session, targets)) {
+  for (const found of chosen) {
     await session.attempt(async () => {
       const options = what === "image" ? { manager: reclaimedManager } : {};
       const edited = await writer.edit(found, (object) => change(podSpecOf({ ...found, object }), found), options)
@@ -49,8 +61,9 @@ export const setImage: KubectlCommand = {
   flags,
   async run(session) {
     const { targets, changes } = splitChanges(session.given.operands, "image");
+    const read = await readTargets(session, targets);
     if (changes.length === 0) throw kubectlError("at least one image update is required");
-    await editPodSpecs(session, targets, "image", (spec) => {
+    await editPodSpecs(session, read, "image", (spec) => {
       for (const pair of changes) {
         const [name, image] = splitPair(pair);
         if (!image) throw kubectlError(`invalid image format: ${pair}`);
@@ -73,11 +86,14 @@ export const setResources: KubectlCommand = {
   },
   async run(session) {
     const { given } = session;
-    const [limits, requests] = ["limits", "requests"].map((flag) => parseResources(given.text(flag)));
+    const read = await readTargets(session, given.operands);
+    const [limits, requests] = ["limits", "requests"].map((flag) =>
+      parseResources(given.text(flag), "Invalid argument syntax")
+    );
     if (!limits && !requests) {
       throw kubectlError("you must specify an update to requests or limits (in the form of --requests/--limits)");
     }
-    await editPodSpecs(session, given.operands, "resources", (spec) => {
+    await editPodSpecs(session, read, "resources", (spec) => {
       const containers = containersNamed(spec, given.text("containers"));
       if (containers.length === 0) throw kubectlError(`unable to find container named ${given.text("containers")}`);
       for (const container of containers) {
@@ -104,6 +120,8 @@ export const setEnv: KubectlCommand = {
   async run(session) {
     const { given } = session;
     const { targets, changes } = splitChanges(given.operands, "environment");
+    requireTargets(session, targets);
+    const writer = new Writer(session);
     const pairs = [...given.all("env"), ...changes].map(splitPair);
     const removed = pairs.filter(([, value]) => value === undefined).map(([name]) => {
       if (!/.-$/.test(name)) throw needsInstalledVersion(`The variable ${name} without a value`);
@@ -117,26 +135,31 @@ export const setEnv: KubectlCommand = {
       name: (given.text("prefix") ?? "") + each.name,
     }));
     if (session.failures.length > 0) return;
-    await editPodSpecs(session, targets, "env", (spec, { info, object }) => {
-      const containers = containersNamed(spec, given.text("containers"));
-      if (containers.length === 0) {
-        session.warn(
-          `${info.kind}/${object.metadata?.name} does not have any containers matching "${given.text("containers")}"`,
-        );
-      }
-      for (const container of containers) {
-        const byName = new Map([...container.env ?? [], ...added].map((each) => [each.name, each]));
-        const env = [...byName.values()].filter(({ name }) => !removed.includes(name));
-        if (given.isSet("list")) {
-          session.print(
-            [`# ${info.kind} ${object.metadata?.name}, container ${container.name}`, ...env.map(variableText)].join(
-              "\n",
-            ),
+    await editPodSpecs(
+      session,
+      { writer, chosen: await selectObjects(session, targets) },
+      "env",
+      (spec, { info, object }) => {
+        const containers = containersNamed(spec, given.text("containers"));
+        if (containers.length === 0) {
+          session.warn(
+            `${info.kind}/${object.metadata?.name} does not have any containers matching "${given.text("containers")}"`,
           );
-        } else if (env.length > 0) container.env = env;
-        else delete container.env;
-      }
-    });
+        }
+        for (const container of containers) {
+          const byName = new Map([...container.env ?? [], ...added].map((each) => [each.name, each]));
+          const env = [...byName.values()].filter(({ name }) => !removed.includes(name));
+          if (given.isSet("list")) {
+            session.print(
+              [`# ${info.kind} ${object.metadata?.name}, container ${container.name}`, ...env.map(variableText)].join(
+                "\n",
+              ),
+            );
+          } else if (env.length > 0) container.env = env;
+          else delete container.env;
+        }
+      },
+    );
   },
 };
 

@@ -2,6 +2,7 @@ import { asRecord, getPath, items, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
 import { kubectlError } from "./errors.ts";
+import { warnOfMarkedPods } from "./not_modelled.ts";
 import { compileRelaxedPath } from "./output/json_path.ts";
 import { type Found, nameText, selectionFlags, selectObjects, targetOf } from "./selection.ts";
 import type { KubectlCommand } from "./session.ts";
@@ -44,6 +45,7 @@ export const wait: KubectlCommand = {
       if (isMet) session.print(`${nameText({ info, object })} condition met`);
       else session.failures.push(`error: timed out waiting for the condition on ${info.resource}/${name}`);
     }
+    warnOfMarkedPods(session, chosen);
   },
 };
 

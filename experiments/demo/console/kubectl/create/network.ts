@@ -30,6 +30,7 @@ export function createService(type: keyof typeof serviceFlags): KubectlCommand {
       const ports = given.list("tcp").map((text) => {
         const [first = "", second = first] = text.split(":");
         const port = portNumber(first, "ParseUint");
+        if (port > 0xffff) throw kubectlError(`strconv.ParseUint: parsing "${first}": value out of range`);
         const targetPort = numberOrName(second);
         for (const each of [port, targetPort]) {
           const problems = typeof each === "number" ? portNumberProblems(each) : portNameProblems(each);

@@ -1,5 +1,6 @@
 import type { CronJob } from "../../../../../api/gen/types.ts";
 import type { Json } from "../../../../../api/json_value.ts";
+import { generatedName } from "../../../../../api/names.ts";
 import { cronJobs, deployments, jobs } from "../../../../../api/resources.ts";
 import { CommandError } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
@@ -23,7 +24,7 @@ export const createDeployment = generatorCommand({
     if (images.length > 1 && command) throw kubectlError("cannot specify multiple --image options and command");
     const containerPort = session.integer("port") ?? -1;
     const containers = images.map((image, at) => ({
-      name: image.replace(/^.*\//, "").replace(/[:@].*/, "").replace(/[_.]/g, "-"),
+      name: containerNameOf(session, image),
       image,
       command,
       ports: at === 0 && containerPort >= 0 ? [{ containerPort }] : undefined,
@@ -39,6 +40,14 @@ export const createDeployment = generatorCommand({
     };
   },
 });
+
+/** kubectl adds a random suffix to a name in which it has to replace characters. */
+function containerNameOf({ context: { subject: { platform } } }: Session, image: string): string {
+  const name = image.replace(/^.*\//, "").replace(/[:@].*/, "");
+  return /[_.]/.test(name)
+    ? generatedName(`${name.replace(/[_.]/g, "-")}-`, (bound) => Math.floor(platform.random.next() * bound))
+    : name;
+}
 
 function jobSpec({ given }: Session, name: string, restartPolicy: string): Json {
   const containers = [{ name, image: given.text("image"), command: unlessEmpty(given.afterDashes), resources: {} }];

@@ -104,7 +104,7 @@ function actionText({ exec, httpGet, tcpSocket, grpc }: Probe): string {
 }
 
 function variableText({ value = "", valueFrom }: EnvVar, container: Container, pod: Pod | undefined): string {
-  if (valueFrom === undefined) return value.replaceAll("\n", "\n\t");
+  if (valueFrom === undefined) return value.replaceAll("\n", "\n      \t");
   const { fieldRef, resourceFieldRef, secretKeyRef, configMapKeyRef } = valueFrom;
   if (fieldRef) {
     const [, field = "", key] = /^metadata\.(\w+)(?:\['(.*)'\])?$/.exec(fieldRef.fieldPath) ?? [];

@@ -6,6 +6,7 @@ import { kindText } from "../discovery.ts";
 import { kubectlError } from "../errors.ts";
 import { eventAge, inOrder } from "../events.ts";
 import { filenameFlag } from "../files.ts";
+import { warnOfMarkedPods } from "../not_modelled.ts";
 import {
   allNamespacesFlag,
   type Found,
@@ -58,7 +59,10 @@ export const describe: KubectlCommand = {
     if (given.operands.length === 0 && !given.text("filename")) throw kubectlError(missingTypeText("describe"));
     const chosen = await selectObjects(session, given.operands, { needsName: false });
     const texts = await Array.fromAsync(chosen, (found) => descriptionOf(session, found));
-    if (texts.length > 0) return session.print(texts.join("\n\n\n"));
+    if (texts.length > 0) {
+      session.print(texts.join("\n\n\n"));
+      return warnOfMarkedPods(session, chosen);
+    }
     if (session.failures.length === 0) {
       return session.printError(
         given.isSet("allNamespaces") ? "No resources found" : `No resources found in ${session.namespace} namespace.`,
@@ -71,6 +75,7 @@ export const describe: KubectlCommand = {
       if (!targetOf(found.object).name.startsWith(prefix)) continue;
       session.failures.length = 0;
       session.print(`${await descriptionOf(session, found)}\n`);
+      warnOfMarkedPods(session, [found]);
     }
   },
 };
@@ -84,9 +89,6 @@ async function descriptionOf(session: Session, found: Found): Promise<string> {
         nameText(found)
       } -o yaml and kubectl events --for ${nameText(found)}.`,
     );
-  }
-  if (info.kind === "Pod") {
-    for (const text of session.context.model?.notModelled(object) ?? []) session.warn(`${nameText(found)}: ${text}`);
   }
   const lines = await describer(object, session);
   if (kindsWithoutEvents.includes(info.kind) || session.given.text("showEvents") === "false") return layOut(lines);

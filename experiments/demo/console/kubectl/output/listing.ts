@@ -5,6 +5,7 @@ import type { ResourceInfo } from "../../../../../api/resources.ts";
 import { compareStrings } from "../../../../../api/go_text.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
+import { warnOfMarkedPods } from "../not_modelled.ts";
 import { nameText } from "../selection.ts";
 import type { Session } from "../session.ts";
 import { cellText, columnsText, type ServerTable, tableRows } from "../table.ts";
@@ -75,6 +76,7 @@ export class Listing {
     for (const [info, rows] of Map.groupBy(items, ({ info }) => info)) {
       this.#printRows(info, tableRows(info, { columnDefinitions: rows[0]?.columns ?? [], rows }, style));
     }
+    warnOfMarkedPods(session, items);
   }
 
   #printRows(table: ResourceInfo | null, withHeader: readonly string[][]): void {
@@ -109,13 +111,13 @@ export function sorted(items: readonly Item[], path: string, isTable: boolean): 
   return keyed.sort((a, b) => compareKeys(a.key ?? null, b.key ?? null)).map(({ item }) => item);
 }
 
-/** Missing values come first. Quantities, and the numbers within other texts, are ordered by value. */
+/** Missing values come first. Quantities are ordered by value. */
 function compareKeys(a: unknown, b: unknown): number {
   if (a === null || b === null) return Number(b === null) - Number(a === null);
   if (typeof a === "number" && typeof b === "number") return a - b;
   if (typeof a !== "string" || typeof b !== "string") throw needsInstalledVersion("Sorting by a field of this type");
   const first = tryParseQuantity(a);
   const second = tryParseQuantity(b);
-  const padded = (text: string) => text.replace(/\d+/g, (digits) => `\0${digits.padStart(20, "0")}`);
-  return first && second ? compareQuantities(first, second) : compareStrings(padded(a), padded(b));
+
+  return first && second ? compareQuantities(first, second) : compareStrings(a, b);
 }

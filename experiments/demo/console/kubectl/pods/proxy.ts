@@ -1,3 +1,5 @@
+import { parseWithBigints } from "../../../../../api/codec/json.ts";
+import { stringifyWithBigints } from "../../../../../api/go_text.ts";
 import type { EndpointSlice, Pod, Service } from "../../../../../api/gen/types.ts";
 import { portNumberProblems } from "../../../../../api/names.ts";
 import { endpointSlices, pods, services } from "../../../../../api/resources.ts";
@@ -32,7 +34,7 @@ export const proxy: KubectlCommand = {
 };
 
 /** Sends a request to the API. The simulated apiserver has no connection to pods, so those to them go to the model. */
-export async function requestApi(session: Session, request: HttpRequest): Promise<HttpResult> {
+async function requestApi(session: Session, request: HttpRequest): Promise<HttpResult> {
   const { method, path, headers, body } = request;
   const [, namespace = "", kind, name = "", port = "", rest = ""] =
     /^\/api\/v1\/namespaces\/([\w-]+)\/(pods|services)\/(?:http:)?(\w[\w.-]*)(?::([\w-]*))?\/proxy(\/.*)$/s.exec(
@@ -64,7 +66,15 @@ export async function requestApi(session: Session, request: HttpRequest): Promis
     headers: { ...headers },
     ...body !== "" && { body: utf8(body) },
   });
-  return { status: response.status, headers: Object.fromEntries(response.headers), body: await response.text() };
+  const text = await response.text();
+  const type = response.headers.get("content-type") ?? "text/plain";
+  // Kubernetes indents JSON for curl and wget.
+  const isJson = type.startsWith("application/json") && text !== "";
+  return {
+    status: response.status,
+    headers: { "content-type": type },
+    body: isJson ? stringifyWithBigints(parseWithBigints(text), 2) : text,
+  };
 }
 
 type Target = Readonly<Record<"namespace" | "name" | "port", string>>;
