@@ -86,6 +86,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
 /** These pages are lists to look things up in, and begin with no task. */
 export const lists: readonly string[] = [
   "demo-images.md",
+  "demo-terminal.md",
   "differences.md",
   "features.md",
   "performance.md",
