@@ -37,7 +37,7 @@ function mapOf(demo: Demo): string[] {
   const { podRates, stage: { nodes, pods, store, workloads, shortened } } = demo.view();
   const rows = nodes.map(({ name, zone, isNotReady, isCordoned }) => {
     const state = [lost.get(name), isNotReady ? "NotReady" : "Ready", isCordoned && "cordoned"];
-    const own = pods.filter(({ node }) => node === name).map((pod) => {
+    const own = pods.filter(({ node, hasEnded }) => node === name && !hasEnded).map((pod) => {
       const rate = podRates[pod.name] ? ` ${Math.round(podRates[pod.name] ?? 0)}/s` : "";
       return `[${[pod.owner, pod.revision].join(" ").trim()}${podStates[pod.state] || rate}]`;
     });

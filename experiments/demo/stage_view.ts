@@ -74,6 +74,7 @@ export function nodesAndPodsOf(
       return {
         ...drawn,
         status: statusOf(pod),
+        hasEnded: isPodTerminal(pod),
         restarts: (pod.status?.containerStatuses ?? []).reduce((sum, { restartCount }) => sum + restartCount, 0),
         ip: pod.status?.podIP,
         cpuMillis: cpu === undefined || isPodTerminal(pod) ? 0 : milliValue(cpu),

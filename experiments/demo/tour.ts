@@ -24,8 +24,8 @@ export interface TourDeps {
   readonly enableAddOn?: ((name: AddOn) => Promise<void>) | undefined;
   /** How long a step shows the sound cluster before it acts. */
   readonly leadInMs?: number;
-  /** Returns what a workload lacks. With it, a `wait` can be a task for the reader. */
-  readonly checkTask?: (check: ReadyCheck) => Statement | null;
+  /** Returns a function that says what a workload lacks. With it, a `wait` can be a task for the reader. */
+  readonly checkOf?: (check: ReadyCheck) => () => Statement | null;
 }
 
 /** A step that is left within this time does nothing, so that a presenter can pass it. */
@@ -195,9 +195,11 @@ export class Tour implements AsyncDisposable {
     }
     const run = async (given: Step, by = runner) => {
       const step = by.resolved(given);
-      if (isWaitForWorkload(step) && this.#deps.checkTask !== undefined) {
-        const isTask = steps.every(({ kind }) => kind === "wait" || kind === "apply") && step.replicas !== 0;
-        if (isTask || view.get(step.object) === undefined) return await this.#awaitReader(step, signal);
+      if (isWaitForWorkload(step) && this.#deps.checkOf !== undefined) {
+        // A wait that follows a fault, or that more actions follow, only paces the step.
+        const isTask = step.replicas !== 0 &&
+          steps.every(({ kind }, i) => kind === "wait" || kind === "apply" && i < doneCount);
+        if (isTask || view.get(step.object) === undefined) await this.#awaitReader(step, signal);
       }
       // A wait for a condition takes kinds that the view lacks, and objects that appear later.
       if (step.kind === "wait" && step.condition === undefined) await requireObject(step.object);
@@ -223,20 +225,21 @@ export class Tour implements AsyncDisposable {
 
   /** Waits until a workload has as many ready pods as it asked for at first. One that is yet to be created has no timeout. */
   async #awaitReader({ object, replicas, timeoutMs }: Step & { kind: "wait" }, signal: AbortSignal): Promise<void> {
-    const { subject: { platform }, story: { view }, checkTask } = this.#deps;
+    const { subject: { platform }, story: { view }, checkOf } = this.#deps;
     const at = this.#at;
     // The view must first see what the step has just applied.
     await platform.timers.sleep(250, signal);
     const check = { ready: object, replicas: replicas ?? view.replicasOf(object) };
     const isAbsent = view.get(object) === undefined;
     if (!isAbsent && check.replicas === 0) return;
+    const findMissing = checkOf?.(check);
     let missedAtMs = platform.clock.monotonic();
     const isDone = await poll(platform, {
       timeoutMs: isAbsent ? Infinity : timeoutMs + taskHoldMs,
       intervalMs: 250,
       signal,
     }, () => {
-      at.missing = checkTask?.(check) ?? null;
+      at.missing = findMissing?.() ?? null;
       if (at.missing !== null) missedAtMs = platform.clock.monotonic();
       return platform.clock.monotonic() - missedAtMs >= taskHoldMs;
     });

@@ -16,6 +16,7 @@ export interface MapPod {
   readonly state: "ready" | "starting" | "notReady" | "ending";
   /** Only a demo has the remaining fields. The status is a word such as `CrashLoopBackOff` or `Completed`. */
   readonly status?: string;
+  readonly hasEnded?: boolean;
   readonly restarts?: number;
   readonly ip?: string | undefined;
   readonly cpuMillis?: number;

@@ -41,5 +41,5 @@ parts:
     until:
       - { reached: kube-proxy }
     reason:
-      en: No component gave `orders` to the next. Each watched the apiserver and did one `small` job, so any of them can restart and carry on.
+      en: No component gave orders to the next. Each watched the apiserver and did one small job, so any of them can restart and carry on.
       zh: 没有哪个组件向下一个组件下命令。它们各自监视 apiserver，只做一件小事，因此任何一个重启后都能继续工作。

@@ -28,16 +28,34 @@ function livePodsOf(workload: ObjectName, view: ClusterView): Readonly<Pod>[] {
   return view.podsOf(workload).filter((pod) => !isPodTerminal(pod) && !pod.metadata?.deletionTimestamp);
 }
 
+function hasUnmodelledPod(workload: ObjectName, { view, model }: CheckDeps): boolean {
+  return livePodsOf(workload, view).some((pod) => model.notModelled(pod).length > 0);
+}
+
+/** Returns the check of a tour's `wait`. It accepts a workload that was not modelled before the reader changed it. */
+export function checkOfWait(check: ReadyCheck, deps: CheckDeps): () => Statement | null {
+  const first = deps.view.get(check.ready)?.metadata;
+  let needsModel = true;
+  return () => {
+    const { uid, generation } = deps.view.get(check.ready)?.metadata ?? {};
+    if (uid === first?.uid && generation === first?.generation && hasUnmodelledPod(check.ready, deps)) {
+      needsModel = false;
+    }
+    return checkReady(check, deps, { needsModel });
+  };
+}
+
 export function checkReady(
   { ready: workload, replicas = 1 }: ReadyCheck,
   { view, model }: CheckDeps,
+  { needsModel = true } = {},
 ): Statement | null {
   const name = nameOf(workload);
   // The cast is safe, because other kinds have these fields with the same meaning, or lack them.
   const object = view.get(workload) as Deployment | undefined;
   if (object === undefined) return missing("needsObject", name);
   const pods = livePodsOf(workload, view);
-  if (pods.some((pod) => model.notModelled(pod).length > 0)) return missing("needsModel", name);
+  if (needsModel && hasUnmodelledPod(workload, { view, model })) return missing("needsModel", name);
   const ready = pods.filter((pod) => isPodReady(pod) && !view.isStopped(pod.spec?.nodeName ?? "")).length;
   const needed = Math.max(1, replicas, view.replicasOf(workload));
   if (ready < needed) return missing("needsPods", name, ready, needed);

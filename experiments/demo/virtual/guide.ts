@@ -9,7 +9,7 @@ import { CliError } from "../../../cluster/system/portable.ts";
 import { StepRunner } from "../../engine/driver/steps.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
 import { idlePace } from "../api_probe.ts";
-import { type CheckDeps, checkReady } from "../lessons/checks.ts";
+import { type CheckDeps, checkOfWait } from "../lessons/checks.ts";
 import { LessonRunner } from "../lessons/runner.ts";
 import type { Model } from "../model/types.ts";
 import { pictureOf, type SitePlan, stepOf, stepsOf, type TourStep } from "../plan.ts";
@@ -52,7 +52,7 @@ export class Guide {
       story,
       ready: Promise.resolve(),
       leadInMs,
-      checkTask: (check) => checkReady(check, deps),
+      checkOf: (check) => checkOfWait(check, deps),
     });
     const applied = this.#step?.steps.flatMap((each) => each.kind === "apply" ? each.objects : []) ?? [];
     this.#services = new OwnServices(story, [...this.#application.objects, ...lesson ? [] : objects, ...applied]);

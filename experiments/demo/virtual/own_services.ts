@@ -78,6 +78,6 @@ export class OwnServices {
     const isModelled = ({ namespace, pods }: ServiceView) =>
       pods.every((name) => model.notModelled(view.pods.get(`${namespace}/${name}`) ?? {}).length === 0);
     const mark = { sentence: "responsesNotModelled", values: [], tone: "warn" } as const;
-    return [...served.map((each) => isModelled(each) ? each : { ...each, problem: mark }), ...idle];
+    return [...served.map((each) => each.problem || isModelled(each) ? each : { ...each, problem: mark }), ...idle];
   }
 }

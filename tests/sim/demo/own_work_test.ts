@@ -53,3 +53,20 @@ Deno.test("the reader's Services get requests and say why those fail, and their 
   assert.partialDeepStrictEqual(containers, [{ state: "Error (1)", log: "sorry\n" }]);
   assert.partialDeepStrictEqual(events, [{ reason: "Scheduled" }, { reason: "Started" }]);
 });
+
+Deno.test("a plain wait accepts the author's own image that is not modelled, but no scaling to zero", async () => {
+  const file = [programFile("tests/sim/demo/testdata/with_job.yaml")];
+  const own = await readSitePlan(
+    { file, tour: programFile("tests/sim/demo/testdata/wait_for_shop.yaml"), workers: 3 },
+    () => {},
+  );
+  const reader = await Reader.open(own, { step: 0 });
+  assert.ok(reader.story.stage?.pods.some(({ owner, isNotModelled }) => owner === "shop" && isNotModelled));
+  await reader.wait(3);
+  await reader.type("kubectl scale deployment shop --replicas 0");
+  await reader.wait(10);
+  assert.match(reader.missing, /0 of the 1 ready pods/);
+  await reader.type("kubectl scale deployment shop --replicas 1");
+  await reader.wait(30);
+  assert.deepEqual([reader.missing, reader.story.tour?.state], ["", "done"]);
+});

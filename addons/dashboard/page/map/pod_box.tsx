@@ -19,13 +19,13 @@ export function labelOf({ name, owner }: MapPod): string {
 
 /** A pod of a lost node keeps its status until Kubernetes notices, so the node's loss overrides that status. */
 function appearanceOf(
-  { state, status = "", node }: MapPod,
+  { state, status = "", node, hasEnded }: MapPod,
   isLost: boolean,
   rate: number,
 ): [look: string, words: string] {
   if (status === "Completed") return ["completed", `✓ ${t("completed")}`];
   if (isLost && rate === 0) return state === "ending" ? ["failing ending", t("ending")] : ["failing", t("node lost")];
-  if (/Err|BackOff|Invalid|Fail|OOM|Evicted|Exceeded|CannotRun/.test(status)) return ["failing", status];
+  if (hasEnded && state !== "ending" || /Err|BackOff|Invalid|OOM|CannotRun/.test(status)) return ["failing", status];
   if (node === "" && state === "starting") return [state, t("Pending")];
   return [state, state === "ready" && rate > 0 ? t("{0} req/s", rate) : podStates[state]];
 }

@@ -23,6 +23,8 @@ export function startWorker(onMessage: (message: WorkerMessage) => void) {
 
 /** The time of a run is saved whenever it has changed by this much. */
 const saveTimeMs = 1_000;
+/** A new run is first shown at this time, when its first requests have been counted. */
+const firstViewMs = 500;
 
 export class Simulator {
   /** The text of the site's plan, and the steps in it. */
@@ -105,7 +107,7 @@ export class Simulator {
   openStep(step: Partial<Script>): void {
     const script = { ...this.script, ...step, actions: [] };
     this.#clearAddress();
-    this.#open(this.work.resume(script) ?? { script, atMs: 0 }, { isOwn: true, isPaused: false });
+    this.#open(this.work.resume(script) ?? { script, atMs: firstViewMs }, { isOwn: true, isPaused: false });
   }
 
   #open(moment: Moment, { isOwn, isPaused }: { isOwn: boolean; isPaused: boolean }): void {
