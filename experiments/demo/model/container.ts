@@ -1,6 +1,7 @@
 /** One instance of a container: its life, its log and its ports. Its processes are in `processes.ts`. */
 import type { Container, Pod } from "../../../api/gen/types.ts";
 import { must } from "../../../base/assert.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import {
   type ModelLaunch,
   type ModelledContainer,
@@ -84,7 +85,15 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
     }
     const { command, args, pod } = this.launch;
     const argv = command.length > 0 ? [...command, ...args] : processes.image.commandOf(args);
-    processes.requireExecutable(argv[0] ?? "");
+    try {
+      processes.requireExecutable(argv[0] ?? "");
+    } catch (error) {
+      const { entrypoint } = processes.image;
+      if (entrypoint === undefined || command.length > 0) throw error;
+      const isDenied = errorMessage(error).endsWith("permission denied");
+      this.write(`${entrypoint}: exec: ${argv[0]}: ${isDenied ? "Permission denied" : "not found"}\n`);
+      return this.end(isDenied ? 126 : 127);
+    }
     sockets.add(this);
     const startMs = simulatedStartMs(pod) ?? 0;
     this.isStarting = startMs > 0;

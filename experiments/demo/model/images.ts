@@ -33,6 +33,8 @@ export interface Image {
   readonly safeMebibytes: number;
   /** Whether it stands for any application, and so takes as long to start as the tour says. */
   readonly takesPlannedTimes?: boolean;
+  /** The script that starts the `args`. It exits with 127 for a missing program, which is then no StartError. */
+  readonly entrypoint?: string;
   /** Returns what a container runs that has these `args` and no `command`. */
   commandOf(args: readonly string[]): readonly string[];
   envOf(launch: ModelLaunch): Readonly<Record<string, string>>;
@@ -98,12 +100,13 @@ const debian: Image = {
 };
 
 function nginxImage(version: string, base: Image): Image {
-  // The image has had curl since 1.18 or so.
-  const hasCurl = Number(version.split(".")[1]) >= 18;
+  // Older images have neither curl nor an entrypoint.
+  const isRecent = Number(version.split(".")[1]) >= 18;
   return {
     ...base,
     version,
-    programs: { ...base.programs, nginx, ...hasCurl && { curl } },
+    programs: { ...base.programs, nginx, ...isRecent && { curl } },
+    ...isRecent && { entrypoint: "/docker-entrypoint.sh" },
     files: { ...base.files, ...nginxFiles },
     links: { ...base.links, "/var/log/nginx/access.log": "/proc/1/fd/1", "/var/log/nginx/error.log": "/proc/1/fd/2" },
     directories: [...base.directories, "/var/cache/nginx"],
@@ -120,6 +123,7 @@ function redisImage(version: string, base: Image): Image {
     ...base,
     version,
     workingDir: "/data",
+    entrypoint: "/usr/local/bin/docker-entrypoint.sh",
     programs: { ...base.programs, "redis-server": redisServer, "redis-cli": redisCli },
     safeMebibytes: 32,
     commandOf: (args) => /^-|\.conf$/.test(args[0] ?? "-") ? ["redis-server", ...args] : args,

@@ -7,6 +7,6 @@ export const maxMarks = 10;
 export const maxCallDepth = 16;
 /** Linux gives up on a connection after about this time, and on a neighbour that does not exist after the second. */
 export const connectTimeoutMs = 130_000;
-export const unreachableMs = 3_000;
+export const unreachableMs = 3_070;
 export const dnsTimeoutMs = 5_000;
 export const requestTimeoutMs = 5_000;

@@ -25,6 +25,8 @@ Deno.test("modelled containers meet the fates of real ones", () =>
       open: [/^ready$/, { image: "busybox", stdin: true }],
       daemon: [/Completed 0/, { command: ["nginx"] }],
       bash: [/StartError 128/, { image: "busybox", command: ["bash"] }],
+      args: [/Error 127/, { args: ["sleep 3600"] }],
+      done: [/Completed 0/, { image: "busybox" }, { restartPolicy: "Never" }],
       tag: [/^(ErrImagePull|ImagePullBackOff)$/, { image: "nginx:1.91" }],
       secret: [/^CreateContainerConfigError$/, { envFrom: [{ secretRef: { name: "none" } }] }],
       root: [/^CreateContainerConfigError$/, { securityContext: { runAsNonRoot: true } }],
@@ -51,6 +53,7 @@ Deno.test("modelled containers meet the fates of real ones", () =>
       assert.match(fate, expected, `${name}: ${fate}`);
       assert.deepEqual(model.notModelled(cluster.pod(name)), []);
     }
+    assert.equal((await cluster.run(`curl -m 3 ${cluster.pod("done").status?.podIP}`)).code, 28);
     assert.match(await cluster.ok("kubectl logs sealed"), /client_temp" failed \(30: Read-only file system\)/);
     assert.match(await cluster.ok("kubectl logs empty"), /"GET \/ HTTP\/1.1" 403 153 "-" "kube-probe/);
     assert.match(await cluster.ok("kubectl get events"), /Scheduled[^]*8080: connect: connection refused/);
