@@ -39,13 +39,20 @@ export function podDetailsOf(
         log: node === "" || model.isReachable(node) ? log : null,
       };
     }),
-    events: events.filter(isOwn).slice(-shown.events).map(({ type, reason = "", message = "", count, series }) => ({
+    events: events.filter(isOwn).sort((a, b) => rankOf(a) - rankOf(b)).slice(-shown.events).map((
+      { type, reason = "", message = "", count, series },
+    ) => ({
       isWarning: type === "Warning",
       reason,
       message,
       count: series?.count ?? count ?? 1,
     })),
   };
+}
+
+/** The scheduler acts before the kubelet, although its events may be written later. */
+function rankOf({ reason }: Readonly<CoreV1Event>): number {
+  return reason === "FailedScheduling" ? 0 : reason === "Scheduled" ? 1 : 2;
 }
 
 function stateText({ running, terminated, waiting }: ContainerState): string {

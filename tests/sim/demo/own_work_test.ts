@@ -55,7 +55,7 @@ Deno.test("the reader's Services get requests and say why those fail, and their 
 });
 
 Deno.test("a plain wait accepts the author's own image that is not modelled, but no scaling to zero", async () => {
-  const file = [programFile("tests/sim/demo/testdata/with_job.yaml")];
+  const file = [programFile("tests/sim/demo/testdata/not_modelled.yaml")];
   const own = await readSitePlan(
     { file, tour: programFile("tests/sim/demo/testdata/wait_for_shop.yaml"), workers: 3 },
     () => {},

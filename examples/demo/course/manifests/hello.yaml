@@ -22,6 +22,7 @@ spec:
           readinessProbe:
             httpGet: { path: /healthz, port: 8080 }
             periodSeconds: 1
+            initialDelaySeconds: 2
 ---
 apiVersion: v1
 kind: Service

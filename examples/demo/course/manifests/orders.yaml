@@ -34,6 +34,7 @@ spec:
           readinessProbe:
             httpGet: { path: /, port: 8080 }
             periodSeconds: 1
+            initialDelaySeconds: 2
 ---
 apiVersion: v1
 kind: Service
