@@ -145,7 +145,7 @@ export class Session {
   add(action: UserAction): void {
     if (this.#doneCount >= scriptLimits.actions || this.atMs >= scriptLimits.atMs) {
       throw new RangeError(
-        `A run ends after ${scriptLimits.actions} actions or 24 hours. Choose a step to start a new one.`,
+        `A run ends after ${scriptLimits.actions} actions or 24 hours. Press Start over for a new one.`,
       );
     }
     const timed = { ...action, atMs: this.atMs + 1 };

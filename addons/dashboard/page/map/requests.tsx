@@ -6,7 +6,7 @@ import { clockText } from "./account.tsx";
 type Bar = readonly [ok: number, failed: number];
 
 /** Each Service shows its own failures in the picture, so a few plots are enough. */
-const maxPlots = 4;
+const maxPlots = 3;
 
 export function Plots({ traffic }: { traffic: readonly TrafficView[] }) {
   const shown = traffic.length > maxPlots ? [...traffic.slice(0, 1), ...traffic.slice(1 - maxPlots)] : traffic;
