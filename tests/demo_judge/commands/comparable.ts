@@ -40,6 +40,8 @@ function withoutAdvice(stderr: string): string {
   return stderr
     .replace(/^[WI]\d{4} .*?\] /gm, "")
     .replace(/^Error: /, "error: ")
+    // In a list of timeouts, kubectl words those differently that come after its deadline.
+    .replace(/^(client rate limiter Wait|timed out waiting for the condition on) .*/gm, "TIMEOUT")
     .replace(/(Did you mean this\?\n)(\t.*\n)+/, "$1$2")
     // kubectl 1.35 hides this error behind that of its second attempt with autoscaling/v1.
     .replace(

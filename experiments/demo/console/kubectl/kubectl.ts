@@ -56,9 +56,10 @@ export async function runKubectl(words: readonly string[], context: ConsoleConte
   }
   const { failures } = session;
   if (failures.length === 0) return 0;
-  // kubectl omits the prefix in a list of errors.
+  // kubectl omits the prefix in a list of errors, but those of rollout have their own.
+  const isList = failures.length > 1 && !name.startsWith("rollout");
   throw new CommandError(
-    failures.map((each) => failures.length > 1 ? each.replace(/^error: /, "") : each).join("\n"),
+    failures.map((each) => isList ? each.replace(/^error: /, "") : each).join("\n"),
     code,
   );
 }

@@ -87,9 +87,7 @@ export const setResources: KubectlCommand = {
   async run(session) {
     const { given } = session;
     const read = await readTargets(session, given.operands);
-    const [limits, requests] = ["limits", "requests"].map((flag) =>
-      parseResources(given.text(flag), "Invalid argument syntax")
-    );
+    const [limits, requests] = ["limits", "requests"].map((flag) => parseResources(given.text(flag)));
     if (!limits && !requests) {
       throw kubectlError("you must specify an update to requests or limits (in the form of --requests/--limits)");
     }

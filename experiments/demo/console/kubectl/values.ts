@@ -24,13 +24,12 @@ export function parseLabels(text: string | undefined): Record<string, string> | 
 /** Reads `cpu=100m,memory=1Gi`. */
 export function parseResources(
   text: string | undefined,
-  problem = "invalid argument syntax",
 ): Record<string, string> | undefined {
   if (!text) return undefined;
   return Object.fromEntries(
     text.split(",").map((pair) => {
       const [name, value] = splitPair(pair);
-      if (value === undefined) throw kubectlError(`${problem} ${pair}, expected <resource>=<value>`);
+      if (value === undefined) throw kubectlError(`Invalid argument syntax ${pair}, expected <resource>=<value>`);
       return [name, readQuantity(value)];
     }),
   );

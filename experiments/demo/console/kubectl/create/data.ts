@@ -25,8 +25,7 @@ export const createConfigMap = generatorCommand({
   info: configMaps,
   failure: "failed to create configmap: ",
   async generate(session, name) {
-    const { files, literals, variables } = await readSources(session);
-    const data = dataOf([...files, ...literals, ...variables], {
+    const data = await dataOf(readSources(session, ["fromFile", "fromLiteral", "fromEnvFile"]), {
       invalid: (key) => `"${key}" is not a valid key name for a ConfigMap: `,
       repeated: (key) =>
         `cannot add key "${key}", another key by that name already exists in Data for ConfigMap "${name}"`,
@@ -42,21 +41,22 @@ export const createSecret = generatorCommand({
   info: secrets,
   failure: "failed to create secret ",
   async generate(session) {
-    const { files, literals, variables } = await readSources(session);
-    const data = dataOf([...literals, ...files, ...variables].map(([key, text]) => [key, encodeBase64(utf8(text))]), {
+    const texts = await dataOf(readSources(session, ["fromLiteral", "fromFile", "fromEnvFile"]), {
       invalid: (key) => `"${key}" is not valid key name for a Secret `,
       repeated: (key) => `cannot add key ${key}, another key by that name already exists`,
     });
+    const data = texts &&
+      Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, encodeBase64(utf8(text))]));
     return { data, type: session.given.text("type") || undefined };
   },
 });
 
-function dataOf(
-  entries: readonly Entry[],
+async function dataOf(
+  entries: AsyncIterable<Entry>,
   messages: Record<"invalid" | "repeated", (key: string) => string>,
-): object | undefined {
+): Promise<Record<string, string> | undefined> {
   const data = new Map<string, string>();
-  for (const [key, value] of entries) {
+  for await (const [key, value] of entries) {
     const problems = configMapKeyProblems(key);
     if (problems.length > 0) throw kubectlError(messages.invalid(key) + problems.join(","));
     if (data.has(key)) throw kubectlError(messages.repeated(key));
@@ -65,22 +65,24 @@ function dataOf(
   return unlessEmpty(Object.fromEntries(data));
 }
 
-async function readSources(session: Session): Promise<Record<"files" | "literals" | "variables", Entry[]>> {
+/** @param order decides which of several mistakes is reported */
+async function* readSources(session: Session, order: readonly (keyof typeof sourceFlags)[]): AsyncGenerator<Entry> {
   const { given } = session;
   if (given.text("fromEnvFile") && (given.text("fromFile") || given.text("fromLiteral"))) {
     throw kubectlError("from-env-file cannot be combined with from-file or from-literal");
   }
-  const read = async (flag: string) =>
-    (await Array.fromAsync(given.list(flag), (source) => fileEntries(session, source))).flat();
-  return {
-    files: await read("fromFile"),
-    literals: given.all("fromLiteral").map((source) => {
-      const [key, value] = splitPair(source);
-      if (key === "" || value === undefined) throw kubectlError(`invalid literal source ${source}, expected key=value`);
-      return [key, value];
-    }),
-    variables: (await read("fromEnvFile")).flatMap(([, text]) => variablesOf(text)),
-  };
+  for (const flag of order) {
+    for (const source of flag === "fromLiteral" ? given.all(flag) : given.list(flag)) {
+      const entries = flag === "fromLiteral" ? [literalEntry(source)] : await fileEntries(session, source);
+      yield* flag === "fromEnvFile" ? entries.flatMap(([, text]) => variablesOf(text)) : entries;
+    }
+  }
+}
+
+function literalEntry(source: string): Entry {
+  const [key, value] = splitPair(source);
+  if (key === "" || value === undefined) throw kubectlError(`invalid literal source ${source}, expected key=value`);
+  return [key, value];
 }
 
 async function fileEntries(session: Session, source: string): Promise<Entry[]> {

@@ -83,7 +83,7 @@ function portsOf({ given }: Session, { object }: Found): Json[] {
   return numbers.flatMap((port, at) => {
     const protocols = wanted
       ? [wanted]
-      : unlessEmpty([...new Set(known.filter((each) => each.port === port).map(({ protocol }) => protocol))]) ??
+      : unlessEmpty(known.filter((each) => each.port === port).map(({ protocol }) => protocol)) ??
         ["TCP"];
     return protocols.map((protocol) => ({
       name: protocols.length > 1

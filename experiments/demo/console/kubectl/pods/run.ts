@@ -5,6 +5,7 @@ import { needsInstalledVersion } from "../../types.ts";
 import { generated } from "../create/generator.ts";
 import { kubectlError } from "../errors.ts";
 import { formatOf } from "../output/printer.ts";
+import type { Found } from "../selection.ts";
 import type { KubectlCommand, Session } from "../session.ts";
 import { parseLabels, portNumber, splitPair, unlessEmpty } from "../values.ts";
 import { writeFlags, Writer } from "../writer.ts";
@@ -47,8 +48,9 @@ export const run: KubectlCommand = {
     const pod = await writer.create(
       generated(session, pods, name, { metadata: { labels: selector }, spec, status: {} }),
     );
-    const others = [];
-    if (given.isSet("expose")) {
+    const others: Found[] = [];
+    await session.attempt(async () => {
+      if (!given.isSet("expose")) return;
       const port = Number(given.text("port"));
       const service = await writer.create(generated(session, services, name, {
         metadata: { labels },
@@ -58,7 +60,7 @@ export const run: KubectlCommand = {
       others.push(service);
       writer.report(service, "created");
       if (formatOf(session).format === "yaml") session.print("---");
-    }
+    });
     if (attaches) await attachToNewPod(session, pod, others);
     else writer.report(pod, "created");
   },
