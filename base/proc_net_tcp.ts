@@ -5,6 +5,8 @@ import { formatIpv4 } from "./ip.ts";
 export interface TcpPeers {
   readonly servers: ReadonlySet<string>;
   readonly clients: ReadonlySet<string>;
+  /** The ports on which the namespace itself listens. */
+  readonly ports: ReadonlySet<number>;
 }
 
 const socketLine = /^ *\d+: [\dA-F]{8,32}:([\dA-F]{4}) ([\dA-F]{8,32}):[\dA-F]{4} ([\dA-F]{2}) /gm;
@@ -14,7 +16,11 @@ const states = { connecting: "02", listening: "0A" };
 
 /** Includes closed connections, which the side that closed first lists for another minute. */
 export function parseTcpPeers(tables: string): TcpPeers {
-  const sockets = [...tables.matchAll(socketLine)].map(([, port, peer = "", state]) => ({ port, peer, state }));
+  const sockets = [...tables.matchAll(socketLine)].map(([, port = "", peer = "", state]) => ({
+    port: parseInt(port, 16),
+    peer,
+    state,
+  }));
   const listeningPorts = new Set(sockets.filter(({ state }) => state === states.listening).map(({ port }) => port));
   const servers = new Set<string>();
   const clients = new Set<string>();
@@ -24,5 +30,5 @@ export function parseTcpPeers(tables: string): TcpPeers {
     // The kernel prints an address in the machine's byte order, which is little-endian wherever Deno runs.
     (listeningPorts.has(port) ? clients : servers).add(formatIpv4(parseInt(bytes.reverse().join(""), 16)));
   }
-  return { servers, clients };
+  return { servers, clients, ports: listeningPorts };
 }

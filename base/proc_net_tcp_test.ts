@@ -26,5 +26,9 @@ Deno.test("parseTcpPeers() reads IPv4 peers of dual-stack sockets, and leaves ou
     `   1: ${mapped}0201400A:1538 ${mapped}C802400A:9C40 06 0`,
     `   2: 0201400A:9C41 0303400A:1538 02 0`,
   ];
-  assert.deepEqual(parseTcpPeers(tables.join("\n")), { servers: new Set(), clients: new Set(["10.64.2.200"]) });
+  assert.deepEqual(parseTcpPeers(tables.join("\n")), {
+    servers: new Set(),
+    clients: new Set(["10.64.2.200"]),
+    ports: new Set([5432]),
+  });
 });

@@ -18,6 +18,7 @@ interface Workload {
   readonly connectsTo: readonly string[];
   /** The database to which it belongs. A monitor belongs to none, although it connects to one. */
   readonly database?: string;
+  readonly ports?: readonly number[];
 }
 
 interface Fault {
@@ -29,12 +30,17 @@ const databases = ["a", "b", "c"];
 
 function workloadsOf(draw: Draw, database: string, node: string): Workload[] {
   const image = draw.one("db", "store");
-  const own = { node, database, connectsTo: [database] };
+  const own = { node, database, connectsTo: [database], ports: [5432] };
   return [
     { ...own, name: database, image: `${image}:1`, connectsTo: [] },
     ...draw.some<Workload>(0, 2, [
       { ...own, name: `${database}-replica`, image: `${image}:${draw.one(1, 2)}` },
-      { name: `${database}-monitor`, image: "monitor:1", node: "worker-5", connectsTo: draw.some(1, 3, databases) },
+      {
+        name: `${database}-monitor`,
+        ...draw.one({ image: "monitor:1", ports: [5432] }, { image: `${image}:1`, ports: draw.some(0, 1, [9187]) }),
+        node: "worker-5",
+        connectsTo: draw.some(1, 3, databases),
+      },
     ]),
   ];
 }
@@ -64,7 +70,11 @@ function peersOf(
     const { items } = await client.list<Pod>(pods, { namespace: "default" });
     return new Map(items.map((pod) => {
       const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
-      const none = { servers: new Set<string>(), clients: new Set<string>() };
+      const none = {
+        servers: new Set<string>(),
+        clients: new Set<string>(),
+        ports: new Set(all.find(({ name }) => name === nameOf(pod))?.ports),
+      };
       return [pod.metadata?.uid ?? "", { ...none, [end]: new Set(peers.flatMap(({ status }) => status?.podIP ?? [])) }];
     }));
   };

@@ -2,6 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
+import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import type { PodTraffic } from "../file/types.ts";
 import { objectText } from "../input/objects.ts";
@@ -22,6 +23,8 @@ export class ClientDependencies {
   /** The clients, by the UIDs of their pods. */
   readonly #clients = new Map<string, PodTraffic>();
   readonly #applicationPods = new Set<string>();
+  /** The ports on which each pod has been seen to listen, by its UID. */
+  readonly #ports = new Map<string, ReadonlySet<number>>();
 
   constructor(subject: Pick<Subject, "podPeers">, view: ClusterView) {
     this.#subject = subject;
@@ -58,13 +61,17 @@ export class ClientDependencies {
       podsByServiceAddress.set(spec?.clusterIP, members);
     }
     const podsAt = (address: string) => podsByServiceAddress.get(address) ?? view.pods.byIndex("ip", address);
-    for (const [node, own] of Map.groupBy(pods, ({ spec }) => spec?.nodeName)) {
-      const peers = node === undefined ? undefined : await this.#subject.podPeers?.(node);
-      for (const pod of own) {
-        const { servers = [], clients = [] } = peers?.get(uidOf(pod)) ?? {};
-        for (const server of [...servers].flatMap(podsAt)) this.#connect(pod, server);
-        for (const client of [...clients].flatMap(podsAt)) this.#connect(client, pod);
+    const peers = new Map<string, TcpPeers>();
+    for (const node of new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))) {
+      for (const [uid, own] of await this.#subject.podPeers?.(node) ?? []) {
+        peers.set(uid, own);
+        this.#ports.set(uid, own.ports.union(this.#ports.get(uid) ?? new Set()));
       }
+    }
+    for (const pod of pods) {
+      const { servers = [], clients = [] } = peers.get(uidOf(pod)) ?? {};
+      for (const server of [...servers].flatMap(podsAt)) this.#connect(pod, server);
+      for (const client of [...clients].flatMap(podsAt)) this.#connect(client, pod);
     }
   }
 
@@ -109,14 +116,17 @@ export class ClientDependencies {
     return reached;
   }
 
-  /** A replica connects to its primary, as any application does, and differs from those by running the same image. */
   #connect(client: Readonly<Pod>, server: Readonly<Pod>): void {
     if (isDnsPod(server)) return;
     this.#addNeed(uidOf(client), uidOf(server));
-    // A client pod often has the image of its database, for the tools in it.
-    if (!isClientPod(client) && repositoryOf(client) === repositoryOf(server)) {
-      this.#addNeed(uidOf(server), uidOf(client));
-    }
+    if (this.#isReplica(client, server)) this.#addNeed(uidOf(server), uidOf(client));
+  }
+
+  /** Clients and backup jobs often have the database's image too, for the tools in it, but do not serve its port. */
+  #isReplica(pod: Readonly<Pod>, primary: Readonly<Pod>): boolean {
+    const portsOf = (each: Readonly<Pod>) => this.#ports.get(uidOf(each)) ?? new Set();
+    return !isClientPod(pod) && repositoryOf(pod) === repositoryOf(primary) &&
+      !portsOf(pod).isDisjointFrom(portsOf(primary));
   }
 
   #join([first = "", ...others]: readonly string[]): void {
