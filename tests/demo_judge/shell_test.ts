@@ -6,12 +6,27 @@ import { typeLines } from "../../experiments/demo/shell/testing.ts";
 import { programPath, skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { pick } from "../differential/controllers/stories/draw.ts";
 
-const words = ["a", "'b  c'", '"$x"', "$y", "你好", "é", "${z:-d}", "$((1+2))", "$?", "'a\\tb'", '"$1"', "k=v", "''"];
+const words = [
+  "a",
+  "B aa",
+  "'b  c'",
+  '"$x"',
+  "$y",
+  "你好",
+  "é",
+  "${z:-d}",
+  "$((1+2))",
+  "$?",
+  "'a\\tb'",
+  '"$1"',
+  "k=v",
+  "''",
+];
 // deno-fmt-ignore
 const filters = [
   "cat", "grep a", "grep -c .", "grep -v b", "wc -l", "wc -c", "head -n 1", "tail -1", "sort", "uniq", "tr a-z A-Z",
   "cut -d= -f2", "sed s/a/b/", "awk '{print $1}'", "base64", "base64 | base64 -d", "sh -c cat", "xargs echo",
-  "xargs -n1", "xargs -I{} echo x{}",
+  "sort -r", "sort -n", "sort | uniq -c", "base64 | base64 --decode", "xargs -n1", "xargs -I{} echo x{}",
   "while read -r l; do echo \"<$l>\"; done",
 ];
 const redirections = [">f", ">>f", ">/dev/null", "2>/dev/null", ">&2", ">/dev/null 2>&1", ">missing/f", "</dev/null"];
@@ -31,7 +46,16 @@ function command(random: Prng, depth: number): string {
       pick(random, ["true", "false", "nothing", "cat g", "ls", "ls none", "seq 2", "unset x", "sleep 0", "test -f g"]),
     () =>
       pick(random, ["mkdir d", "mkdir -p d/e", "touch d/a", "rm g", "cp f g", "mv g d/g", "cd d", "rm -rf d", "fn"]),
-    () => pick(random, ["exit 3", "exec echo e", '[ -n "$x" ]', "sh -ec 'false; echo no'", "cat <g", "${z:?}"]),
+    () =>
+      pick(random, [
+        "exit 3",
+        "[ a == a ]",
+        "exec echo e",
+        '[ -n "$x" ]',
+        "sh -ec 'false; echo no'",
+        "cat <g",
+        "${z:?}",
+      ]),
   ];
   const compound = [
     () => `${inner()}${pick(random, ["; ", " && ", " || "])}${inner()}`,

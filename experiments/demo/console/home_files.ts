@@ -18,7 +18,7 @@ export class HomeFiles {
     this.#edited = edited;
   }
 
-  /** Copies each side's changes to the other. @throws Error if the editor's files do not fit */
+  /** Copies each side's changes to the other. Only the terminal removes files. @throws Error if the editor's files do not fit */
   sync(): Promise<void> {
     return this.#lastSync = this.#lastSync.catch(() => {}).then(() => this.#sync());
   }

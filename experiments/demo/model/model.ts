@@ -122,7 +122,8 @@ export class ClusterModel implements Model, ContainerModel, ProgramModel {
 
   imageOf(reference: string): { readonly user?: string } | null {
     const image = findImage(reference);
-    return image === undefined ? {} : image && { user: "" };
+    // A real kubelet does not check the user of a built-in image either.
+    return image === undefined || reference.startsWith("sauropod.dev/") ? {} : image && { user: "" };
   }
 
   start(launch: ModelLaunch): void {

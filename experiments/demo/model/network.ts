@@ -154,8 +154,8 @@ export class Network {
       if (!isOwn && node === undefined) continue;
       const port = ports.find((each) => isTcp(each) && (isOwn ? each.port : each.nodePort) === to.port);
       if (port !== undefined) return this.#backendOf(client, { service, port, node }, random);
-      // No rule of the proxy matches, so the packets leave by the default route and are lost.
-      if (node === undefined) return failure("timeout", Infinity);
+      // A proxy in nftables mode rejects the other ports of a cluster IP. Packets to other addresses are lost.
+      if (node === undefined) return clusterIP === to.ip ? failure("refused", 1) : failure("timeout", Infinity);
     }
     for (const { spec, status } of node === undefined ? [] : this.#view.pods.list()) {
       if (spec?.nodeName !== node || status?.podIP === undefined || status.phase !== "Running") continue;

@@ -4,7 +4,7 @@ import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
 import { decodeBytes, shellFiles, withSystemErrorTexts } from "./files.ts";
-import { maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
+import { bytesPerCommand, maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
 import { notModelledCode, type Run } from "./programs.ts";
 import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
 import { builtIns, unsupportedSyntax } from "./support.ts";
@@ -99,7 +99,11 @@ export class Interpreter {
       (args: string[], context: CommandContext) => Promise<ExecResult>
     >();
     for (const name of utilities) {
-      commands.set(name, (args, context) => runUtility({ ...process, name, args }, options.dialect, context));
+      commands.set(name, async (args, context) => {
+        const result = await runUtility({ ...process, name, args }, options.dialect, context);
+        this.#countCommands(result.stdout.length / bytesPerCommand);
+        return result;
+      });
     }
     // The text of `eval` and `source` is not rewritten, so it calls programs by their names.
     for (const name of programNames) commands.set(name, (args, context) => this.#spawn([name, ...args], context));
@@ -140,7 +144,7 @@ export class Interpreter {
         // The variables that `read` sets hold bytes.
         execute: (args, context) => execute(args.map((each) => each.replace(/[\x80-\xff]+/g, decodeBytes)), context),
       })),
-      coverage: { hit: (feature) => feature.startsWith("bash:cmd:") && this.#countCommand() },
+      coverage: { hit: (feature) => feature.startsWith("bash:cmd:") && this.#countCommands(1) },
       executionLimits,
       // This option would replace the globals of the whole simulator while a script runs.
       defenseInDepth: false,
@@ -187,7 +191,11 @@ export class Interpreter {
 
   /** For a failed `cd` or a missing variable, bash's exit code is 1, and that of the other shells is mostly 2. */
   #noteError(text: string): void {
-    if (this.#options.dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
+    const [, unknown] = /^bash: (.*): command not (?:found|available)/m.exec(text) ?? [];
+    if (unknown !== undefined && !this.#process.host.lacks(unknown)) {
+      this.#process.notModelled(`the command ${unknown}`);
+    } else if (/^bash: .*division by/m.test(text)) this.#giveUp("the rest of a script after a division by zero");
+    else if (this.#options.dialect !== "bash" && /^bash: (?!syntax error|.*unexpected EOF)/m.test(text)) {
       this.#process.notModelled("the exact exit code of sh for an error of its own", { keepsOutcome: true });
     }
   }
@@ -230,10 +238,10 @@ export class Interpreter {
     this.#stop.abort();
   }
 
-  #countCommand(): void {
+  #countCommands(count: number): void {
     const { usage } = this.#options;
     const second = Math.floor(this.#process.host.platform.clock.monotonic() / 1_000);
-    usage.commandsInSecond = second === usage.second ? usage.commandsInSecond + 1 : 1;
+    usage.commandsInSecond = count + (second === usage.second ? usage.commandsInSecond : 0);
     usage.second = second;
     if (usage.commandsInSecond > maxCommandsPerSecond) {
       this.#giveUp(

@@ -15,6 +15,8 @@ export function refuse(process: Process, what = `the command ${[process.name, ..
 const unitMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 /** Timer delays are limited to 31 bits, which is longer than any run. */
 const longestMs = 2 ** 31 - 1;
+/** A loop with shorter pauses would keep the page busy. */
+const shortestMs = 20;
 
 function durationMs(text: string): number {
   if (/^inf(inity)?$/i.test(text)) return Infinity;
@@ -30,7 +32,8 @@ async function sleep(process: Process): Promise<number> {
     process.stderr(`sleep: invalid ${host.sh === "ash" ? "number" : "time interval"} '${invalid}'\n`);
     return 1;
   }
-  await host.platform.timers.sleep(Math.min(longestMs, args.reduce((sum, each) => sum + durationMs(each), 0)), signal);
+  const totalMs = args.reduce((sum, each) => sum + durationMs(each), 0);
+  await host.platform.timers.sleep(Math.min(longestMs, Math.max(shortestMs, totalMs)), signal);
   return 0;
 }
 

@@ -14,6 +14,7 @@ import {
   type Statement,
   statementOf,
   statementsIn,
+  substitutedStatements,
   wordOf,
 } from "./syntax.ts";
 
@@ -78,6 +79,9 @@ export class Rewriter {
         const outputs = command.redirections.reduce(redirected, given);
         this.#outputs.set(command, outputs);
         for (const inner of statementsIn(command)) this.#route(inner, outputs);
+        // The errors of a substitution would otherwise be held until the script ends.
+        const substituted = command.type === "SimpleCommand" ? substitutedStatements(command) : [];
+        for (const inner of substituted) this.#route(inner, { 1: undefined, 2: given[2] });
         // A redirection would change the exit code of a bare assignment.
         if (command.type !== "SimpleCommand" || command.name !== null) {
           command.redirections.unshift(...appending(given));

@@ -32,6 +32,13 @@ Deno.test("what the shell lacks is reported, even where errors are discarded", a
   const lines = [
     ...["while :; do :; done", "f() { f & f & }; f; sleep 1", "echo 'sh a' >a; sh a", "f() { f; }; f"],
     ...["trap : TERM", "curl example.org", "ls -Z", "time ls", "echo $$", "a=(1)"],
+    ...[
+      "while :; do seq 200000 >/dev/null; done",
+      "date -d 2024-01-01",
+      "echo {1..20000}",
+      "echo $((1<<32))",
+      "eval curl",
+    ],
   ];
   for (const line of lines) {
     const { code, notModelled } = await typeLines([`{ ${line}; } 2>/dev/null`]);

@@ -47,6 +47,8 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
         return "a variable that is set before a command and used in its arguments";
       }
       if (dialect === "dash" && ["source", "let"].includes(name)) return `${name} in Debian's sh`;
+      const hasDoubleEquals = ["[", "test"].includes(name) && node.args.some((each) => literalOf(each) === "==");
+      if (dialect === "dash" && hasDoubleEquals) return "== in a test of Debian's sh";
       return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;
     }
     case "Redirection":
@@ -54,11 +56,20 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
       return dialect !== "bash" && node.operator === "<<<" ? "<<< in sh" : undefined;
     case "ConditionalCommand":
       return dialect === "dash" ? "[[ in Debian's sh" : undefined;
+    case "ArithmeticExpansion":
+      // The library shifts numbers of 32 bits.
+      return /"operator":"(<<|>>)/.test(JSON.stringify(node)) ? "a shift in the shell's arithmetic" : undefined;
     case "BraceExpansion":
+      if (dialect !== "bash") return "a list in braces, such as {1..3}, in sh";
+      return node.items.some((each) =>
+          each.type === "Range" && Math.abs(Number(each.end) - Number(each.start)) >= 10_000
+        )
+        ? "a range of more than 10000 numbers"
+        : undefined;
     case "CStyleFor":
     case "ArithmeticCommand":
     case "ProcessSubstitution":
-      return dialect === "bash" ? undefined : "bash's own syntax, such as {1..3} or ((i++)), in sh";
+      return dialect === "bash" ? undefined : "bash's own syntax, such as ((i++)), in sh";
     default:
       return undefined;
   }

@@ -24,7 +24,7 @@ export function nodesOf(tree: unknown, found: SyntaxNode[] = []): SyntaxNode[] {
 export function literalOf(word: Redirection["target"] | null | undefined): string | undefined {
   if (word?.type !== "Word") return undefined;
   const texts = word.parts.flatMap((part) => part.type === "DoubleQuoted" ? part.parts : [part])
-    .map((part) => "value" in part ? part.value : undefined);
+    .map((part) => "value" in part ? part.value : part.type === "Glob" && part.pattern === "[" ? "[" : undefined);
   return texts.includes(undefined) ? undefined : texts.join("");
 }
 
@@ -66,4 +66,11 @@ export function endsAtFirstFailure(script: Script): boolean {
   const [only, ...others] = nodesOf(script).filter((node) => node.type === "Statement");
   return only !== undefined && others.length === 0 && only.operators.every((each) => each === "&&") &&
     only.pipelines.every(({ commands, negated }) => commands.length === 1 && !negated);
+}
+
+/** Returns the statements of the outermost `$(...)` in a command's assignments and arguments. */
+export function substitutedStatements({ assignments, args }: SimpleCommand): Statement[] {
+  return [...assignments.flatMap(({ value }) => value ?? []), ...args].flatMap(({ parts }) => parts)
+    .flatMap((part) => part.type === "DoubleQuoted" ? part.parts : [part])
+    .flatMap((part) => part.type === "CommandSubstitution" ? part.body.statements : []);
 }

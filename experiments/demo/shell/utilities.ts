@@ -18,15 +18,44 @@ export async function runUtility(
   context: ResolvedCommandContext,
 ): Promise<ExecResult> {
   const { name, args, host } = process;
+  const flags = args.filter((each) => /^-./.test(each));
+  // BusyBox has few long options, and a date without a zone would be read in that of the visitor's machine.
+  const hasLongOption = host.sh === "ash" && !["echo", "printf"].includes(name) &&
+    flags.some((each) => /^--./.test(each));
+  const readsDate = name === "date" && flags.some((each) => /^(-\w*[dr]|--[dr])/.test(each)) ||
+    name === "printf" && /%\(/.test(args.join());
+  const isDecoding = name === "base64" && flags.some((each) => /^--?d/.test(each));
+  const lacksPadding = isDecoding && String(context.stdin).replace(/\s/g, "").length % 4 !== 0;
+  const hasSortKey = name === "sort" && flags.some((each) => !/^-[nru]+$/.test(each));
+  if (hasLongOption || readsDate || lacksPadding || hasSortKey) return silent(refuse(process));
   const result = await must(context.origCommand, "just-bash has the utility")(argumentsFor(process, dialect, context));
   // The real cut prints a line without the delimiter whole.
   const hasLostLine = name === "cut" && /(^|\n)\n/.test(result.stdout);
   if (hasLostLine || unsupportedUse.test(result.stderr)) return silent(refuse(process));
-  if (name === "ls" && args.some((each) => /^-\w*l/.test(each))) {
+  if (name === "ls" && flags.some((each) => /^-\w*l/.test(each))) {
     process.stderr("ls: the owners, modes, sizes and times of files are not modelled\n");
   }
-  const exitCode = name === "ls" && host.sh === "ash" ? Math.min(1, result.exitCode) : result.exitCode;
-  return { ...result, exitCode, stderr: withSystemErrorTexts(result.stderr) };
+  return {
+    ...result,
+    exitCode: name === "ls" && host.sh === "ash" ? Math.min(1, result.exitCode) : result.exitCode,
+    stdout: correctedOutput(name, flags.join(), result.stdout),
+    stderr: correctedErrors(withSystemErrorTexts(result.stderr), host.sh === "ash"),
+  };
+}
+
+function correctedOutput(name: string, flags: string, text: string): string {
+  if (name === "uniq" && /-c/.test(flags)) return text.replace(/^ *(\d+)/gm, (_, count: string) => count.padStart(7));
+  if (name !== "sort") return text;
+  // The library sorts by the visitor's language, and a container by bytes.
+  const keyOf = (line: string) => flags.includes("n") && parseFloat(line) || 0;
+  const lines = text.split("\n").slice(0, -1).toSorted().toSorted((a, b) => keyOf(a) - keyOf(b));
+  return (flags.includes("r") ? lines.toReversed() : lines).map((line) => `${line}\n`).join("");
+}
+
+function correctedErrors(text: string, isBusyBox: boolean): string {
+  if (!isBusyBox) return text.replace(/^ls: (.*)(?=: No such)/gm, "ls: cannot access '$1'");
+  return text.replace(/^(cat|tail): (.*)(?=: (No such|Permission))/gm, "$1: can't open '$2'")
+    .replace(/^touch: cannot touch '(.*)'/gm, "touch: $1").replaceAll(": cannot ", ": can't ");
 }
 
 function argumentsFor({ name, args }: Process, dialect: Dialect, { env }: ResolvedCommandContext): string[] {
