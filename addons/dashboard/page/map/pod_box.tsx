@@ -44,8 +44,7 @@ export function PodBox({ pod, isLost, hasLink, plane }: PodBoxProps) {
     children: (
       <>
         <b>
-          {tour && <small class="kind">{"Pod "}</small>}
-          <bdi>{labelOf(pod)}</bdi> <small>{revision}</small>
+          {tour && <small class="kind">Pod</small>} <bdi>{labelOf(pod)}</bdi> <small>{revision}</small>
         </b>
         {tour?.picture === "resources" && <em>{t("{0} cores", `${cpuMillis / 1_000}`)}</em>}
         <span>{words}</span>
