@@ -33,7 +33,7 @@ export function comparableResult(line: string, { code, stdout, stderr }: Result,
 }
 
 function sortedLines(text: string): string {
-  return text.trimEnd().split("\n").sort().join("\n");
+  return text.split("\n").filter(Boolean).sort().join("\n");
 }
 
 function withoutAdvice(stderr: string): string {

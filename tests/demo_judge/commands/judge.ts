@@ -155,13 +155,14 @@ export class CommandJudge implements Disposable {
     this.counts.lines++;
     if (real.code === 0) this.counts.successful++;
     if (expected === actual) return;
-    const isRefused = /not modelled|is not available in this console/.test(ours.stderr);
+    // The console checks the output format first, whereas kubectl may report another mistake of the same line.
+    const isRefused = /not modelled|unable to match a printer|is not available in this console/.test(ours.stderr);
     if (isRefused && real.code !== 0 && ours.code === real.code) this.counts.refused++;
     else this.#note(line, expected, actual);
   }
 
   #note(what: string, real: string, ours: string): void {
-    this.differences.push(`# ${what}\n${unifiedDiff(real.split(/^/m), ours.split(/^/m))}`);
+    this.differences.push(`# ${what}\n${unifiedDiff(real.split("\n"), ours.split("\n"))}`);
   }
 
   async #writeFiles(texts: ReadonlyMap<string, string>): Promise<void> {

@@ -54,7 +54,9 @@ async function changeMetadata(session: Session, noun: Noun): Promise<void> {
         for (const key of removed) if (!before.has(key)) session.print(`label "${key}" not found.`);
       }
       const edited = await writer.edit(found, ({ metadata = {} }) => {
-        if (before.size + after.length > 0) metadata[field] = Object.fromEntries(after);
+        if (before.size + after.length > 0 || noun === "annotation" && writer.dryRun === "client") {
+          metadata[field] = Object.fromEntries(after);
+        }
       });
       const isShorter = JSON.stringify(after).length < JSON.stringify([...before]).length;
       const outcome = edited === null
