@@ -4,7 +4,7 @@
  */
 
 /** `.ci/install` does not install these, so their tests are skipped in CI too. */
-const optional: readonly string[] = ["pwsh", "csi-snapshotter"];
+const optional: readonly string[] = ["pwsh", "csi-snapshotter", "redis-server"];
 
 /**
  * These programs are hidden from a test that does not declare them. The list has those that `.ci/install` installs or that

@@ -48,6 +48,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:browsers": { args: ["none"], prints: /There is no job "none".*survey/s, exitCodes: [2] },
   "soak:released": { args: ["up --all-in-one"], prints: passed, needsRoot: true },
   "soak:demo": { args: ["4"], prints: /^1 passed, 0 failed$/m },
+  // The shortest run of this task takes two minutes.
+  "soak:demo-workloads": onlyLoaded,
   "soak:month": { args: ["1", "1"], prints: /"days":1\b/ },
   "soak:scheduler": { args: ["--filter", "floating-point shortcuts"], env: { SCHEDULER_SEEDS: "1" }, prints: passed },
   // CI runs the first seeds of this task's file with `test:long`.
