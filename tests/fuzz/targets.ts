@@ -71,6 +71,8 @@ import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompEr
 import { readDumpText } from "../../experiments/engine/input/dumps/cluster_info.ts";
 import { compileTemplate } from "../../experiments/bench/input/perf/go_template.ts";
 import { Arguments } from "../../experiments/demo/console/arguments.ts";
+import { compileGoTemplate } from "../../experiments/demo/console/kubectl/output/go_template.ts";
+import { compileJsonPath } from "../../experiments/demo/console/kubectl/output/json_path.ts";
 import { CommandError } from "../../experiments/demo/console/types.ts";
 import { preStopLength } from "../../kubelet/portable.ts";
 import { ClientHistory } from "../../experiments/engine/driver/client_lines.ts";
@@ -109,6 +111,8 @@ import { bytesLike, jsonValue, planted, textOf } from "./input.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { nearestVersion, parseFeatureGates } from "../../cluster/options/mod.ts";
 import { ValueError } from "../../base/values/mod.ts";
+import { NginxError, parseNginx } from "../../experiments/demo/model/programs/nginx_config.ts";
+import { nginxFiles } from "../../experiments/demo/model/programs/nginx_files.ts";
 
 /** One parser that reads what strangers, or a damaged disk, may send. */
 export interface Target {
@@ -511,6 +515,35 @@ const texts: readonly Target[] = [
     (input) => void compileTemplate(input)(new Map([["Index", 1]])),
     [ValueError],
   ),
+  target(
+    "kubectl's Go template",
+    textOf([
+      "{{",
+      "}}",
+      "{{range .a}}",
+      "{{if .b}}",
+      "{{else}}",
+      "{{end}}",
+      ".a",
+      "$",
+      "(",
+      ")",
+      "|",
+      " ",
+      "index ",
+      "printf ",
+      '"%s"',
+      "0",
+    ]),
+    (input) => void compileGoTemplate(input)({ a: [{ b: 1 }, null] }),
+    [CommandError],
+  ),
+  target(
+    "kubectl's JSONPath",
+    textOf(["{", "}", "{range .a[*]}", "{end}", ".a", "..b", "[", "]", "0", ":", "?(@.b==1)", '"', "\\"]),
+    (input) => void compileJsonPath(input)({ a: [{ b: 1 }, null] }),
+    [CommandError],
+  ),
   target("a line of a client pod", textOf(["ok ", "fail ", "unknown ", "has ", "1", ".", "ms", " ", "\t"]), (text) => {
     const history = new ClientHistory();
     history.add({ atMs: 0, text });
@@ -605,6 +638,12 @@ const texts: readonly Target[] = [
     const written = readPem(fromUtf8(input)).map(writePem).join("");
     equal(readPem(written).map(writePem).join(""), written);
   }, []),
+  target(
+    "nginx.conf",
+    bytesLike(Object.values(nginxFiles).map((text) => utf8(text))),
+    (input) => void parseNginx(fromUtf8(input), ""),
+    [NginxError],
+  ),
   target("Corefile", bytesLike([utf8(defaultCorefile)]), (input) => void settingsFromCorefile(fromUtf8(input)), [
     CorefileError,
   ]),
