@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { prng } from "./prng.ts";
-import { parseTcpPeers } from "./proc_net_tcp.ts";
+import { parseTcpPeers, type TcpPeer } from "./proc_net_tcp.ts";
 
 Deno.test({
   name: "parseTcpPeers() finds both ends of connections in the kernel's own table",
@@ -13,7 +13,9 @@ Deno.test({
       using connection = await Deno.connect({ hostname, port: listener.addr.port });
       using _accepted = await listener.accept();
       const { servers, clients } = parseTcpPeers(await Deno.readTextFile("/proc/self/net/tcp"));
-      assert.ok(servers.has(hostname) && clients.has(connection.localAddr.hostname), hostname);
+      const isAt = (wanted: string) => ({ address, port }: TcpPeer) =>
+        address === wanted && port === listener.addr.port;
+      assert.ok(servers.some(isAt(hostname)) && clients.some(isAt(connection.localAddr.hostname)), hostname);
     }
   },
 });
@@ -27,8 +29,8 @@ Deno.test("parseTcpPeers() reads IPv4 peers of dual-stack sockets, and leaves ou
     `   2: 0201400A:9C41 0303400A:1538 02 0`,
   ];
   assert.deepEqual(parseTcpPeers(tables.join("\n")), {
-    servers: new Set(),
-    clients: new Set(["10.64.2.200"]),
+    servers: [],
+    clients: [{ address: "10.64.2.200", port: 5432 }],
     ports: new Set([5432]),
   });
 });

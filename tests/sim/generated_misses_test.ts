@@ -30,14 +30,14 @@ const databases = ["a", "b", "c"];
 
 function workloadsOf(draw: Draw, database: string, node: string): Workload[] {
   const image = draw.one("db", "store");
-  const own = { node, database, connectsTo: [database], ports: [5432] };
+  const own = { node, database, connectsTo: [database], ports: [5432, 9187] };
   return [
     { ...own, name: database, image: `${image}:1`, connectsTo: [] },
     ...draw.some<Workload>(0, 2, [
       { ...own, name: `${database}-replica`, image: `${image}:${draw.one(1, 2)}` },
       {
         name: `${database}-monitor`,
-        ...draw.one({ image: "monitor:1", ports: [5432] }, { image: `${image}:1`, ports: draw.some(0, 1, [9187]) }),
+        ...draw.one({ image: "monitor:1", ports: [5432] }, { image: `${image}:1`, ports: [9187] }),
         node: "worker-5",
         connectsTo: draw.some(1, 3, databases),
       },
@@ -71,11 +71,14 @@ function peersOf(
     return new Map(items.map((pod) => {
       const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
       const none = {
-        servers: new Set<string>(),
-        clients: new Set<string>(),
+        servers: [],
+        clients: [],
         ports: new Set(all.find(({ name }) => name === nameOf(pod))?.ports),
       };
-      return [pod.metadata?.uid ?? "", { ...none, [end]: new Set(peers.flatMap(({ status }) => status?.podIP ?? [])) }];
+      return [pod.metadata?.uid ?? "", {
+        ...none,
+        [end]: peers.map(({ status }) => ({ address: status?.podIP ?? "", port: 5432 })),
+      }];
     }));
   };
 }

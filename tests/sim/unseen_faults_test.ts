@@ -30,8 +30,11 @@ function peersIn({ client }: Subject, end: "servers" | "clients"): NonNullable<S
     const { items } = await client.list<Pod>(pods, { namespace: "default" });
     return new Map(items.map((pod) => {
       const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
-      const none = { servers: new Set<string>(), clients: new Set<string>(), ports: new Set([5432]) };
-      return [pod.metadata?.uid ?? "", { ...none, [end]: new Set(peers.map(({ status }) => status?.podIP)) }];
+      const none = { servers: [], clients: [], ports: new Set([5432]) };
+      return [pod.metadata?.uid ?? "", {
+        ...none,
+        [end]: peers.map(({ status }) => ({ address: status?.podIP ?? "", port: 5432 })),
+      }];
     }));
   };
 }

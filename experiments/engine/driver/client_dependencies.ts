@@ -1,5 +1,5 @@
 /** Finds the pods that a run's client pods depend on, so that a fault of some other application is no pass. */
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Pod, ServicePort } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
@@ -55,10 +55,12 @@ export class ClientDependencies {
       for (const pod of database ? view.podsOf(database) : []) this.#addNeed(client, uidOf(pod));
     }
     const podsByServiceAddress = new Map<string | undefined, readonly Readonly<Pod>[]>();
+    const servicePorts = new Map<string | undefined, readonly ServicePort[] | undefined>();
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
       this.#join([uid, ...members.map(uidOf)]);
       podsByServiceAddress.set(spec?.clusterIP, members);
+      servicePorts.set(spec?.clusterIP, spec?.ports);
     }
     const podsAt = (address: string) => podsByServiceAddress.get(address) ?? view.pods.byIndex("ip", address);
     const peers = new Map<string, TcpPeers>();
@@ -70,8 +72,12 @@ export class ClientDependencies {
     }
     for (const pod of pods) {
       const { servers = [], clients = [] } = peers.get(uidOf(pod)) ?? {};
-      for (const server of [...servers].flatMap(podsAt)) this.#connect(pod, server);
-      for (const client of [...clients].flatMap(podsAt)) this.#connect(client, pod);
+      for (const { address, port } of servers) {
+        for (const server of podsAt(address)) {
+          this.#connect(pod, server, targetPortOf(servicePorts.get(address), port, server));
+        }
+      }
+      for (const { address, port } of clients) for (const client of podsAt(address)) this.#connect(client, pod, port);
     }
   }
 
@@ -116,17 +122,16 @@ export class ClientDependencies {
     return reached;
   }
 
-  #connect(client: Readonly<Pod>, server: Readonly<Pod>): void {
+  #connect(client: Readonly<Pod>, server: Readonly<Pod>, port: number): void {
     if (isDnsPod(server)) return;
     this.#addNeed(uidOf(client), uidOf(server));
-    if (this.#isReplica(client, server)) this.#addNeed(uidOf(server), uidOf(client));
+    if (this.#isReplica(client, server, port)) this.#addNeed(uidOf(server), uidOf(client));
   }
 
-  /** Clients and backup jobs often have the database's image too, for the tools in it, but do not serve its port. */
-  #isReplica(pod: Readonly<Pod>, primary: Readonly<Pod>): boolean {
-    const portsOf = (each: Readonly<Pod>) => this.#ports.get(uidOf(each)) ?? new Set();
+  /** Clients and backup jobs often have the database's image too, for the tools in it, but do not serve the port that they call. */
+  #isReplica(pod: Readonly<Pod>, primary: Readonly<Pod>, port: number): boolean {
     return !isClientPod(pod) && repositoryOf(pod) === repositoryOf(primary) &&
-      !portsOf(pod).isDisjointFrom(portsOf(primary));
+      this.#ports.get(uidOf(pod))?.has(port) === true;
   }
 
   #join([first = "", ...others]: readonly string[]): void {
@@ -148,6 +153,14 @@ function hitInVain(sides: readonly HitSide[], uids: ReadonlySet<string>): Readon
     !(hasComponents && sides.length > 1) && !objects.some(matters)
   );
   return sides.length - missed.length >= Math.min(2, sides.length) ? [] : missed.flatMap(({ objects }) => objects);
+}
+
+/** Returns the port at which a connection arrives in a pod. @param ports those of the Service that it passes, if any */
+function targetPortOf(ports: readonly ServicePort[] | undefined, port: number, { spec }: Readonly<Pod>): number {
+  const target = ports?.find((each) => each.port === port)?.targetPort ?? port;
+  if (typeof target === "number") return target;
+  return spec?.containers.flatMap((each) => each.ports ?? []).find(({ name }) => name === target)?.containerPort ??
+    port;
 }
 
 function uidOf({ metadata }: Readonly<KubeObject>): string {
