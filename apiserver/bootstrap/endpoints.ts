@@ -1,7 +1,7 @@
 import { renewalDelayMs } from "../../base/aligned_delay.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../base/bytes.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { endpoints, endpointSlices, type ResourceInfo } from "../../api/resources.ts";
+import { endpoints, endpointSlices, type ResourceInfo, services } from "../../api/resources.ts";
 import { ApiError } from "../../api/status.ts";
 import type { Timer } from "../../platform/mod.ts";
 import { type LeaseId, StoreError } from "../../store/types.ts";
@@ -15,6 +15,7 @@ import { loopbackUser } from "../authn/user.ts";
 import { parseCached } from "../watchcache/cached.ts";
 import type { StoreFeed } from "../watchcache/feed.ts";
 import type { WriteDeps } from "../registry/writing.ts";
+import { createKubernetesService } from "./objects.ts";
 
 type Deps = WriteDeps & {
   readonly config: ServerConfig;
@@ -68,6 +69,7 @@ export class EndpointReconciler {
     try {
       await this.#renew();
       if (!this.#isPublished()) await this.#publish();
+      if (this.#lacksService()) await createKubernetesService(this.#registry);
     } catch (error) {
       this.#registry.log.warn("Cannot reconcile the kubernetes endpoints", { error: String(error) });
       // An apiserver that nobody probes learns of a lost quorum only here.
@@ -76,6 +78,12 @@ export class EndpointReconciler {
     if (this.#stopped) return;
     const { clock, timers } = this.#registry;
     this.#timer = timers.schedule(renewalDelayMs(clock.now(), this.#periodMs), () => void this.#reconcile());
+  }
+
+  /** `kubectl delete services --all` deletes this Service too, and upstream then creates it again. */
+  #lacksService(): boolean {
+    const registry = this.#registry;
+    return registry.feed.synced && registry.strategy(services).cache.get("default", "kubernetes") === undefined;
   }
 
   async #renew(): Promise<void> {

@@ -24,12 +24,16 @@ export async function createBootstrapObjects(registry: Deps): Promise<void> {
   await Promise.all([
     createIfMissing(registry, configMaps, "kube-system", tracking),
     createIfMissing(registry, serviceCidrs, "", range),
-    createIfMissing(registry, services, "default", kubernetesService(registry)),
+    createKubernetesService(registry),
   ]);
 }
 
 export async function createNamespace(registry: Deps, name: string): Promise<void> {
   await createIfMissing(registry, namespaces, "", { apiVersion: "v1", kind: "Namespace", metadata: { name } });
+}
+
+export async function createKubernetesService(registry: Deps): Promise<void> {
+  await createIfMissing(registry, services, "default", kubernetesService(registry));
 }
 
 /** Builds the selectorless `kubernetes` Service, which has the first address of the service CIDR. */

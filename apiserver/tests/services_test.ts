@@ -170,6 +170,13 @@ Deno.test("an idle apiserver does not read the store for the kubernetes Endpoint
   }
 });
 
+Deno.test("the Service kubernetes comes back after it was deleted", async () => {
+  await using server = await start();
+  assert.equal((await server.delete(`${services}/kubernetes`)).code, 200);
+  await server.time.advance(10_000);
+  assert.equal((await server.get(`${services}/kubernetes`)).body.spec?.clusterIP, "10.96.0.1");
+});
+
 Deno.test("the system namespaces exist after start-up, and a restart creates nothing new", async () => {
   await using one = await start();
   const before = await one.get("/api/v1/namespaces");
