@@ -74,6 +74,9 @@ export class SavedWork {
   }
 
   saveRun(script: Script): void {
+    const saved = decodeLink(this.#get(this.#keyOf("run", script)) ?? "")?.script.actions ?? [];
+    // A reader who goes back and acts there leaves the later actions behind.
+    if (!saved.every((action, i) => contentOf(action) === contentOf(script.actions[i]))) this.branch(script);
     this.#replace(this.#keyOf("run", script), encodeLink({ script, atMs: script.actions.at(-1)?.atMs ?? 0 }));
   }
 
@@ -187,4 +190,9 @@ function withShortPauses({ script, atMs }: Moment): Moment {
   }
   const actions = script.actions.map((each) => ({ ...each, atMs: shorten(each.atMs) }));
   return { script: { ...script, actions }, atMs: shorten(atMs) };
+}
+
+/** A replay may change the time of an action, and the order of its fields. */
+function contentOf(action: Script["actions"][number] | undefined): string {
+  return JSON.stringify(action ?? null, ["kind", "line", "name", "text"]);
 }

@@ -74,3 +74,12 @@ Deno.test("a resumed run leaves out the hours in which its page was idle, and sa
   const script = runOf("true", [1_000, maxPauseMs + 1_000, maxPauseMs + 1_500]);
   assert.deepEqual([work.resume(lesson), [...notices]], [{ script, atMs: 2 * maxPauseMs + 1_500 }, ["shortened"]]);
 });
+
+Deno.test("the actions that a reader leaves behind by going back stay in the download", () => {
+  const { work, notices } = openPage(new Map());
+  work.saveRun(runOf("echo first"));
+  work.saveRun(runOf("echo first", [500, 2_000]));
+  assert.equal(notices.size, 0);
+  work.saveRun(runOf("echo second"));
+  assert.deepEqual([[...notices], work.text().includes("echo first")], [["replaced"], true]);
+});

@@ -52,3 +52,8 @@ export function pictureOf(step: TourStep | undefined): Picture {
   if (targets.some((each) => /^(leader|follower|store)/.test(each))) return "raft";
   return targets.some((each) => each.startsWith("zone")) ? "zones" : "cluster";
 }
+
+/** The course without a lesson is an empty cluster, on which other people's tutorials can be followed. */
+export function hasApplication(plan: SitePlan, script: Script): boolean {
+  return stepOf(plan, script)?.lesson?.hasApplication ?? !script.isCourse;
+}

@@ -1,5 +1,5 @@
 /** Assembles the static site of a demo, and writes it to a directory. */
-import { resolve, sep } from "node:path";
+import { dirname, resolve } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { PageFiles } from "../../addons/dashboard/mod.ts";
 import { stringifyWithBigints } from "../../api/codec/json.ts";
@@ -26,10 +26,18 @@ const publishMark = "# sauropod: publish";
 export async function readSitePlan(options: PlanOptions, onNote: (line: string) => void): Promise<SitePlan> {
   const plan = await readPlan(options, "virtual time", onNote);
   if (options.tour !== undefined) await requirePlayable(plan, onNote);
+  const titles = plan.steps.flatMap(({ title, lesson }) => lesson ? [title.en] : []);
+  const repeated = titles.find((title, i) => titles.indexOf(title) !== i);
+  if (repeated !== undefined) {
+    throw usageError(`Two lessons have the title "${repeated}", by which a reader's progress is saved`);
+  }
   // The texts and the tasks of the course count on three nodes.
   const isBuiltIn = options.tour === undefined && options.file === undefined && options.workers === 3;
   const course = isBuiltIn ? await readTour(programFile("examples/demo/course")) : [];
-  const texts = await publicTextsOf({ ...plan, steps: [...plan.steps, ...course] }, onNote);
+  const texts = new Map([
+    ...await publicTextsOf(plan, onNote),
+    ...await publicTextsOf({ ...plan, steps: course }, () => {}),
+  ]);
   const cluster = await plainCluster({ controlPlanes: 3, workers: 6, zones: 3, timers: "upstream" });
   return { ...sitePlanOf({ ...plan, course }, (path) => texts.get(path)), survey: { cluster, version: ownVersion() } };
 }
@@ -39,7 +47,7 @@ async function publicTextsOf(
   { objects, steps }: DemoPlan,
   onNote: (line: string) => void,
 ): Promise<Map<string, string>> {
-  const examples = resolve(programFile("examples/demo")) + sep;
+  const examples = resolve(programFile("examples/demo"));
   const ofLessons = steps.flatMap(({ objects, lesson }) => lesson ? [...objects, ...lesson.offered] : []);
   const applied = steps.flatMap((each) => each.steps).flatMap((each) => each.kind === "apply" ? each.objects : []);
   const all = [...objects, ...steps.flatMap((each) => each.objects), ...applied, ...ofLessons];
@@ -48,7 +56,7 @@ async function publicTextsOf(
     // The objects of a pipe, a chart or a kustomization have no file of their own.
     const text = await Deno.stat(path).then(({ isFile }) => isFile, () => false) ? await readUserFile(path) : "";
     const [firstLine = ""] = text.split("\n", 1);
-    if (path.startsWith(examples)) texts.set(path, text);
+    if (dirname(path) === examples) texts.set(path, text);
     else if (firstLine.trim() === publishMark) {
       texts.set(path, text.slice(firstLine.length + 1));
       onNote(`${path} is published as it is, with all its values and comments`);

@@ -85,7 +85,9 @@ await page.close();
 const sheet = await browser.newPage({ viewport: { width: 2_000, height: 400 } });
 for (const { name, columns, rows, shots } of screens) {
   for (let number = 1; shots.length > 0; number++) {
-    const images = shots.splice(0, columns * rows).map((each) => `<img width="100%" src="data:image/png;base64,${each}">`);
+    const images = shots.splice(0, columns * rows).map((each) =>
+      `<img width="100%" src="data:image/png;base64,${each}">`
+    );
     const style = `display: grid; grid-template-columns: repeat(${columns}, 1fr); gap: 8px; background: #333`;
     await sheet.setContent(`<body style="${style}">${images.join("")}`);
     await sheet.screenshot({ path: `${directory}/${language}-${name}-${number}.png`, fullPage: true });

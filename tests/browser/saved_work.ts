@@ -37,7 +37,9 @@ await student.append("kind: Deployment", " # first");
 await page.getByLabel("File").selectOption("mine.yaml");
 await editor.fill("# never applied");
 await student.click("Close");
-await type(`cat > note.yaml <<'END'\n# ${markup}\nEND\nsed -i 's/first/second/; s/8000/8080/' shop.yaml\nkubectl apply -f shop.yaml`);
+await type(
+  `cat > note.yaml <<'END'\n# ${markup}\nEND\nsed -i 's/first/second/; s/8000/8080/' shop.yaml\nkubectl apply -f shop.yaml`,
+);
 await student.sees("Next lesson");
 await student.audit();
 
@@ -59,6 +61,15 @@ await student.click("Restart this step");
 await student.sees("a pod refuses connections on port 8000");
 await type("grep -c second shop.yaml; grep targetPort shop.yaml");
 await student.sees(/0\s+targetPort: 8000/);
+
+// A reload stays outside the course.
+await student.click("Contents");
+await student.click("Free practice");
+await student.sees("Deployment api");
+await type("kubectl scale deployment api --replicas 5");
+await student.sees("5 ready, 5 desired");
+await page.reload();
+await student.sees("5 ready, 5 desired");
 
 await page.addInitScript(() =>
   Object.defineProperty(globalThis, "localStorage", {

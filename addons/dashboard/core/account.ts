@@ -68,19 +68,22 @@ export const sentences = {
 
 /** The sentences that say what a task still lacks, and why the requests to a Service fail. */
 export const diagnoses = {
+  needsSameCommand: "This part waits for the command exactly as it is shown.",
   needsCommand: "The command failed. If you have changed the cluster, Start over restores it.",
   needsObject: "{0} does not exist.",
   needsModel: "A part of {0} is not modelled, so it cannot count. Open its pod to see which.",
   needsPods: "{0} has {1} of the {2} ready pods that it needs.",
   needsRollout: "The rollout of {0} is not complete.",
   needsEndpoints: "The Service {0} lists no ready pod.",
+  needsProbe: "The pods of {0} must keep a readiness probe.",
+  needsZones: "{0} has ready pods in {1} of the {2} zones that it needs.",
   needsOwnPods: "The Service {0} lists pods that do not belong to {1}.",
   needsResponse: "A request to {0} gets no response.",
   needsSuccess: "A request to {0} gets the status {1}.",
   needsContent: "The response of {0} does not contain “{1}”.",
   needsTime: "That looks right. It must stay so for {0} s.",
   needsComponent: "No new Deployment has reached {0} yet.",
-  needsEvent: "Watch how the cluster reacts…",
+  needsEvent: "Watch how the cluster reacts… If you have undone the cause, use Start over.",
   serviceIsAbsent: "it does not exist",
   selectsNothing: "no pod has the labels {0}",
   noneIsReady: "none of its pods is ready",

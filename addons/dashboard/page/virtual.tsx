@@ -73,7 +73,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
         {tour?.lesson
           ? (
             <LessonStage
-key={tour.index}
+              key={tour.index}
               {...shared}
               tour={tour}
               lesson={tour.lesson}

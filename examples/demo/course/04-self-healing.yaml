@@ -8,7 +8,7 @@ parts:
   - text:
       en: The Deployment wants three pods. Delete the first one, and watch the count of ready pods and the requests.
       zh: 这个 Deployment 期望有三个 Pod。删除第一个，留意就绪 Pod 的数量和请求。
-    run: kubectl delete $(kubectl get pods -o name | head -1)
+    run: kubectl delete $(kubectl get pods -l app=web -o name | head -1)
     until:
       - { ready: deployment/web, replicas: 3 }
     reason:

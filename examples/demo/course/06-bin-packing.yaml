@@ -20,6 +20,7 @@ parts:
       zh: 轮到你了。Deployment `small` 的每个 Pod 请求 3 个核。把它扩容到恰好填满空隙，不多也不少。
     until:
       - { ready: deployment/small, replicas: 6 }
+      - { ready: deployment/large, replicas: 3, all: false }
     hints:
       - en: Each of the three nodes has 6 cores left.
         zh: 三个节点各剩 6 个核。

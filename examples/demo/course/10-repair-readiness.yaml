@@ -9,7 +9,7 @@ parts:
       en: "The pods of `blog` run, but get no requests. Find out why, and repair it: two pods of `blog` must answer “The blog is online” through port 80 of its Service."
       zh: "`blog` 的 Pod 在运行，却收不到请求。请找出原因并修复：`blog` 的两个 Pod 必须通过其 Service 的 80 端口响应“The blog is online”。"
     until:
-      - { ready: deployment/blog, replicas: 2 }
+      - { ready: deployment/blog, replicas: 2, probed: true }
       - { answers: deployment/blog, service: blog, port: 80, contains: The blog is online }
     for: 5s
     hints:

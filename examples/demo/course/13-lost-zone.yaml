@@ -17,16 +17,16 @@ parts:
       en: "`web` recovers, because it has pods elsewhere. `billing` stays down: copies help only if they do not fail together."
       zh: "`web` 恢复了，因为它在别处还有 Pod。`billing` 仍不可用：只有不会同时失效的副本才有用。"
   - text:
-      en: Your turn. Bring two pods of `billing` back into service. The other zones still have room.
-      zh: 轮到你了。让 `billing` 的两个 Pod 恢复服务。其他可用区还有空余。
+      en: Your turn. Bring two pods of `billing` back into service, in two different zones.
+      zh: 轮到你了。让 `billing` 的两个 Pod 在两个不同的可用区恢复服务。
     until:
-      - { ready: deployment/billing, replicas: 2 }
+      - { ready: deployment/billing, replicas: 2, zones: 2 }
       - { answers: deployment/billing, service: billing, port: 80 }
     hints:
       - en: The `nodeSelector` in `billing.yaml` ties the pods to zone-a.
         zh: "`billing.yaml` 中的 `nodeSelector` 把 Pod 限定在 zone-a。"
-      - en: Remove it in the editor, or run `sed -i s/zone-a/zone-b/ billing.yaml && kubectl apply -f billing.yaml`.
-        zh: 在编辑器中删除它，或运行 `sed -i s/zone-a/zone-b/ billing.yaml && kubectl apply -f billing.yaml`。
+      - en: Remove it in the editor, or run `sed -i /nodeSelector/d billing.yaml && kubectl apply -f billing.yaml`.
+        zh: 在编辑器中删除它，或运行 `sed -i /nodeSelector/d billing.yaml && kubectl apply -f billing.yaml`。
     reason:
-      en: "`billing` has pods in a zone with power again. The cluster kept taking commands, because the control plane is spread over the zones too."
-      zh: "`billing` 又有 Pod 运行在有电的可用区了。集群一直能接受命令，因为控制平面同样分散在各可用区。"
+      en: "`billing` no longer depends on one zone. The cluster kept taking commands, because the control plane is spread over the zones too."
+      zh: "`billing` 不再依赖单个可用区。集群一直能接受命令，因为控制平面同样分散在各可用区。"

@@ -8,7 +8,7 @@ manifests: [manifests/web.yaml]
 parts:
   - text:
       en: etcd has three members, which agree by the Raft protocol. One leads, and a write counts once two have it in their logs, the rows of boxes. Stop the leader.
-      zh: etcd 有三个成员，它们通过 Raft 协议达成一致。其中一个是领导者，一次写入被两个成员记入日志（图中的一排方格）后才算成功。现在停止领导者。
+      zh: etcd 有三个成员，它们通过 Raft 协议达成一致。其中一个是领导者，一次写入被两个成员记入日志（图中的一排方格）后才算成功。现在停掉领导者。
     run: sauropod chaos kill leader --for 1h
     until:
       - { event: leader-elected }

@@ -46,7 +46,7 @@ export function checkOfWait(check: ReadyCheck, deps: CheckDeps): () => Statement
 }
 
 export function checkReady(
-  { ready: workload, replicas = 1 }: ReadyCheck,
+  { ready: workload, replicas = 1, all = true, probed = false, zones = 1 }: ReadyCheck,
   { view, model }: CheckDeps,
   { needsModel = true } = {},
 ): Statement | null {
@@ -56,9 +56,15 @@ export function checkReady(
   if (object === undefined) return missing("needsObject", name);
   const pods = livePodsOf(workload, view);
   if (needsModel && hasUnmodelledPod(workload, { view, model })) return missing("needsModel", name);
-  const ready = pods.filter((pod) => isPodReady(pod) && !view.isStopped(pod.spec?.nodeName ?? "")).length;
-  const needed = Math.max(1, replicas, view.replicasOf(workload));
+  const readyPods = pods.filter((pod) => isPodReady(pod) && !view.isStopped(pod.spec?.nodeName ?? ""));
+  const ready = readyPods.length;
+  const needed = Math.max(1, replicas, all ? view.replicasOf(workload) : 0);
   if (ready < needed) return missing("needsPods", name, ready, needed);
+  const occupied = new Set(readyPods.map(({ spec }) => view.zoneOf(spec?.nodeName ?? ""))).size;
+  if (occupied < zones) return missing("needsZones", name, occupied, zones);
+  const hasProbe = ({ spec }: Readonly<Pod>) => spec?.containers.some(({ readinessProbe }) => readinessProbe);
+  if (probed && !readyPods.every(hasProbe)) return missing("needsProbe", name);
+  if (!all) return null;
   const isOutdated = workload.resource === "deployments" &&
     (object.status?.observedGeneration !== object.metadata?.generation || object.status?.updatedReplicas !== ready);
   return ready < pods.length || isOutdated ? missing("needsRollout", name) : null;

@@ -40,7 +40,12 @@ const workload = parsed((given) =>
 );
 
 const checkShapes = {
-  ready: object({ ready: workload }, { replicas: between(1, 1_000) }),
+  ready: object({ ready: workload }, {
+    replicas: between(1, 1_000),
+    all: boolean,
+    probed: boolean,
+    zones: between(1, 3),
+  }),
   answers: object(
     { answers: workload, port: between(1, 65_535) },
     { service: parsed(parseObjectName), path: text, contains: verbatim },

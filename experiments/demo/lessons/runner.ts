@@ -98,6 +98,9 @@ export class LessonRunner {
       const attempts = terminal().filter(({ id, line }) => id > at.lastCommandId && wordsOf(line) === wordsOf(run));
       at.hasRun = attempts.some(({ exitCode }) => exitCode === 0);
       at.missing = !at.hasRun && attempts.at(-1)?.exitCode ? [missing("needsCommand")] : [];
+      if (attempts.length === 0 && (terminal().at(-1)?.id ?? 0) > at.lastCommandId) {
+        at.missing = [missing("needsSameCommand")];
+      }
       if (!at.hasRun) return;
     }
     const found = (await Promise.all(checks.map((each) => this.#missingOf(each)))).filter((each) => each !== null);
@@ -143,6 +146,9 @@ export class LessonRunner {
   }
 }
 
+/** Returns a command without the spellings that rarely change its meaning. */
 function wordsOf(line: string): string {
-  return line.trim().split(/[\s=]+/).join(" ");
+  return line.trim().replace(/^k /, "kubectl ").replace(/^sauropod /, "").replaceAll('"', "'").split(/[\s=]+/).join(
+    " ",
+  );
 }

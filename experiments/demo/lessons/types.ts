@@ -35,6 +35,12 @@ export const awaitedEvents = {
 export interface ReadyCheck {
   readonly ready: ObjectName;
   readonly replicas?: number | undefined;
+  /** False lets the workload have further pods that are not ready. */
+  readonly all?: boolean;
+  /** Whether each pod must have a readiness probe, without which any running pod is ready. */
+  readonly probed?: boolean;
+  /** The least number of zones with a ready pod. */
+  readonly zones?: number;
 }
 
 export interface AnswersCheck {

@@ -12,7 +12,7 @@ import { idlePace } from "../api_probe.ts";
 import { type CheckDeps, checkOfWait } from "../lessons/checks.ts";
 import { LessonRunner } from "../lessons/runner.ts";
 import type { Model } from "../model/types.ts";
-import { pictureOf, type SitePlan, stepOf, stepsOf, type TourStep } from "../plan.ts";
+import { hasApplication, pictureOf, type SitePlan, stepOf, stepsOf, type TourStep } from "../plan.ts";
 import type { Story } from "../story.ts";
 import { Tour } from "../tour.ts";
 import { OwnServices } from "./own_services.ts";
@@ -45,7 +45,7 @@ export class Guide {
     const deps = this.#deps = { ...given, view: story.view };
     const { lesson, objects = [] } = (this.#step = stepOf(plan, script)) ?? {};
     this.#index = script.step;
-    this.#application = lesson?.hasApplication === false ? { ...plan, objects: [], traffic: [] } : plan;
+    this.#application = hasApplication(plan, script) ? plan : { ...plan, objects: [], traffic: [] };
     this.lesson = lesson && new LessonRunner(lesson, { ...deps, narrator: story.narrator });
     this.#tour = new Tour(stepsOf(plan, script), {
       subject,

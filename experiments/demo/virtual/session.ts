@@ -15,7 +15,7 @@ import { installTripwires } from "../../../platform/sim/portable.ts";
 import { type VirtualSubject, virtualSubject } from "../../engine/subjects/virtual.ts";
 import type { Terminal } from "../console/mod.ts";
 import { ClusterModel } from "../model/model.ts";
-import { type SitePlan, stepOf } from "../plan.ts";
+import { hasApplication, type SitePlan, stepOf } from "../plan.ts";
 import { Story } from "../story.ts";
 import type { StoryRecorder } from "../story_traffic.ts";
 import { Guide } from "./guide.ts";
@@ -26,6 +26,8 @@ type TimedAction = Script["actions"][number];
 /** The store's disks are in the tab's memory, so it keeps five minutes of history, as Kubernetes does, and a short log. */
 const autoCompactionRetention = "5m";
 const snapshotEntries = 1_000;
+const replayNotice = "Note: this fault needs a fuller simulation, so your run was replayed from its start. Pods may " +
+  "have started on other nodes than you saw before. The fault did not move them: a pod never changes its node.\n";
 const maxTerminalEntries = 30;
 /** The account lists only the commands that can change the cluster. */
 const actingCommand =
@@ -58,7 +60,7 @@ export class Session {
     this.script = script;
     this.subject = subject;
     this.model = model;
-    this.files = new Map([...lesson?.hasApplication === false ? [] : plan.files, ...lesson?.files ?? []]);
+    this.files = new Map([...hasApplication(plan, script) ? plan.files : [], ...lesson?.files ?? []]);
     this.story = new Story(subject, recorder);
     this.guide = new Guide(plan, script, {
       subject,
@@ -106,6 +108,13 @@ export class Session {
   /** Whether an added action has changed the kind of simulation that the script needs, so that it must be replayed. */
   get needsReplay(): boolean {
     return this.subject.isAbridged !== isAbridgeable(this.#plan, this.script);
+  }
+
+  /** Whether the command with this ID, or a file since the command before it, is the first to need the full simulation. */
+  #changesSimulation(id: number): boolean {
+    const isAbridgeableUpTo = (count: number) =>
+      isAbridgeable(this.#plan, { ...this.script, actions: this.script.actions.slice(0, count) });
+    return !this.subject.isAbridged && !isAbridgeableUpTo(id) && isAbridgeableUpTo(this.terminal.at(-1)?.id ?? 0);
   }
 
   get prompt(): string {
@@ -180,7 +189,7 @@ export class Session {
       id,
       prompt: terminal.prompt,
       line,
-      output: "",
+      output: this.#changesSimulation(id) ? replayNotice : "",
       exitCode: null,
     }];
     if (actingCommand.test(line)) {

@@ -17,11 +17,11 @@ function isAbridgeableStep(step: Step): boolean {
 }
 
 /** Judges a shell script by its text. A target that is not written out counts as one of the control plane. */
-function isAbridgeableText(text: string): boolean {
+function isAbridgeableText(text: string, lostZone: string | undefined): boolean {
   return text.matchAll(/\bchaos\b([^;&|\n]*)/g).every(([, rest = ""]) => {
     const [verb = "", ...words] = rest.replace(/ (-n|--(for|by|share|namespace))[ =]\S+/g, "").trim().split(/\s+/);
     return /^(status|help|--help|heal|resume)$/.test(verb) || text.trim() === "chaos" ||
-      words.length > 0 && words.every(sparesControlPlane);
+      words.length > 0 && words.every((each) => sparesControlPlane(each) || verb === "kill" && each === lostZone);
   });
 }
 
@@ -31,7 +31,9 @@ export function isAbridgeable(plan: SitePlan, script: Script): boolean {
   const texts = script.actions.flatMap((each) =>
     each.kind === "command" ? each.line : each.kind === "file" ? each.text : []
   );
+  // The store keeps its quorum without one zone, which the abridged simulation can show.
+  const lostZone = /\bchaos kill (zone=[\w-]+)/.exec(texts.join("\n"))?.[1];
   return !["raft", "zones"].includes(pictureOf(step)) && (step?.steps ?? []).every(isAbridgeableStep) &&
     [...plan.traffic, ...step?.traffic ?? []].every(({ kind }) => kind !== "api" && kind !== "store") &&
-    texts.every(isAbridgeableText);
+    texts.every((text) => isAbridgeableText(text, lostZone));
 }

@@ -23,7 +23,15 @@ Deno.test("only a fault that may reach the control plane needs the full simulati
     false,
   ]);
   assert.ok(isAbridged("sauropod chaos pause worker-1 --for 30s; chaos heal"));
-  for (const targets of ["leader", "zone=zone-a", "worker-1,store-0", "$target", "control-plane-0 --for 5s"]) {
+  for (
+    const targets of [
+      "leader",
+      "zone=zone-a; chaos kill zone=zone-b",
+      "worker-1,store-0",
+      "$target",
+      "control-plane-0 --for 5s",
+    ]
+  ) {
     assert.equal(isAbridged(`chaos status; chaos kill ${targets}`), false, targets);
   }
 });
@@ -37,5 +45,19 @@ Deno.test("Services keep their addresses and node ports in the replay that a fau
   const full = await Session.start(plan, abridged.script);
   await full.advance(1_000);
   assert.deepEqual(full.terminal.map(({ exitCode }) => exitCode), [0, 0]);
+  assert.deepEqual(full.terminal.map(({ output }) => output.includes("was replayed")), [false, true]);
   assert.deepEqual(specsOf(full), specsOf(abridged));
+});
+
+Deno.test("the loss of one zone needs no replay, so the reader's pods stay where they were", async () => {
+  const session = await Session.start(plan, {
+    ...scriptOf("kubectl create deployment n --image=nginx --replicas=3"),
+    isCourse: true,
+  });
+  await session.advance(5_000);
+  session.add({ kind: "command", line: "sauropod chaos kill zone=zone-a" });
+  assert.equal(session.needsReplay, false);
+  await session.advance(100_000);
+  const { isApiWorking, workloads } = session.story.stage();
+  assert.deepEqual([isApiWorking, workloads.map(({ ready }) => ready)], [true, [2]]);
 });

@@ -13,13 +13,22 @@ function scaleToZero(name: string): Cheat {
 
 /** The cheats of each exercise, by the lesson's manifest. Applying that manifest undoes each. */
 const cheats: Readonly<Record<string, readonly Cheat[]>> = {
-  "sizes.yaml": [scaleToZero("small"), ["kubectl scale deployment small --replicas 7", /6 of the 7/]],
+  "sizes.yaml": [scaleToZero("small"), ["kubectl scale deployment small --replicas 7", /6 of the 7/], [
+    "kubectl scale deployment large --replicas 0",
+    /large has 0 of the 3/,
+  ], [
+    "kubectl scale deployment small --replicas 0; sleep 5; kubectl scale deployment large --replicas 4",
+    /small has 0/,
+  ]],
   "greeter.yaml": [
     ["kubectl scale deployment greeter --replicas 3", /does not contain “Welcome”/],
     scaleToZero("greeter"),
   ],
   "orders.yaml": [scaleToZero("orders"), ["kubectl set image deployment/orders server=httpd", /not modelled/]],
-  "blog.yaml": [scaleToZero("blog"), ["kubectl delete -f blog.yaml", /does not exist/]],
+  "blog.yaml": [scaleToZero("blog"), [
+    "sed /readinessProbe/,/periodSeconds/d blog.yaml | kubectl replace -f -; sleep 5",
+    /keep a readiness probe/,
+  ], ["kubectl delete -f blog.yaml", /does not exist/]],
   "shop.yaml": [
     scaleToZero("shop"),
     [
@@ -29,7 +38,10 @@ const cheats: Readonly<Record<string, readonly Cheat[]>> = {
     ],
     ["kubectl delete service shop", /service\/shop does not exist/],
   ],
-  "billing.yaml": [scaleToZero("billing")],
+  "billing.yaml": [scaleToZero("billing"), [
+    "chaos heal; kubectl rollout status deployment billing",
+    /in 1 of the 2 zones/,
+  ]],
 };
 
 /** The facts that a lesson's text states, and that its checks do not cover, by its title and the part's number. */

@@ -25,7 +25,9 @@ export function LessonStage({ story, stage, plane, panel, ...task }: LessonStage
   const [reviewed, setReviewed] = useState(-1);
   const earlier = task.lesson.earlier[reviewed];
   if (earlier === undefined && reviewed >= 0) setReviewed(-1);
-  const lesson = earlier === undefined ? task.lesson : { ...task.lesson, ...earlier, partIndex: reviewed, isPassed: true, hasRun: true, missing: [] };
+  const lesson = earlier === undefined
+    ? task.lesson
+    : { ...task.lesson, ...earlier, partIndex: reviewed, isPassed: true, hasRun: true, missing: [] };
   const traffic = story.traffic.filter(({ name }) => tour.picture === "raft" || name !== "Kubernetes API");
   const isApply = tour.picture === "apply";
   return (

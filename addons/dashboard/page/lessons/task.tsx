@@ -30,7 +30,14 @@ export function Task({ tour, lesson, simulator, onRun, onEdit, onReview }: TaskP
   return (
     <section class="card task" aria-label={t("Lesson")}>
       <div class="row">
-        {partIndex > 0 && <Button look="link" icon="previous" label={t("Previous part")} onClick={() => onReview(partIndex - 1)} />}
+        {partIndex > 0 && (
+          <Button
+            look="link"
+            icon="previous"
+            label={t("Previous part")}
+            onClick={() => onReview(partIndex - 1)}
+          />
+        )}
         <small class="grows">{t("Part {0} of {1}", partIndex + 1, partCount)}</small>
         {files.map((name) => <Button key={name} look="link" icon="pencil" onClick={() => onEdit(name)}>{name}</Button>)}
       </div>

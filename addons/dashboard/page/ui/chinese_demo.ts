@@ -15,7 +15,7 @@ export const chineseOfDemo = {
   "The cluster is paused: press Play.": "集群已暂停，请点击“播放”。",
   "Start over": "重新开始",
   "Restart this step": "重做此步骤",
-  "Erase all my work": "清除我的全部进度",
+  "Erase all my work": "清除我的全部进度和文件",
   "Download my work": "下载我的记录",
   "Your work is saved in this browser. Restarting a step erases your commands in it, and your changes to its lesson's files.":
     "你的进度保存在此浏览器中。重做一个步骤会清除你在其中执行的命令，以及你对本课文件的修改。",
@@ -54,8 +54,8 @@ export const chineseOfDemo = {
   "Pod: on {0}": "Pod：位于 {0}",
   "Pod: ready, {0}": "Pod：就绪，{0}",
   "etcd, the cluster's store": "etcd：集群的数据库",
-  "{0} of {1} members: a majority": "{1} 个成员中有 {0} 个：构成多数",
-  "{0} of {1} members: no majority": "{1} 个成员中有 {0} 个：不构成多数",
+  "{0} of {1} members: a majority": "{1} 个成员中有 {0} 个在线：构成多数",
+  "{0} of {1} members: no majority": "{1} 个成员中有 {0} 个在线：不构成多数",
   "The load of {0} stays above its target, because its autoscaler allows at most {1} pods.":
     "{0} 的负载仍高于目标，因为它的自动扩缩器最多只允许 {1} 个 Pod。",
   "{0} does not exist.": "{0} 不存在。",
@@ -70,8 +70,14 @@ export const chineseOfDemo = {
   "The response of {0} does not contain “{1}”.": "{0} 的响应中没有“{1}”。",
   "That looks right. It must stay so for {0} s.": "看起来没问题，还需保持 {0} 秒。",
   "No new Deployment has reached {0} yet.": "还没有新的 Deployment 到达 {0}。",
-  "Watch how the cluster reacts…": "请观察集群的反应…",
-  "The command failed. If you have changed the cluster, Start over restores it.": "命令失败了。如果你改动过集群，“重新开始”可以将其还原。",
+  "Watch how the cluster reacts… If you have undone the cause, use Start over.":
+    "请观察集群的反应… 如果你已撤销了起因，请点“重新开始”。",
+  "{0} has ready pods in {1} of the {2} zones that it needs.": "{0} 需要在 {2} 个可用区有就绪的 Pod，目前只有 {1} 个。",
+  "This part waits for the command exactly as it is shown.": "这一部分需要你按原样运行所示的命令。",
+  "The pods of {0} must keep a readiness probe.": "{0} 的 Pod 必须保留就绪探针。",
+  "An empty cluster": "空集群",
+  "The command failed. If you have changed the cluster, Start over restores it.":
+    "命令失败了。如果你改动过集群，“重新开始”可以将其还原。",
   "Previous part": "上一部分",
   "it does not exist": "它不存在",
   "no pod has the labels {0}": "没有 Pod 带有标签 {0}",

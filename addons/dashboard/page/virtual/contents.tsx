@@ -38,6 +38,7 @@ export function Contents({ simulator }: { simulator: Simulator }) {
             {listOf(t("Guided tour"), steps, false)}
           </div>
           <div class="row end">
+            <Button onClick={() => open(-1, true)}>{t("An empty cluster")}</Button>
             <Button onClick={() => open(-1, false)}>{t("Free practice")}</Button>
             <Button onClick={() => setOpen(false)}>{t("Close")}</Button>
           </div>

@@ -26,14 +26,16 @@ const saveTimeMs = 1_000;
 /** A new run is first shown at this time, when its first requests have been counted. */
 const firstViewMs = 500;
 
+type OutlineStep = TourStepView & { readonly lesson?: { readonly files: readonly (readonly string[])[] } };
+
 export class Simulator {
   /** The text of the site's plan, and the steps in it. */
   readonly plan: string;
-  readonly outline: Readonly<Record<"steps" | "course", readonly TourStepView[]>>;
+  readonly outline: Readonly<Record<"steps" | "course", readonly OutlineStep[]>>;
   readonly work: SavedWork;
   readonly notices = new Set<WorkNotice>();
   /** The texts that the reader has edited. They outlive a run. */
-  readonly drafts: Map<string, string>;
+  readonly drafts = new Map<string, string>();
   plane: ControlPlaneView | undefined;
   player: PlayerView | undefined;
   script: Script;
@@ -61,7 +63,6 @@ export class Simulator {
       storage: () => localStorage,
       onNotice: (notice) => this.notices.add(notice),
     });
-    this.drafts = this.work.files();
     worker.send({ kind: "plan", json: plan });
     addEventListener("hashchange", () => this.#openAddress());
     addEventListener("beforeunload", (event) => void (this.work.hasUnsaved && event.preventDefault()));
@@ -85,7 +86,7 @@ export class Simulator {
   }
 
   #exists({ step, isCourse }: Script): boolean {
-    return isCourse ? this.outline.course[step] !== undefined : step < this.outline.steps.length;
+    return step < this.outline[isCourse ? "course" : "steps"].length;
   }
 
   #openAddress(): void {
@@ -93,7 +94,7 @@ export class Simulator {
     const moment = fragment === "" ? undefined : decodeLink(fragment);
     if (!moment || !this.#exists(moment.script)) {
       const last = moment === undefined ? this.work.lastStep : undefined;
-      this.openStep(last !== undefined && this.#exists(last) ? last : this.#firstStep);
+      this.openStep(last !== undefined && this.#exists(last) ? { isCourse: false, ...last } : this.#firstStep);
       if (moment !== undefined) this.error = t("This link is damaged, so the demo starts at its beginning.");
       return;
     }
@@ -112,6 +113,11 @@ export class Simulator {
 
   #open(moment: Moment, { isOwn, isPaused }: { isOwn: boolean; isPaused: boolean }): void {
     this.script = this.work.lastStep = moment.script;
+    this.drafts.clear();
+    for (const [key, text] of this.work.files()) {
+      const name = key.split("\n").at(-1) ?? "";
+      if (key === this.#draftKeyOf(name)) this.drafts.set(name, text);
+    }
     this.progress = null;
     this.#isOwn = isOwn;
     this.#isOpening = true;
@@ -186,7 +192,8 @@ export class Simulator {
 
   /** Runs a command as if it had been typed, with the editor's text of each file that it names. */
   run(line: string): void {
-    for (const name of this.drafts.keys()) if (line.includes(name)) this.writeDraft(name);
+    const namesAll = /\bls\b|\*\.|\s(\*|\.\/?)(\s|$)/.test(line);
+    for (const name of this.drafts.keys()) if (namesAll || line.includes(name)) this.writeDraft(name);
     this.send({ kind: "act", action: { kind: "command", line } });
   }
 
@@ -194,12 +201,18 @@ export class Simulator {
   edit(name: string, text: string | undefined): void {
     if (text === undefined) {
       this.drafts.delete(name);
-      this.work.forgetFile(name);
+      this.work.forgetFile(this.#draftKeyOf(name));
     } else {
       this.drafts.set(name, text);
-      this.work.saveFile(name, text);
+      this.work.saveFile(this.#draftKeyOf(name), text);
     }
     this.onChange();
+  }
+
+  /** A lesson's own files have drafts of their own, since several lessons may bring the same file. */
+  #draftKeyOf(name: string): string {
+    const step = this.outline[this.script.isCourse ? "course" : "steps"][this.script.step];
+    return step?.lesson?.files.some(([each]) => each === name) ? `${step.title.en}\n${name}` : name;
   }
 
   /** Gives the terminal the editor's text of a file. */

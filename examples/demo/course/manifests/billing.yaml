@@ -1,3 +1,4 @@
+# sauropod: publish
 # Both pods must run in zone-a.
 # 两个 Pod 都必须运行在 zone-a。
 apiVersion: apps/v1
@@ -14,8 +15,7 @@ spec:
       labels:
         app: billing
     spec:
-      nodeSelector:
-        topology.kubernetes.io/zone: zone-a
+      nodeSelector: { topology.kubernetes.io/zone: zone-a }
       containers:
         - name: server
           image: sauropod.dev/echo:1

@@ -1,3 +1,4 @@
+# sauropod: publish
 # The pods get their environment variables from a ConfigMap and a Secret.
 # Pod 的环境变量来自一个 ConfigMap 和一个 Secret。
 apiVersion: v1

@@ -1,3 +1,4 @@
+# sauropod: publish
 # One pod, and a Service that leads to it.
 # 一个 Pod，以及指向它的 Service。
 apiVersion: apps/v1

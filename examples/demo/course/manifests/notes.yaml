@@ -1,3 +1,4 @@
+# sauropod: publish
 # Two web servers. Only notes keeps its pages on a volume.
 # 两个 Web 服务器，只有 notes 把网页保存在卷上。
 apiVersion: v1

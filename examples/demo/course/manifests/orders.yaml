@@ -1,3 +1,4 @@
+# sauropod: publish
 # This application has a mistake. Correct it here, and press Apply.
 # 这个应用有一处错误。请在这里改正，然后点击“应用”。
 apiVersion: apps/v1

@@ -1,3 +1,4 @@
+# sauropod: publish
 # Each pod requests a number of CPU cores.
 # 每个 Pod 都请求一定数量的 CPU 核。
 apiVersion: apps/v1

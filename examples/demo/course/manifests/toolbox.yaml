@@ -1,3 +1,4 @@
+# sauropod: publish
 # A pod in which you can run commands.
 # 一个可以在其中执行命令的 Pod。
 apiVersion: v1

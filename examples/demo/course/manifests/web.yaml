@@ -1,3 +1,4 @@
+# sauropod: publish
 # Three pods, spread over the zones. Each is ready four seconds after it starts.
 # 三个 Pod，分散在各可用区。每个 Pod 启动四秒后就绪。
 apiVersion: apps/v1
