@@ -26,7 +26,11 @@ function durationMs(text: string): number {
 
 async function sleep(process: Process): Promise<number> {
   const { args, host, signal } = process;
-  if (args.length === 0 || args.some((each) => each.startsWith("-"))) return refuse(process);
+  if (args.some((each) => each.startsWith("-"))) return refuse(process);
+  if (args.length === 0) {
+    process.stderr(host.sh === "ash" ? "Usage: sleep [N]...\n" : "sleep: missing operand\n");
+    return 1;
+  }
   const invalid = args.find((each) => Number.isNaN(durationMs(each)));
   if (invalid !== undefined) {
     process.stderr(`sleep: invalid ${host.sh === "ash" ? "number" : "time interval"} '${invalid}'\n`);

@@ -57,3 +57,8 @@ Deno.test("a line sees the variables, functions, directory and exit code that ea
   const lines = ["a=1; export b=2; f() { echo f; }; mkdir d; cd d; (exit 3)", "echo $? $a; sh -c 'echo $a$b'; f; pwd"];
   assert.equal((await typeLines([...lines, "exit", "echo late"])).stdout, "3 1\n2\nf\n/work/d\n");
 });
+
+Deno.test("a file that cannot be read is reported with the true cause", async () => {
+  const { stderr } = await typeLines(["mkdir d; cat d none"]);
+  assert.equal(stderr, "cat: d: Is a directory\ncat: none: No such file or directory\n");
+});

@@ -27,6 +27,9 @@ export const otherBuiltIns: ReadonlySet<string> = new Set([
   "shopt", "trap", "type", "ulimit", "umask",
 ]);
 
+const posixExpansions = ["DefaultValue", "AssignDefault", "ErrorIfUnset", "UseAlternative", "Length", "PatternRemoval"];
+const expansionsOf = { dash: posixExpansions, ash: [...posixExpansions, "Substring", "PatternReplacement"] };
+
 /** Returns what a script has that would not run as in the real shell. */
 export function unsupportedSyntax(script: Script, dialect: Dialect): string | undefined {
   return nodesOf(script).values().map((node) => unsupported(node, dialect)).find((each) => each !== undefined);
@@ -38,6 +41,11 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
       return node.timed ? "the keyword time" : undefined;
     case "ParameterExpansion":
       if (["$", "!", "PPID", "UID"].includes(node.parameter)) return `the variable $${node.parameter}`;
+      if (dialect === "bash") return undefined;
+      if (/^(BASH\w*|OSTYPE|SECONDS|EUID)$/.test(node.parameter)) return `$${node.parameter} in sh`;
+      if (node.operation !== null && !expansionsOf[dialect].includes(node.operation.type)) {
+        return `bash's own kind of expansion of $${node.parameter}, in sh,`;
+      }
       return dialect === "dash" && node.parameter === "RANDOM" ? "$RANDOM in Debian's sh" : undefined;
     case "SimpleCommand": {
       const name = literalOf(node.name) ?? "";

@@ -1,6 +1,7 @@
 /** Runs the utilities of just-bash, and corrects or reports the uses in which they differ from the real ones. */
 import type { ExecResult, ResolvedCommandContext } from "just-bash";
 import { must } from "../../../base/assert.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import { withSystemErrorTexts } from "./files.ts";
 import { refuse } from "./programs.ts";
 import type { Dialect, Process } from "./types.ts";
@@ -27,7 +28,12 @@ export async function runUtility(
   const isDecoding = name === "base64" && flags.some((each) => /^--?d/.test(each));
   const lacksPadding = isDecoding && String(context.stdin).replace(/\s/g, "").length % 4 !== 0;
   const hasSortKey = name === "sort" && flags.some((each) => !/^-[nru]+$/.test(each));
-  if (hasLongOption || readsDate || lacksPadding || hasSortKey) return silent(refuse(process));
+  const hasPerlPattern = name === "grep" && host.sh === "ash" && flags.some((each) => each.includes("P"));
+  if (lacksPadding) {
+    process.notModelled("the output of base64 up to an invalid input", { keepsOutcome: true });
+    return { ...silent(1), stderr: "base64: invalid input\n" };
+  }
+  if (hasLongOption || readsDate || hasSortKey || hasPerlPattern) return silent(refuse(process));
   const result = await must(context.origCommand, "just-bash has the utility")(argumentsFor(process, dialect, context));
   // The real cut prints a line without the delimiter whole.
   const hasLostLine = name === "cut" && /(^|\n)\n/.test(result.stdout);
@@ -39,15 +45,30 @@ export async function runUtility(
     ...result,
     exitCode: name === "ls" && host.sh === "ash" ? Math.min(1, result.exitCode) : result.exitCode,
     stdout: correctedOutput(name, flags.join(), result.stdout),
-    stderr: correctedErrors(withSystemErrorTexts(result.stderr), host.sh === "ash"),
+    stderr: correctedErrors(withSystemErrorTexts(await withTrueCauses(result.stderr, context)), host.sh === "ash"),
   };
 }
 
+/** The library says of every file that it cannot read that the file does not exist. */
+async function withTrueCauses(errors: string, { fs, cwd }: ResolvedCommandContext): Promise<string> {
+  const lines = await Array.fromAsync(errors.split("\n"), async (line) => {
+    const [, name, path] = /^(\w+): (.*): No such file or directory$/.exec(line) ?? [];
+    if (path === undefined) return line;
+    return await fs.readFile(fs.resolvePath(cwd, path)).then(
+      () => line,
+      (error) => `${name}: ${path}: ${errorMessage(error)}`,
+    );
+  });
+  return lines.join("\n");
+}
+
 function correctedOutput(name: string, flags: string, text: string): string {
-  if (name === "uniq" && /-c/.test(flags)) return text.replace(/^ *(\d+)/gm, (_, count: string) => count.padStart(7));
+  if (name === "uniq" && /-\w*c/.test(flags)) {
+    return text.replace(/^ *(\d+)/gm, (_, count: string) => count.padStart(7));
+  }
   if (name !== "sort") return text;
   // The library sorts by the visitor's language, and a container by bytes.
-  const keyOf = (line: string) => flags.includes("n") && parseFloat(line) || 0;
+  const keyOf = (line: string) => flags.includes("n") && Number(/^\s*-?\d*\.?\d+/.exec(line)?.[0]) || 0;
   const lines = text.split("\n").slice(0, -1).toSorted().toSorted((a, b) => keyOf(a) - keyOf(b));
   return (flags.includes("r") ? lines.toReversed() : lines).map((line) => `${line}\n`).join("");
 }

@@ -155,8 +155,9 @@ const features: readonly ((draw: Draw, application: Application) => unknown)[] =
     main.securityContext = draw.one({ runAsUser: 1000 }, { runAsNonRoot: true }, { readOnlyRootFilesystem: true }, {
       capabilities: { drop: ["ALL"] },
     }, { allowPrivilegeEscalation: false }),
+  // A hook that failed at once would race with the program's setting up its signal handlers.
   (draw, { main }) =>
-    main.lifecycle = { postStart: { exec: { command: shell(draw.one("touch /tmp/healthy", "exit 1")) } } },
+    main.lifecycle = { postStart: { exec: { command: shell(draw.one("touch /tmp/healthy", "sleep 3; exit 1")) } } },
   (draw, { main }) => main.workingDir = draw.one("/tmp", "/new"),
   (draw, { main }) => main.resources = draw.one({ requests: { cpu: "1000" } }, { limits: { memory: "256Mi" } }),
   (draw, { main }) => Object.assign(main, { stdin: true, tty: draw.chance(0.5) }),
