@@ -41,9 +41,12 @@ const parserLimits = {
   maxCallArguments: 32,
 };
 
+// deno-lint-ignore sauropod/no-module-state -- a browser takes real time for each import(), while virtual time runs on
+let library: Promise<typeof import("@marcbachmann/cel-js")> | undefined;
+
 /** Loads the parser. The import is lazy, so servers that evaluate no CEL never load it. */
 export async function loadParser(): Promise<Parser> {
-  const { Environment } = await import("@marcbachmann/cel-js");
+  const { Environment } = await (library ??= import("@marcbachmann/cel-js"));
   const environment = new Environment({ enableOptionalTypes: true, limits: parserLimits });
   return (text) => {
     const rewritten = rewriteMessageLiterals(rewriteLiterals(text));

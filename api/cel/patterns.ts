@@ -21,9 +21,12 @@ export class PatternError extends Error {
 /** Limits of the compiled pattern cache. CRDs repeat a few patterns (durations, quantities) hundreds of times. */
 const cacheLimits = { count: 512, length: 1_024 };
 
+// deno-lint-ignore sauropod/no-module-state -- a browser takes real time for each import(), while virtual time runs on
+let library: Promise<typeof import("re2js")> | undefined;
+
 /** Loads the regex engine lazily and returns it with a cache of compiled patterns. */
 export async function loadRegexEngine(): Promise<RegexEngine> {
-  const { RE2JS } = await import("re2js");
+  const { RE2JS } = await (library ??= import("re2js"));
   const cache = new Map<string, ReturnType<typeof RE2JS.compile>>();
   const compiled = (pattern: string) => {
     let it = cache.get(pattern);
