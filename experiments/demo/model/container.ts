@@ -18,7 +18,8 @@ import { sentenceOf } from "./not_modelled.ts";
 import { Processes, type ShellModule } from "./processes.ts";
 import type { Server, SocketOwner } from "./sockets.ts";
 import type { VolumeStorage } from "./storage.ts";
-import type { ContainerHandle, ContainerShell, LogLine, Streams } from "./types.ts";
+import { tarOf } from "./tar.ts";
+import type { ContainerHandle, ContainerShell, LogLine, Streams, Tar } from "./types.ts";
 
 export interface ContainerDeps {
   readonly platform: Platform;
@@ -26,6 +27,8 @@ export interface ContainerDeps {
   readonly storage: VolumeStorage;
   /** Returns the shell, if it has been loaded. */
   shell(): ShellModule | undefined;
+  /** Marks the container's pod if real storage might not let it start. */
+  checkVolumes(container: ContainerInstance): void;
   /** Records on a pod that something in it is not modelled. */
   mark(pod: Readonly<Pod>, sentence: string): void;
 }
@@ -78,6 +81,7 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
   /** @throws Error if the command cannot be started */
   start(): void {
     const { network: { sockets }, platform: { timers } } = this.deps;
+    this.deps.checkVolumes(this);
     const processes = this.#processes;
     if (processes === undefined) {
       this.write(`${sentenceOf("the program of this container")} Nothing runs in it.\n`);
@@ -185,6 +189,11 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
     const processes = this.#runningProcesses();
     processes.requireExecutable(name);
     return processes.openShell(name, () => {});
+  }
+
+  tar(): Tar {
+    const { image, files, cwd } = this.#runningProcesses();
+    return tarOf(image, files, cwd);
   }
 
   attach(): ContainerShell | undefined {

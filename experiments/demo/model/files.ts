@@ -1,8 +1,8 @@
 /** The files of a container as one user sees them: its image, its mounts, and the rights to both. */
-import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import type { Clock } from "../../../platform/mod.ts";
-import { maxFileBytes } from "./limits.ts";
-import { type Inode, namesOf, resolvePath } from "./storage.ts";
+import { inodeBytes, maxWrittenBytes } from "./limits.ts";
+import { append, type Inode, namesOf, resolvePath } from "./storage.ts";
 
 const errors = {
   EPERM: [1, "Operation not permitted"],
@@ -52,6 +52,11 @@ export interface Mount {
   readonly isGroupOwned?: boolean;
 }
 
+export interface User {
+  readonly uid: number;
+  readonly groups: readonly number[];
+}
+
 /** The end of a walk along a path. */
 export interface Location {
   /** The path without symbolic links. */
@@ -69,16 +74,20 @@ export class ContainerFiles {
   readonly #root: Mount;
   readonly #mounts: Map<string, Mount>;
   readonly #clock: Pick<Clock, "now">;
+  readonly #isInRootGroup: boolean;
+  /** The bytes that this container has added, less those that it has removed. */
+  #addedBytes = 0;
 
-  constructor(root: Mount, mounts: Map<string, Mount>, uid: number, clock: Pick<Clock, "now">) {
+  constructor(root: Mount, mounts: Map<string, Mount>, { uid, groups }: User, clock: Pick<Clock, "now">) {
     this.#root = root;
     this.#mounts = mounts;
     this.uid = uid;
+    this.#isInRootGroup = groups.includes(0);
     this.#clock = clock;
   }
 
   asUser(uid: number): ContainerFiles {
-    return new ContainerFiles(this.#root, this.#mounts, uid, this.#clock);
+    return new ContainerFiles(this.#root, this.#mounts, { uid, groups: [uid] }, this.#clock);
   }
 
   locate(path: string, followsLast = true, linksLeft = maxLinks): Location {
@@ -142,8 +151,9 @@ export class ContainerFiles {
     if (inode.write !== undefined) return inode.write(bytes);
     if (inode.bytes === undefined) throw new FileError("EISDIR");
     this.#require("write", inode, location.mount);
-    if (bytes.length + (appends ? inode.bytes.length : 0) > maxFileBytes) throw new FileError("ENOSPC");
-    inode.bytes = appends ? concatBytes([inode.bytes, bytes]) : bytes;
+    this.#reserve(bytes.length - (appends ? 0 : inode.bytes.length));
+    if (appends) append(inode, bytes);
+    else Object.assign(inode, { bytes, reserved: undefined });
     inode.modifiedAtMs = this.#clock.now();
   }
 
@@ -152,6 +162,7 @@ export class ContainerFiles {
     if (inode !== undefined) throw new FileError("EEXIST");
     if (missing.length > 0) throw new FileError("ENOENT");
     this.#require("write", parent, mount);
+    this.#reserve(inodeBytes + (content.bytes?.length ?? 0));
     const created = { ...content, uid: this.uid, modifiedAtMs: this.#clock.now() };
     parent.entries?.set(name, created);
     return created;
@@ -171,6 +182,7 @@ export class ContainerFiles {
     this.#require("write", parent, mount);
     if (inode.entries?.size) throw new FileError("ENOTEMPTY");
     parent.entries?.delete(name);
+    this.#addedBytes -= inodeBytes + (inode.bytes?.length ?? 0);
   }
 
   change(path: string, change: Pick<Inode, "mode"> | Pick<Inode, "modifiedAtMs">): void {
@@ -184,9 +196,16 @@ export class ContainerFiles {
     Object.assign(inode, change);
   }
 
+  #reserve(bytes: number): void {
+    if (this.#addedBytes + bytes > maxWrittenBytes) throw new FileError("ENOSPC");
+    this.#addedBytes += bytes;
+  }
+
   #require(right: keyof typeof rights, { uid, mode }: Inode, mount: Mount): void {
     if (right === "write" && mount.isReadOnly) throw new FileError("EROFS");
     if (this.uid === 0 || mount.isGroupOwned) return;
-    if (((uid === this.uid ? mode >> 6 : mode) & rights[right]) === 0) throw new FileError("EACCES");
+    // A file of root belongs to the group of root.
+    const shift = uid === this.uid ? 6 : uid === 0 && this.#isInRootGroup ? 3 : 0;
+    if (((mode >> shift) & rights[right]) === 0) throw new FileError("EACCES");
   }
 }

@@ -13,9 +13,10 @@ import { nginx } from "./programs/nginx.ts";
 import { nginxFiles } from "./programs/nginx_files.ts";
 import { redisServer } from "./programs/redis.ts";
 import { redisCli } from "./programs/redis_cli.ts";
-import type { ModelProgram } from "./programs/system.ts";
+import type { ModelProgram, System } from "./programs/system.ts";
 import { agnhost, bootcamp, bootcampSource, pause } from "./programs/tutorials.ts";
 import { wget } from "./programs/wget.ts";
+import { alpineReleases, busyboxReleases, nginxReleases, redisReleases } from "./releases.ts";
 import { releaseOf, type Releases } from "./tags.ts";
 
 export interface Image {
@@ -29,6 +30,7 @@ export interface Image {
   readonly directories: readonly string[];
   /** The real image has more files in these directories. */
   readonly partialDirectories: readonly string[];
+  readonly rootGroups: System["rootGroups"];
   /** A lower memory limit may kill the real container. */
   readonly safeMebibytes: number;
   /** Whether it stands for any application, and so takes as long to start as the tour says. */
@@ -49,31 +51,32 @@ const mayBeInstalled = (path: string) => /^\/(usr|lib|etc\/init\.d)\//.test(path
 /** An image with many packages is known to lack only a command line that was given as one word. */
 const isCommandLine = (name: string) => name.includes(" ");
 
-const busyboxAccounts = Object.entries({
-  root: 0,
-  daemon: 1,
-  bin: 2,
-  sys: 3,
-  sync: 4,
-  mail: 8,
-  "www-data": 33,
-  operator: 37,
-  nobody: 65534,
-});
+const busyboxAccounts = [
+  ["root", 0, 0, "/root", "sh"],
+  ["daemon", 1, 1, "/usr/sbin"],
+  ["bin", 2, 2, "/bin"],
+  ["sys", 3, 3, "/dev"],
+  ["sync", 4, 100, "/bin", "sync"],
+  ["mail", 8, 8, "/var/spool/mail"],
+  ["www-data", 33, 33, "/var/www"],
+  ["Operator", 37, 37, "/var"],
+  ["nobody", 65534, 65534, "/home"],
+] as const;
 
 const busybox: Image = {
   version: "",
   sh: "ash",
   workingDir: "/",
-  programs: { hostname, id, whoami, wget, nslookup, nc, httpd },
+  programs: { hostname, id, whoami, wget, nc, httpd },
   files: {
-    "/etc/passwd": busyboxAccounts.map(([name, id]) =>
-      `${name}:x:${id}:${id}:${name}:${id === 0 ? "/root:/bin/sh" : "/:/bin/false"}\n`
+    "/etc/passwd": busyboxAccounts.map(([name, uid, gid, home, shell = "false"]) =>
+      `${name.toLowerCase()}:x:${uid}:${gid}:${name}:${home}:/bin/${shell}\n`
     ).join(""),
   },
   links: { "/lib64": "lib" },
   directories: ["/var/www", "/var/spool"],
   partialDirectories: [],
+  rootGroups: { 10: "wheel" },
   safeMebibytes: 16,
   commandOf: byDefault("sh"),
   envOf: () => ({}),
@@ -83,6 +86,7 @@ const busybox: Image = {
 const alpine: Image = {
   ...busybox,
   programs: { hostname, id, whoami, wget, nslookup, nc },
+  rootGroups: null,
   files: {},
   links: { "/var/run": "/run" },
   directories: ["/media", "/mnt", "/opt", "/run", "/srv", "/var/tmp"],
@@ -93,11 +97,24 @@ const alpine: Image = {
 const debian: Image = {
   ...alpine,
   sh: "dash",
+  rootGroups: {},
   programs: { hostname, id, whoami },
   links: { ...alpine.links, ...busybox.links },
   directories: [...alpine.directories, "/boot"],
   lacks: (name) => !debianPrograms.has(name) && !mayBeInstalled(name),
 };
+
+/** Ubuntu's base has more programs than Debian's, and recent releases have an account with the ID 1000. */
+const ubuntu: Image = { ...debian, programs: { hostname }, commandOf: byDefault("/bin/bash"), lacks: isCommandLine };
+
+/** The first versions of the rewritten nslookup differ from the modelled one, even in their exit code. */
+function busyboxImage(version: string): Image {
+  const minor = Number(version.split(".")[1]);
+  return {
+    ...busybox,
+    programs: { ...busybox.programs, ...minor !== 29 && { nslookup: minor < 29 ? oldNslookup : nslookup } },
+  };
+}
 
 function nginxImage(version: string, base: Image): Image {
   // Older images have neither curl nor an entrypoint.
@@ -182,48 +199,23 @@ function official(releases: Releases, imageOf: (version: string, base: Image) =>
   };
 }
 
-/** Returns the patches of the minor releases that follow each other from `first` on. */
-function minors(major: number, first: number, patches: readonly number[]): Releases["patches"] {
-  return Object.fromEntries(patches.map((patch, i) => [`${major}.${first + i}`, patch]));
-}
-
 function bootcampRepository(...tags: string[]): Repository {
   return (tag) => tags.includes(tag) ? bootcampImage(tag) : /^v\d\d+$/.test(tag) ? null : undefined;
 }
-
-const nginxReleases = {
-  patches: minors(1, 12, [2, 12, 2, 12, 1, 10, 0, 10, 2, 6, 1, 4, 0, 5, 3, 5, 0, 1]),
-  aliases: { stable: "1.28", mainline: "1.29" },
-  variants: ["alpine"],
-};
-const busyboxReleases = {
-  patches: minors(1, 28, [4, 3, 1, 1, 1, 1, 1, 0, 1, 0]),
-  aliases: { stable: "1.36" },
-  variants: ["glibc", "musl", "uclibc"],
-};
-const redisReleases = {
-  patches: { "5.0": 14, "6.0": 20, "6.2": 14, "7.0": 15, "7.2": 5, "7.4": 2, "8.0": 3, "8.2": 1 },
-  variants: ["alpine"],
-};
 
 const repositories = new Map<string, Repository>([
   ["sauropod.dev/echo", () => echoImage],
   ["nginx", official(nginxReleases, nginxImage)],
   ["redis", official(redisReleases, redisImage)],
-  [
-    "busybox",
-    official(
-      busyboxReleases,
-      (version) =>
-        version.startsWith("1.28.")
-          ? { ...busybox, programs: { ...busybox.programs, nslookup: oldNslookup } }
-          : busybox,
-    ),
-  ],
-  ["alpine", official({ patches: minors(3, 16, [9, 7, 6, 1, 3, 3, 1]), variants: [] }, () => alpine)],
+  ["busybox", official(busyboxReleases, busyboxImage)],
+  ["alpine", official(alpineReleases, () => alpine)],
+  ["ubuntu", (tag) => /^(latest|2[246]\.04|jammy|noble)$/.test(tag) ? ubuntu : undefined],
   ["gcr.io/google-samples/kubernetes-bootcamp", bootcampRepository("v1")],
   ["jocatalin/kubernetes-bootcamp", bootcampRepository("v1", "v2")],
-  ["registry.k8s.io/e2e-test-images/agnhost", (tag) => /^2\.(39|4[0357]|5[23])$/.test(tag) ? agnhostImage : undefined],
+  [
+    "registry.k8s.io/e2e-test-images/agnhost",
+    (tag) => /^2\.(39|5[23])$/.test(tag) ? { ...agnhostImage, version: tag } : undefined,
+  ],
   ["registry.k8s.io/pause", (tag) => /^3\.([1256789]|10)$/.test(tag) ? pauseImage : undefined],
 ]);
 

@@ -14,7 +14,7 @@ export const busyboxPrograms = names(`
   fallocate false fatattr fbset fdisk fgrep find findfs flock fold free freeramdisk fsck fsfreeze fstrim fsync ftpd
   ftpget ftpput fuser getconf getfattr getopt getty grep groups gunzip gzip halt hd hdparm head hexdump hexedit hostid
   hostname httpd hush hwclock i2cdetect i2cdump i2cget i2cset i2ctransfer id ifconfig ifdown ifenslave ifplugd ifup
-  inetd init insmod install ionice iostat ip ipaddr ipcalc ipcrm ipcs iplink ipneigh iproute iprule iptunnel kill
+  inetd init inotifyd insmod install ionice iostat ip ipaddr ipcalc ipcrm ipcs iplink ipneigh iproute iprule iptunnel kill
   killall killall5 klogd last less link linux32 linux64 linuxrc ln loadfont loadkmap logger login logname logread
   losetup lpd lpq lpr ls lsattr lsmod lsof lspci lsscsi lsusb lzcat lzma lzop makedevs makemime man md5sum mdev mesg
   microcom mim mkdir mkdosfs mke2fs mkfifo mknod mkpasswd mkswap mktemp modinfo modprobe more mount mountpoint mpstat
@@ -35,13 +35,13 @@ export const alpinePrograms = names("apk getent iconv ldconfig ldd scanelf");
 
 /** The programs of Debian's packages with the priority `required`, of which its slim image consists. */
 export const debianPrograms = names(`
-  NEWS.Debian.gz [ add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key
+  [ add-shell addgroup addpart adduser agetty apt apt-cache apt-cdrom apt-config apt-get apt-key
   apt-mark arch awk b2sum badblocks base32 base64 basename basenc bash bashbug blkdiscard blkid blkzone blockdev
-  captoinfo cat chage changelog.Debian.gz changelog.gz chattr chcon chcpu chfn chgpasswd chgrp chmem chmod choom chown
-  chpasswd chroot chrt chsh cksum clear clear_console cmp comm copyright cp cpgr cppw csplit ctrlaltdel cut dash date
+  captoinfo cat chage chattr chcon chcpu chfn chgpasswd chgrp chmem chmod choom chown
+  chpasswd chroot chrt chsh cksum clear clear_console cmp comm cp cpgr cppw csplit ctrlaltdel cut dash date
   dd deb-systemd-helper deb-systemd-invoke debconf debconf-apt-progress debconf-communicate debconf-copydb
   debconf-escape debconf-set-selections debconf-show debugfs delgroup delpart deluser df diff diff3 dir dircolors
-  dirname diverts dmesg dnsdomainname domainname dpkg dpkg-deb dpkg-divert dpkg-fsys-usrunmess dpkg-maintscript-helper
+  dirname dmesg dnsdomainname domainname dpkg dpkg-deb dpkg-divert dpkg-fsys-usrunmess dpkg-maintscript-helper
   dpkg-preconfigure dpkg-query dpkg-realpath dpkg-reconfigure dpkg-split dpkg-statoverride dpkg-trigger du dumpe2fs
   e2freefrag e2fsck e2image e2label e2mmpstatus e2scrub e2scrub_all e2undo e4crypt e4defrag echo egrep env expand
   expiry expr factor faillock faillog fallocate false fgrep filefrag find findfs findmnt flock fmt fold fsck
@@ -52,14 +52,14 @@ export const debianPrograms = names(`
   ln locale localedef logger login logname losetup ls lsattr lsblk lscpu lsipc lslocks lslogins lsmem lsns mawk
   mcookie md5sum md5sum.textutils mesg mkdir mke2fs mkfifo mkfs mkfs.bfs mkfs.cramfs mkfs.ext2 mkfs.ext3 mkfs.ext4
   mkfs.minix mkhomedir_helper mklost+found mknod mkswap mktemp more mount mountpoint mv namei nawk newgrp newusers
-  nice nisdomainname nl nohup nologin nproc nsenter nsswitch.conf numfmt od openssl others package pager
+  nice nisdomainname nl nohup nologin nproc nsenter numfmt od openssl pager
   pam-auth-update pam_getenv pam_namespace_helper pam_timestamp_check partx passwd paste pathchk perl perl5.36.0 pidof
   pinky pivot_root pldd pr printenv printf prlimit ptx pwck pwconv pwd pwhistory_helper pwunconv rbash readlink
   readprofile realpath remove-shell rename.ul renice reset resize2fs resizepart rev rgrep rm rmdir rmt-tar rtcwake
   run-parts runcon runuser savelog script scriptlive scriptreplay sdiff sed select-editor sensible-browser
   sensible-editor sensible-pager seq service setarch setpriv setsid setterm sg sh sh.distrib sha1sum sha224sum
   sha256sum sha384sum sha512sum shadowconfig shred shuf sleep sort split start-stop-daemon stat stdbuf stty su sulogin
-  sum swaplabel swapoff swapon switch_root sync tabs tac tail tar tarcat taskset tee tempfile test tic timeout to: toe
+  sum swaplabel swapoff swapon switch_root sync tabs tac tail tar tarcat taskset tee tempfile test tic timeout toe
   touch tput tr true truncate tset tsort tty tune2fs tzselect uclampset umount uname uncompress unexpand uniq
   unix_chkpwd unix_update unlink unshare update-alternatives update-passwd update-rc.d update-shells useradd userdel
   usermod users utmpdump vdir vigr vipw wall wc wdctl whereis which which.debianutils who whoami wipefs x86_64 xargs

@@ -1,6 +1,8 @@
 /** A container's log keeps this many characters, and drops its oldest lines as a rotation would. */
 export const maxLogCharacters = 256 * 1024;
-export const maxFileBytes = 4 * 1024 * 1024;
+/** A container may add this much to its files and volumes. Each file or directory also counts as `inodeBytes`. */
+export const maxWrittenBytes = 8_000_000;
+export const inodeBytes = 256;
 /** A pod lists at most this many things that it met and that are not modelled. */
 export const maxMarks = 10;
 /** A longer chain of upstream calls is taken for a cycle, which ends in a timeout. */

@@ -18,6 +18,7 @@ import { clientOf, type Destination, Network, terminalClient, type TerminalHandl
 import { sentenceOf } from "./not_modelled.ts";
 import type { ShellModule } from "./processes.ts";
 import { bindPrograms } from "./programs/system.ts";
+import { markSharedVolumes } from "./shared_volumes.ts";
 import { VolumeStorage } from "./storage.ts";
 import type { HttpResult, Model, RequestOptions } from "./types.ts";
 
@@ -62,6 +63,13 @@ export class ClusterModel implements Model, ContainerModel, ProgramModel {
       network: new Network(subject, view, this.#seed),
       storage: this.storage,
       shell: () => this.#shell,
+      checkVolumes: (container) => {
+        // A real node would only wait for the volume of a pod that is ending.
+        const staying = this.#containers.values().filter(({ isRunning, ip }) =>
+          isRunning && !view.pods.byIndex("ip", ip)[0]?.metadata?.deletionTimestamp
+        );
+        void markSharedVolumes(container, staying, subject.client);
+      },
       mark: ({ metadata }, sentence) => {
         const marks = this.#marks.getOrInsert(metadata?.uid ?? "", new Set());
         if (marks.size < maxMarks) marks.add(sentence);

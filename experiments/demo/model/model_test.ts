@@ -125,7 +125,8 @@ for (const isAbridged of [true, false]) {
       await cluster.apply(object("NetworkPolicy", "p", { apiVersion: "networking.k8s.io/v1", spec }));
       await cluster.wait(1);
       assert.match(await fromPod("api:8080"), /timed out/);
-      assert.match(await cluster.ok(`curl ${balancer}:8080`), /^pod: web/);
+      assert.match(await cluster.ok(`curl ${balancer}:8080`), /NetworkPolicy .* not modelled.*\npod: web/);
+      await cluster.ok("kubectl delete netpol p; sleep 1");
       await cluster.ok("chaos kill worker-1");
       assert.equal(await cluster.ok(`curl ${balancer}:8080`), "api does not answer");
       await cluster.ok("chaos heal");
@@ -171,13 +172,25 @@ Deno.test("the containers of a redacted export are not modelled", async () => {
 });
 
 Deno.test("a tag is modelled, known to be missing, or unknown", () => {
-  for (const image of ["nginx", "docker.io/library/nginx:1.14.2", "nginx:stable-alpine", "redis:alpine", "busybox:1"]) {
+  for (
+    const image of [
+      "nginx",
+      "docker.io/library/nginx:1.14.2",
+      "nginx:stable-alpine",
+      "redis:alpine",
+      "busybox:1",
+      "nginx:1.30",
+      "redis:7.4.9",
+    ]
+  ) {
     assert.ok(findImage(image), image);
   }
   for (
     const image of [
       "nginx:1.91",
       "nginx:1.161",
+      "nginx:1.21.2",
+      "busybox:1.29.0",
       "nginx:latst",
       "ngnix",
       "busybx:1",

@@ -4,12 +4,12 @@ import type { Pod, Service, ServicePort } from "../../../api/gen/types.ts";
 import { parseIpv4 } from "../../../base/ip.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { ClusterView } from "../../engine/driver/cluster_view.ts";
+import { type ClusterView, dnsService } from "../../engine/driver/cluster_view.ts";
 import { networkLatencyMs, ServiceModel } from "../../engine/driver/service_model.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
 import { connectTimeoutMs, dnsTimeoutMs, unreachableMs } from "./limits.ts";
 import { dnsPodAddress, type PolicyFilter, watchPolicies } from "./policies.ts";
-import { addressInHosts, candidatesOf, dnsSettingsOf, queryDns, reverseDns } from "./resolver.ts";
+import { addressInHosts, candidatesOf, clusterDomain, dnsSettingsOf, queryDns, reverseDns } from "./resolver.ts";
 import { type Call, type Client, failure, type Server, Sockets, type Timed } from "./sockets.ts";
 import type { HttpRequest, HttpResult, NetworkFailure } from "./types.ts";
 
@@ -24,12 +24,15 @@ export interface Connection {
   readonly server: Server;
   /** The address that the server sees. */
   readonly from: string;
+  readonly caveat?: string;
 }
 
 export type TerminalHandler = (request: HttpRequest) => Promise<HttpResult>;
 
 export interface Deadline {
   readonly timeoutMs: number;
+  /** A further limit for a connection that is never made. */
+  readonly connectMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -69,6 +72,9 @@ export class Network {
       return failure("unknownHost", dnsTimeoutMs);
     }
     const answer = queryDns(name, dnsSettingsOf(pod), this.#names);
+    if (answer.length === 0 && name === `${dnsService.name}.${dnsService.namespace}.svc.${clusterDomain}`) {
+      return failure("notModelled", 0, `the Service ${dnsService.name}`);
+    }
     return answer === "external" ? failure("notModelled", 0, `the Internet, where ${name} would be,`) : answer;
   }
 
@@ -99,10 +105,13 @@ export class Network {
       return isInside ? failure("unreachable", unreachableMs) : failure("notModelled", 0, `the address ${to.ip}`);
     }
     const { pod, ip: from } = client;
-    const isDenied = pod !== undefined && !this.#permits(pod, { from, to: to.ip, port: to.port, protocol: "TCP" });
+    const isDenied = !this.#permits(pod, { from, to: to.ip, port: to.port, protocol: "TCP" });
     const latencyMs = networkLatencyMs(this.#services.condition(pod ? from : null, to.ip), connectTimeoutMs, random);
-    if (isDenied || this.#view.isStopped(node) || latencyMs > connectTimeoutMs) return failure("timeout", Infinity);
-    return this.#accept(to, from, latencyMs);
+    if (isDenied && pod || this.#view.isStopped(node) || latencyMs > connectTimeoutMs) {
+      return failure("timeout", Infinity);
+    }
+    const caveat = "the effect of a NetworkPolicy on the terminal (send the request from a pod)";
+    return { ...this.#accept(to, from, latencyMs), ...isDenied && { caveat } };
   }
 
   /** Decides a whole request at once. @param call is that of the request which has caused this one */
@@ -111,7 +120,11 @@ export class Network {
     const connection = this.connect(client, to, random);
     if ("failure" in connection) return connection;
     const result = connection.server.http(request, { from: connection.from, random, isLogged, depth: depth + 1 });
-    return { ...result, latencyMs: (connection.latencyMs ?? 0) + (result.latencyMs ?? 0) };
+    return {
+      ...result,
+      ...connection.caveat && { caveat: connection.caveat },
+      latencyMs: (connection.latencyMs ?? 0) + (result.latencyMs ?? 0),
+    };
   }
 
   terminalHandlerOf(client: Client, { ip, port }: Destination): TerminalHandler | undefined {
@@ -125,11 +138,15 @@ export class Network {
   }
 
   /** Lets the time of a result pass, and returns it or a timeout. @throws if the signal aborts */
-  async wait<T extends object>(result: Timed<T>, { timeoutMs, signal }: Deadline): Promise<T | NetworkFailure> {
+  async wait<T extends object>(
+    result: Timed<T>,
+    { timeoutMs, connectMs = Infinity, signal }: Deadline,
+  ): Promise<T | NetworkFailure> {
     const { latencyMs = 0 } = result;
-    const limitMs = Math.min(timeoutMs, connectTimeoutMs);
+    const isConnected = "status" in result;
+    const limitMs = Math.min(timeoutMs, connectTimeoutMs, isConnected ? Infinity : connectMs);
     if (latencyMs > 0) await this.#platform.timers.sleep(Math.min(latencyMs, limitMs), signal);
-    return latencyMs > limitMs ? failure("timeout") : { ...result, latencyMs: 0 };
+    return latencyMs > limitMs ? { ...failure("timeout"), isConnected } : { ...result, latencyMs: 0 };
   }
 
   #accept({ ip, port }: Destination, from: string, latencyMs: number): Timed<Connection | NetworkFailure> {
@@ -162,6 +179,11 @@ export class Network {
       const port = spec?.containers.flatMap(({ ports = [] }) => ports).filter(isTcp)
         .find(({ hostPort }) => hostPort === to.port);
       if (port !== undefined) return { ip: status.podIP, port: port.containerPort };
+    }
+    if (
+      node !== undefined && to.port === 80 && !this.sockets.isBound(to.ip, 80) && this.#view.ingresses.list().length > 0
+    ) {
+      return failure("notModelled", 0, "an Ingress controller");
     }
     return to.ip.startsWith("10.96.") ? failure("timeout", Infinity) : to;
   }

@@ -16,8 +16,8 @@ const dnsPod: Pod = {
 const noRanges = { clusterCidr: "", serviceCidr: "", balancerCidr: "", hasRelay: false };
 
 type Filter = ReturnType<typeof createConnectionFilter>;
-/** @param client the pod that connects, whose address the API may not show yet */
-export type PolicyFilter = (client: Readonly<Pod>, connection: Parameters<Filter>[0]) => boolean;
+/** @param client the pod that connects, whose address the API may not show yet. The terminal has none. */
+export type PolicyFilter = (client: Readonly<Pod> | undefined, connection: Parameters<Filter>[0]) => boolean;
 
 export function watchPolicies({ client, platform }: Subject, view: ClusterView): PolicyFilter {
   const policyInformer = createInformer<NetworkPolicy>(client, networkPolicies, {}, platform);
@@ -37,8 +37,8 @@ export function watchPolicies({ client, platform }: Subject, view: ClusterView):
   }
 
   return (pod, connection) => {
-    if (pod.spec?.hostNetwork) return true;
-    const isListed = view.pods.byIndex("ip", connection.from).length > 0;
+    if (pod?.spec?.hostNetwork) return true;
+    const isListed = pod === undefined || view.pods.byIndex("ip", connection.from).length > 0;
     return (isListed ? cached ??= compile() : compile({ ...pod, status: { podIP: connection.from } }))(connection);
   };
 }

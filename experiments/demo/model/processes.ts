@@ -9,6 +9,7 @@ import type { ContainerFiles } from "./files.ts";
 import type { Image } from "./images.ts";
 import type { Network } from "./network.ts";
 import { NotModelled, sentenceOf } from "./not_modelled.ts";
+import { isSystemAccount } from "./programs/identity.ts";
 import { bindPrograms, type System } from "./programs/system.ts";
 import { clusterDomain } from "./resolver.ts";
 import { rootFilesOf } from "./root_files.ts";
@@ -31,18 +32,24 @@ export class Processes implements System {
   readonly client: System["client"];
   readonly hostname: string;
   readonly groups: readonly number[];
+  readonly rootGroups: System["rootGroups"];
   readonly daemons: System["daemons"] = new Map();
   readonly #container: ContainerInstance;
   readonly #programs: Host["programs"];
   readonly #env: Process["env"];
-  readonly #cwd: string;
+  readonly cwd: string;
   readonly #messagePath: string;
 
   constructor(container: ContainerInstance, image: Image) {
     const { launch, spec, deps: { network, storage, platform } } = container;
     const { pod } = launch;
     const security = { ...pod.spec?.securityContext, ...spec.securityContext };
-    const { runAsUser: uid = 0, runAsGroup = 0, fsGroup = runAsGroup, supplementalGroups = [] } = security;
+    const {
+      runAsUser: uid = 0,
+      runAsGroup = isSystemAccount(uid) ? uid : 0,
+      fsGroup = runAsGroup,
+      supplementalGroups = [],
+    } = security;
     this.#container = container;
     this.image = image;
     this.version = image.version;
@@ -50,7 +57,8 @@ export class Processes implements System {
     this.client = { pod, ip: container.ip, hosts: () => this.#textOf("/etc/hosts") };
     this.hostname = pod.spec?.hostNetwork ? container.node : podNames(pod, clusterDomain).hostname;
     this.groups = [...new Set([runAsGroup, fsGroup, ...supplementalGroups])];
-    this.#cwd = resolvePath("/", spec.workingDir || image.workingDir);
+    this.rootGroups = image.rootGroups;
+    this.cwd = resolvePath("/", spec.workingDir || image.workingDir);
     this.#messagePath = spec.terminationMessagePath || "/dev/termination-log";
     const env = { PATH: searchPath, HOSTNAME: this.hostname, ...image.envOf(launch), ...launch.env };
     this.#env = { ...env, HOME: launch.env["HOME"] ?? (uid === 0 ? "/root" : "/") };
@@ -58,9 +66,9 @@ export class Processes implements System {
     const root = {
       launch,
       image,
-      uid,
+      user: { uid, groups: this.groups },
       isReadOnly: security.readOnlyRootFilesystem === true,
-      workingDir: this.#cwd,
+      workingDir: this.cwd,
       terminationMessagePath: this.#messagePath,
       log: (bytes: Uint8Array) => container.write(fromUtf8(bytes)),
     };
@@ -101,7 +109,7 @@ export class Processes implements System {
   requireExecutable(path: string): void {
     const name = withoutSystemDirectory(path);
     const quoted = `exec: ${JSON.stringify(path)}`;
-    const file = path.includes("/") ? this.files.find(resolvePath(this.#cwd, path)) : undefined;
+    const file = path.includes("/") ? this.files.find(resolvePath(this.cwd, path)) : undefined;
     if (this.#programs.has(name)) return;
     if (file !== undefined && (file.bytes === undefined || (file.mode & 0o111) === 0)) {
       throw new Error(`${quoted}: permission denied`);
@@ -168,7 +176,7 @@ export class Processes implements System {
     const { sh, lacks } = this.image;
     const { platform } = this.#container.deps;
     const host = { platform, files: fileSystemOf(this.files, notModelled), programs: this.#programs, sh, lacks };
-    return { host, env: hasTty ? { ...this.#env, TERM: "xterm" } : this.#env, cwd: this.#cwd };
+    return { host, env: hasTty ? { ...this.#env, TERM: "xterm" } : this.#env, cwd: this.cwd };
   }
 
   #textOf(path: string): string {

@@ -2,7 +2,7 @@
 import { utf8 } from "../../../base/bytes.ts";
 import { formatResolvConf, type ModelLaunch, podHostsFile, podNames } from "../../../kubelet/portable.ts";
 import type { Clock } from "../../../platform/mod.ts";
-import { ContainerFiles, type Mount } from "./files.ts";
+import { ContainerFiles, type Mount, type User } from "./files.ts";
 import type { Image } from "./images.ts";
 import { clusterDomain, dnsSettingsOf } from "./resolver.ts";
 import { ensureInode, type Inode, newDirectory, type VolumeStorage } from "./storage.ts";
@@ -10,7 +10,7 @@ import { ensureInode, type Inode, newDirectory, type VolumeStorage } from "./sto
 export interface RootOptions {
   readonly launch: ModelLaunch;
   readonly image: Image;
-  readonly uid: number;
+  readonly user: User;
   readonly isReadOnly: boolean;
   readonly workingDir: string;
   readonly terminationMessagePath: string;
@@ -42,7 +42,7 @@ export function rootFilesOf(options: RootOptions, storage: VolumeStorage, clock:
   ensureInode(root, "/etc/resolv.conf", fileOf(formatResolvConf(dnsSettingsOf(pod))));
 
   const mounts = new Map<string, Mount>();
-  const files = new ContainerFiles({ inode: root, isReadOnly: options.isReadOnly }, mounts, options.uid, clock);
+  const files = new ContainerFiles({ inode: root, isReadOnly: options.isReadOnly }, mounts, options.user, clock);
   function mount(at: string, mounted: Mount): void {
     const isDirectory = mounted.inode.entries !== undefined;
     const { path, inode, parent, rest } = files.locate(at);

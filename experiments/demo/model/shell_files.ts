@@ -2,7 +2,7 @@
 import { fromLatin1, fromUtf8 } from "../../../base/bytes.ts";
 import type { FileSystem } from "../shell/types.ts";
 import { type ContainerFiles, FileError } from "./files.ts";
-import { maxFileBytes } from "./limits.ts";
+import { maxWrittenBytes } from "./limits.ts";
 import { type Inode, resolvePath } from "./storage.ts";
 
 /** Real images have these paths, so that even the answer that one is missing would be wrong. */
@@ -40,15 +40,21 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     return isFound;
   }
 
+  function reportingLimit(write: () => unknown): void {
+    try {
+      write();
+    } catch (error) {
+      if (error instanceof FileError && error.code === "ENOSPC") {
+        notModelled(`a container that writes more than ${maxWrittenBytes} bytes`);
+      }
+      throw error;
+    }
+  }
+
   function writer(appends: boolean): FileSystem["writeFile"] {
     return async (path, content, options) => {
       const isBytes = typeof content === "string" && isBinary(options) && !/[\u0100-\uffff]/.test(content);
-      try {
-        files.write(path, isBytes ? fromLatin1(content) : content, { appends });
-      } catch (error) {
-        if (error instanceof FileError && error.code === "ENOSPC") notModelled(`a file above ${maxFileBytes} bytes`);
-        throw error;
-      }
+      reportingLimit(() => files.write(path, isBytes ? fromLatin1(content) : content, { appends }));
     };
   }
 
@@ -91,8 +97,9 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     },
     lstat: async (path) => statOf(files.stat(path, false)),
     async mkdir(path, options) {
-      if (options?.recursive) files.makeDirectories(path);
-      else files.create(path, { mode: 0o755, entries: new Map() });
+      reportingLimit(() =>
+        options?.recursive ? files.makeDirectories(path) : files.create(path, { mode: 0o755, entries: new Map() })
+      );
     },
     async readdir(path) {
       if (files.stat(path).isPartial) notModelled(`the whole content of the image's ${path}`);
@@ -103,16 +110,16 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
       if (options?.recursive) removeAll(path);
       else files.remove(path);
     },
-    cp: async (from, to) => copy(from, to),
+    cp: async (from, to) => reportingLimit(() => copy(from, to)),
     async mv(from, to) {
-      copy(from, to);
+      reportingLimit(() => copy(from, to));
       removeAll(from);
     },
     resolvePath,
     getAllPaths: () => pathsFrom("/"),
     chmod: async (path, mode) => files.change(path, { mode }),
     utimes: async (path, _accessed, modified) => files.change(path, { modifiedAtMs: modified.getTime() }),
-    symlink: async (target, path) => void files.create(path, { mode: 0o777, target }),
+    symlink: async (target, path) => reportingLimit(() => files.create(path, { mode: 0o777, target })),
     async link() {
       notModelled("a hard link");
       throw new FileError("EPERM");

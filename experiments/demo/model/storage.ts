@@ -11,12 +11,26 @@ export interface Inode {
   bytes?: Uint8Array;
   readonly target?: string;
   readonly write?: (bytes: Uint8Array) => void;
+  /** A buffer that only this file appends to. It begins with `bytes`. */
+  reserved?: Uint8Array | undefined;
   /** Whether the real image has more in this directory. */
   isPartial?: boolean;
 }
 
 export function newDirectory(modifiedAtMs: number, mode = 0o755): Inode {
   return { mode, uid: 0, modifiedAtMs, entries: new Map() };
+}
+
+/** Appends to a file. Its buffer doubles when it is full, so that a growing log is not copied for each line. */
+export function append(file: Inode, more: Uint8Array): void {
+  const { bytes = new Uint8Array() } = file;
+  const length = bytes.length + more.length;
+  if (file.reserved === undefined || file.reserved.length < length) {
+    file.reserved = new Uint8Array(2 * length);
+    file.reserved.set(bytes);
+  }
+  file.reserved.set(more, bytes.length);
+  file.bytes = file.reserved.subarray(0, length);
 }
 
 /** Returns the names in a path, with `.` and `..` resolved. */

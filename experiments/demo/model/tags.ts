@@ -3,6 +3,8 @@
 export interface Releases {
   /** The last patch of each modelled `MAJOR.MINOR`, oldest first. The last is taken for `latest`. */
   readonly patches: Readonly<Record<string, number>>;
+  /** The releases for which no image was published. */
+  readonly skipped: readonly string[];
   /** The words that stand for a release. */
   readonly aliases?: Readonly<Record<string, string>>;
   /** The suffixes that every modelled release has. */
@@ -24,6 +26,7 @@ export function releaseOf(tag: string, releases: Releases): { version: string; v
   if (tag.startsWith("latest-")) return null;
   const number = first === "latest" ? latest : Object.hasOwn(aliases, first) ? aliases[first] ?? "" : first;
   if (!/^\d+(\.\d+){0,2}$/.test(number)) return tagWord.test(tag) || /^\d/.test(tag) ? undefined : null;
+  if (releases.skipped.includes(number)) return null;
   const [major = 0, minor, patch] = number.split(".").map(Number);
   const [lastMajor = 0, lastMinor = 0] = latest.split(".").map(Number);
   // Alpine has tags that are dates.

@@ -27,6 +27,15 @@ export interface ContainerHandle {
   openShell(name: string): ContainerShell;
   /** Returns the first process, if that is a shell which waits for input. Closing it ends the container. */
   attach(): ContainerShell | undefined;
+  /** @throws Error as `exec` does */
+  tar(): Tar;
+}
+
+/** The part of tar with which `kubectl cp` copies one file. Both methods throw an Error that gives the reason. */
+export interface Tar {
+  read(path: string, tell: (line: string) => void): Uint8Array;
+  /** The file keeps its own name if `path` is a directory. */
+  extract(path: string, file: { readonly name: string; readonly bytes: Uint8Array; readonly mode: number }): void;
 }
 
 export interface ContainerShell {
@@ -51,6 +60,8 @@ export interface HttpResponse {
   readonly status: number;
   /** The text after the status, if the server has its own. */
   readonly reason?: string;
+  /** The noun phrase for something that is not modelled, and that might have stopped a real request. */
+  readonly caveat?: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string;
 }
@@ -59,6 +70,8 @@ export interface HttpResponse {
 export interface NetworkFailure {
   readonly failure: "unknownHost" | "refused" | "timeout" | "unreachable" | "emptyReply" | "notModelled";
   readonly message: string;
+  /** Whether a timeout came after the server had accepted the connection. */
+  readonly isConnected?: boolean;
   /** The noun phrase for what is not modelled. */
   readonly what?: string;
 }

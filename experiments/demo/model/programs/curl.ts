@@ -2,7 +2,7 @@
 import type { Process } from "../../shell/types.ts";
 import { NotModelled } from "../not_modelled.ts";
 import type { HttpResponse, NetworkFailure } from "../types.ts";
-import { headersOf, headLinesOf, lookUp, portOf, sendTo, urlOf } from "./http.ts";
+import { headersOf, headLinesOf, lookUp, portOf, saveBody, sendTo, urlOf } from "./http.ts";
 import { Options } from "./options.ts";
 import { fail, type NetworkAccess, unknownUse } from "./system.ts";
 
@@ -27,7 +27,7 @@ export async function curl(process: Process, access: NetworkAccess): Promise<num
   let exitCode = 0;
   for (const [i, operand] of operands.entries()) {
     const { status = 0, output, error: failed } = await transfer(operand, options, process, access);
-    const isSaved = output === undefined || await save(process, options.all("o")[i] ?? "-", output);
+    const isSaved = output === undefined || await saveBody(process, options.all("o")[i] ?? "-", output) === "";
     const error = isSaved ? failed : [23, "Failure writing output to destination"] as const;
     if (error && (!options.has("s") || options.has("S"))) process.stderr(`curl: (${error[0]}) ${error[1]}\n`);
     process.stdout(
@@ -38,16 +38,9 @@ export async function curl(process: Process, access: NetworkAccess): Promise<num
   return exitCode;
 }
 
-async function save(process: Process, path: string, text: string): Promise<boolean> {
-  const { host: { files }, cwd } = process;
-  if (path === "-") process.stdout(text);
-  if (path === "-" || path === "/dev/null") return true;
-  return await files.writeFile(files.resolvePath(cwd, path), text).then(() => true, () => false);
-}
-
 async function transfer(text: string, options: Options, process: Process, access: NetworkAccess): Promise<Transfer> {
   const { host: { platform: { clock } }, signal } = process;
-  const deadline = { timeoutMs: Math.min(options.timeoutMs("m"), options.timeoutMs("connect-timeout")), signal };
+  const deadline = { timeoutMs: options.timeoutMs("m"), connectMs: options.timeoutMs("connect-timeout"), signal };
   const request = {
     method: options.get("X") ?? (options.has("I") ? "HEAD" : options.has("d") ? "POST" : "GET"),
     headers: { "user-agent": options.get("A") ?? "curl/7.88.1", accept: "*/*", ...headersOf(options.all("H")) },
@@ -63,6 +56,7 @@ async function transfer(text: string, options: Options, process: Process, access
       ? await sendTo(access, { url, ip }, request, deadline)
       : ip;
     if ("failure" in result) return { error: errorOf(result, url, Math.round(clock.monotonic() - startedAtMs)) };
+    if (result.caveat) process.notModelled(result.caveat, { keepsOutcome: true });
     const { status, headers: { location }, body } = result;
     if (status >= 400 && options.has("f")) {
       return { status, error: [22, `The requested URL returned error: ${status}`] };
@@ -71,14 +65,16 @@ async function transfer(text: string, options: Options, process: Process, access
     if (location === undefined || !options.has("L")) {
       return { status, output: options.has("I") ? output : output + body };
     }
+    if (options.has("d")) throw new NotModelled("a redirect of a request with data");
     url = urlOf(location, url);
   }
   return { error: [47, `Maximum (${maxRedirects}) redirects followed`] };
 }
 
-function errorOf({ failure }: NetworkFailure, url: URL, elapsedMs: number): readonly [number, string] {
+function errorOf({ failure, isConnected }: NetworkFailure, url: URL, elapsedMs: number): readonly [number, string] {
   if (failure === "unknownHost") return [6, `Could not resolve host: ${url.hostname}`];
   if (failure === "emptyReply") return [52, "Empty reply from server"];
+  if (isConnected) return [28, `Operation timed out after ${elapsedMs} milliseconds with 0 bytes received`];
   if (failure === "timeout") return [28, `Connection timed out after ${elapsedMs} milliseconds`];
   return [
     7,

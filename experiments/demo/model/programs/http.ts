@@ -1,5 +1,7 @@
 /** The parts of HTTP that the modelled clients and servers share. */
 import { utf8 } from "../../../../base/bytes.ts";
+import { errorMessage } from "../../../../base/errors.ts";
+import type { Process } from "../../shell/types.ts";
 import type { Deadline } from "../network.ts";
 import { NotModelled } from "../not_modelled.ts";
 import { type Inode, resolvePath } from "../storage.ts";
@@ -105,4 +107,20 @@ export async function sendTo(
   const all = { host: url.host, ...body !== "" && content, ...headers };
   const request = { method, path: url.pathname + url.search, headers: all, body };
   return requireModelled(await network.send(client, { ip, port: portOf(url) }, request, deadline));
+}
+
+/** Writes a download to a file or a stream. @returns the C library's words for a failure, or an empty text */
+export async function saveBody(process: Process, path: string, body: string): Promise<string> {
+  const { host: { files }, cwd } = process;
+  if (path === "-" || path === "/dev/stdout") process.stdout(body);
+  else if (path === "/dev/stderr") process.stderr(body);
+  else if (path !== "/dev/null") {
+    // The terminal's file system would create a missing directory.
+    if (!await files.exists(resolvePath(cwd, `${path}/..`))) return "No such file or directory";
+    return await files.writeFile(resolvePath(cwd, path), body).then(
+      () => "",
+      (error) => errorMessage(error).replace(/^E\w+: /, ""),
+    );
+  }
+  return "";
 }

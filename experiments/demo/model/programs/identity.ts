@@ -11,9 +11,14 @@ function answer(process: Process, answers: Readonly<Record<string, () => unknown
   return 0;
 }
 
+/** Whether an image may have an account with this ID, which then has a group of its own. */
+export function isSystemAccount(id: number): boolean {
+  return id > 0 && id < 1000 || id === 65534;
+}
+
 /** @throws NotModelled for the IDs of the system's accounts, whose names differ between images */
 function nameOf(id: number): string | undefined {
-  if (id > 0 && id < 1000 || id === 65534) throw new NotModelled(`the name of the account ${id}`);
+  if (isSystemAccount(id)) throw new NotModelled(`the name of the account ${id}`);
   return id === 0 ? "root" : undefined;
 }
 
@@ -29,14 +34,26 @@ export async function hostname(process: Process, system: System): Promise<number
   });
 }
 
-export async function id(process: Process, { files: { uid }, groups }: System): Promise<number> {
+export async function id(process: Process, { files: { uid }, groups, rootGroups }: System): Promise<number> {
   const [gid = 0] = groups;
-  const named = (number: number) => nameOf(number) === undefined ? `${number}` : `${number}(${nameOf(number)})`;
+  function named(number: number, name = nameOf(number)): string {
+    return name === undefined ? `${number}` : `${number}(${name})`;
+  }
+  function allGroups(): number[] {
+    if (uid === 0 ? rootGroups === null : isSystemAccount(uid)) {
+      throw new NotModelled(`the list of the groups of user ${uid}`);
+    }
+    const further = uid === 0 ? Object.keys(rootGroups ?? {}).map(Number) : [];
+    return [...new Set([...groups, ...further])].sort((a, b) => a - b);
+  }
+  const primaryFirst = () => [...new Set([gid, ...allGroups()])];
+  const listed = () =>
+    (process.host.sh === "ash" ? allGroups() : primaryFirst()).map((each) => named(each, rootGroups?.[each]));
   return answer(process, {
-    "": () => `uid=${named(uid)} gid=${named(gid)} groups=${groups.map(named).join(",")}`,
+    "": () => `uid=${named(uid)} gid=${named(gid)} groups=${listed().join(",")}`,
     "-u": () => uid,
-    "-g": () => gid,
-    "-G": () => groups.join(" "),
+    "-g": () => primaryFirst()[0],
+    "-G": () => primaryFirst().join(" "),
   });
 }
 

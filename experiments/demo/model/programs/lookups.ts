@@ -63,7 +63,9 @@ export async function oldNslookup(process: Process, access: NetworkAccess): Prom
 export async function nc(process: Process, access: NetworkAccess): Promise<number> {
   const options = new Options(process, "z v w=");
   const [host = "", port = "", ...others] = options.operands;
-  if (!options.has("z") || !/^\d{1,5}$/.test(port) || others.length > 0) throw unknownUse(process);
+  if (!options.has("z") || !/^\d{1,5}$/.test(port) || options.all("v").length > 1 || others.length > 0) {
+    throw unknownUse(process);
+  }
   const { network, client } = access;
   const deadline = { timeoutMs: options.timeoutMs("w"), signal: process.signal };
   const ip = await lookUp(access, host, deadline);
@@ -73,7 +75,11 @@ export async function nc(process: Process, access: NetworkAccess): Promise<numbe
     ? to
     : requireModelled(await network.wait(network.connect(client, to), deadline));
   const problem = "failure" in result ? connectErrors[result.failure] : undefined;
+  if ("server" in result && result.caveat) process.notModelled(result.caveat, { keepsOutcome: true });
   const place = `${host} (${ip}:${port})`;
-  if (options.has("v")) process.stderr(problem === undefined ? `${place} open\n` : `nc: ${place}: ${problem}\n`);
+  // BusyBox reports a refusal only with a second -v.
+  if (options.has("v") && problem !== connectErrors.refused) {
+    process.stderr(problem === undefined ? `${place} open\n` : `nc: ${place}: ${problem}\n`);
+  }
   return problem === undefined ? 0 : 1;
 }

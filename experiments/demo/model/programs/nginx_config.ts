@@ -1,4 +1,5 @@
 /** Reads the part of nginx's configuration language that serves static files and fixed answers. */
+import { closestSpelling } from "../../../../base/values/names.ts";
 import { type ContainerFiles, FileError, orFileError } from "../files.ts";
 import { NotModelled } from "../not_modelled.ts";
 import { resolvePath } from "../storage.ts";
@@ -18,6 +19,8 @@ export class NginxError extends Error {
 
 export const prefix = "/etc/nginx";
 const maxDepth = 8;
+/** Includes multiply, so each use of a file counts. */
+const maxDirectives = 2_000;
 const token = /\s+|#.*|"((?:[^"\\]|\\[^])*)"|'((?:[^'\\]|\\[^])*)'|([;{}])|([^\s;{"'][^\s;{]*)|([^])/g;
 const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 const knownVariable =
@@ -59,6 +62,17 @@ const rules = new Map<string, readonly [contexts: string, args: RegExp]>(Object.
   } as const,
 ));
 const blocks: readonly string[] = ["events", "http", "server", "location", "types"];
+/** nginx has no other directive within a typing error of these. */
+const distinctNames: readonly string[] = [
+  "events",
+  "index",
+  "listen",
+  "location",
+  "return",
+  "root",
+  "server",
+  "try_files",
+];
 /** Each of these may stand only once in a block, and takes at most one argument. */
 const singular = /^(daemon|pid|worker_\w+|events|http|root|default_type|sendfile|tcp_\w+|gzip)$/;
 
@@ -124,8 +138,13 @@ export function readNginxConfig(files: ContainerFiles, file: string, globals: st
     );
   }
 
+  let count = 0;
   function expand(block: readonly Directive[], context: string, depth: number): Directive[] {
     if (depth > maxDepth) throw new NotModelled("a configuration of nginx that is nested so deeply");
+    count += block.length;
+    if (count > maxDirectives) {
+      throw new NotModelled(`a configuration of nginx with more than ${maxDirectives} directives`);
+    }
     const all = block.flatMap((each) => {
       if (each.name === "include") return expand(included(each), context, depth + 1);
       check(each, context);
@@ -149,14 +168,19 @@ export function readNginxConfig(files: ContainerFiles, file: string, globals: st
 function check({ name, args, block, place }: Directive, context: string): void {
   const [contexts, pattern] = rules.get(name) ?? [];
   const unknown = () => new NotModelled(`the directive "${[name, ...args].join(" ")}" of nginx`);
-  if (contexts === undefined) throw unknown();
+  if (contexts === undefined) {
+    throw closestSpelling(name, distinctNames) === null
+      ? unknown()
+      : new NginxError(`unknown directive "${name}" in ${place}`);
+  }
   if (!contexts.includes(context)) throw new NginxError(`"${name}" directive is not allowed here in ${place}`);
   if (blocks.includes(name) !== (block !== undefined)) {
     throw new NginxError(
       `directive "${name}" ${block ? 'is not terminated by ";"' : 'has no opening "{"'} in ${place}`,
     );
   }
-  if (args.length > (singular.test(name) ? 1 : name === "return" ? 2 : Infinity)) {
+  const fewest = name === "add_header" || name === "try_files" ? 2 : block === undefined || name === "location" ? 1 : 0;
+  if (args.length < fewest || args.length > (singular.test(name) ? 1 : name === "return" ? 2 : Infinity)) {
     throw new NginxError(`invalid number of arguments in "${name}" directive in ${place}`);
   }
   // The next directive becomes a parameter when a semicolon is missing.

@@ -120,6 +120,7 @@ export class NginxRequest {
 
   #fixed({ args: [code, text] }: Directive): HttpResponse {
     const status = Number(code);
+    if (status === 204) return { status, body: "", headers: { date: new Date(this.#site.now()).toUTCString() } };
     if (status === 301 || status === 302) return this.#redirect(status, this.#expand(text ?? ""));
     return text === undefined && status >= 400 ? this.#page(status) : this.#content(status, this.#expand(text ?? ""));
   }

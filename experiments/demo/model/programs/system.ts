@@ -18,6 +18,8 @@ export interface System extends NetworkAccess {
   readonly files: ContainerFiles;
   /** The primary group comes first. */
   readonly groups: readonly number[];
+  /** The names of root's further groups by their IDs, or null if they are not modelled. */
+  readonly rootGroups: Readonly<Record<number, string>> | null;
   /** The running programs that take signals from their own command line, by name. */
   readonly daemons: Map<string, (signal: string) => void>;
   /** Listens until disposal or the container's end. @returns null if the pod already uses the port */

@@ -45,7 +45,9 @@ export async function pause(process: Process, system: System): Promise<number> {
 
 export async function agnhost(process: Process, system: System): Promise<number> {
   const options = new Options(process, "http-port= udp-port=");
-  if (options.operands.join() !== "netexec") throw unknownUse(process);
+  if (options.operands.join() !== "netexec" || !/^\d+$/.test(options.get("udp-port") ?? "8081")) {
+    throw unknownUse(process);
+  }
   const { clock } = process.host.platform;
   const startedAtMs = clock.now();
   const time = () => new Date(clock.now()).toISOString().replace("T", " ").slice(0, -1);
@@ -64,6 +66,6 @@ export async function agnhost(process: Process, system: System): Promise<number>
   if (listener === null) return fail(process, `listen tcp :${port}: bind: address already in use`);
   log(`Started UDP server on port  ${options.get("udp-port") ?? 8081}`);
   await system.untilTerminated(process);
-  // The Go runtime ends with this code when it cannot die of the signal, as a first process cannot.
-  return 2;
+  // The old release has no handler, and Go exits with 2 when the signal cannot kill it, as in a first process.
+  return system.version === "2.39" ? 2 : 0;
 }

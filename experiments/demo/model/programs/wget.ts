@@ -1,10 +1,9 @@
 /** A model of BusyBox's wget. */
 import { utf8 } from "../../../../base/bytes.ts";
-import { errorMessage } from "../../../../base/errors.ts";
 import type { Process } from "../../shell/types.ts";
 import { connectTimeoutMs } from "../limits.ts";
 import type { HttpResult, NetworkFailure } from "../types.ts";
-import { headersOf, headLinesOf, lookUp, portOf, sendTo, urlOf } from "./http.ts";
+import { headersOf, headLinesOf, lookUp, portOf, saveBody, sendTo, urlOf } from "./http.ts";
 import { Options } from "./options.ts";
 import { fail, type NetworkAccess, unknownUse } from "./system.ts";
 
@@ -40,6 +39,7 @@ export async function wget(process: Process, access: NetworkAccess): Promise<num
     tell(`Connecting to ${authority} (${ip}:${portOf(url)})`);
     const result: HttpResult = await sendTo(access, { url, ip }, request, deadline);
     if ("failure" in result) return fail(process, `wget: ${errorOf(result, ip, deadline.timeoutMs)}`);
+    if (result.caveat) process.notModelled(result.caveat, { keepsOutcome: true });
     const head = headLinesOf(result);
     const isError = result.status >= 400;
     if (options.has("S")) {
@@ -74,11 +74,9 @@ async function save(
 ): Promise<number> {
   const { host: { files }, cwd } = process;
   const isStdout = path === "-";
-  if (!isStdout && path !== "/dev/null") {
+  if (!isStdout) {
     const whole = files.resolvePath(cwd, path);
-    const problem = !replaces && await files.exists(whole)
-      ? "File exists"
-      : await files.writeFile(whole, body).then(() => "", (error) => errorMessage(error).replace(/^E\w+: /, ""));
+    const problem = !replaces && await files.exists(whole) ? "File exists" : await saveBody(process, path, body);
     if (problem !== "") return fail(process, `wget: can't open '${path}': ${problem}`);
   }
   tell(isStdout ? "writing to stdout" : `saving to '${path}'`);
