@@ -54,7 +54,7 @@ export class Arguments {
       if (isSwitch && value !== "true" && value !== "false") {
         throw needsInstalledVersion(`The flag ${word} of ${command.name}`, command.code);
       }
-      this.#values.set(name, [...this.all(name), value]);
+      this.#values.getOrInsert(name, []).push(value);
     }
   }
 

@@ -200,7 +200,7 @@ consoleTest("what the console does not have is refused, and changes nothing", as
       "helm list",
       "sauropod up",
       "kubectl edit deploy/web",
-      "kubectl explain pods",
+      "kubectl debug web",
       "kubectl create token default",
       "kubectl get pods -AR",
       "kubectl get pods -o kyaml",

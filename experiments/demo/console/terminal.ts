@@ -13,7 +13,8 @@ export interface TerminalOutput {
 }
 
 /** A pasted text continues in another shell after a line that opens or leaves the shell of a container. */
-const opensShell = /^k(?:ubectl)? (?=.* (?:-it|-ti|-i|--stdin) ).*[ /](?:ba|a)?sh *(?:#.*)?\n/m;
+const opensShell =
+  /^k(?:ubectl)? (?=.* (?:-it|-ti|-i|--stdin) )(?:.*[ /](?:(?:ba|a)?sh|redis-cli)|run (?!.* -- +[^\s#])[\w =:./,-]*[\w-]) *(?:#.*)?\n/m;
 const leavesShell = /^(?:exit|logout)\b.*\n/m;
 
 /** A student's terminal: a shell with its variables and files, and the shell of a container that it has opened. */
@@ -90,7 +91,7 @@ export class Terminal {
     const context: ConsoleContext = {
       ...this.#target,
       process,
-      files: await this.#home.textsFrom(process.cwd),
+      files: this.#home.edited,
       kubeconfig: this.#kubeconfig,
       stdin: process.stdin,
       signal: process.signal,

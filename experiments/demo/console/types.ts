@@ -18,7 +18,7 @@ export interface ConsoleTarget {
 export interface ConsoleContext extends ConsoleTarget {
   /** The command's process, with its raw streams, its directory and the terminal's file system. */
   readonly process: Process;
-  /** The texts of the terminal's files. `get` and `has` take any path, and the keys are relative where possible. */
+  /** The files of the home directory when the typed line began, by their names. */
   readonly files: ReadonlyMap<string, string>;
   /** The settings that `kubectl config` changes, which last as long as the terminal. */
   readonly kubeconfig: { namespace?: string };

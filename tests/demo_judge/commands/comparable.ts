@@ -23,6 +23,9 @@ export function comparableResult(line: string, { code, stdout, stderr }: Result,
       .replace(/ +$/gm, "")
       // kubectl leaves the order of events within one second open.
       .replace(/(^( {2}|AGE +)(Normal|Warning) .*\n)+/gm, (block) => `${sortedLines(block)}\n`);
+    if (line.startsWith("explain")) {
+      return stable.replace(/^(DESCRIPTION:| {4}[^\t\n]*|\(The descriptions .*|)\n/gm, "");
+    }
     // These are in the random order of a Go map, and a drain's attempts vary in number.
     if (/^(label|annotate) .*--list/.test(line)) return sortedLines(stable);
     return line.startsWith("drain")

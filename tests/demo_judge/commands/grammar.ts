@@ -13,7 +13,7 @@ const web =
   "«deploy web¦deployment/web¦deployments.apps web¦Deployment web¦-f web.yaml¦!deploy gone¦!deplyo web¦!deploy¦!»";
 const anything = `«${web}¦pod solo¦svc/web¦cm settings¦deploy,svc web¦svc --all¦deploy -l app=web¦!cm -l no=match»`;
 const sources = "«--from-literal=«a=b¦url=x=y,z¦n=1¦empty=¦'s=a b'¦!novalue¦!'b d=1'»» «--from-literal=«a=c¦z=yes»» " +
-  "«¦¦--from-file=«notes.txt¦key=notes.txt¦!=notes.txt¦!gone.txt»¦--from-env-file=app.env»";
+  "«¦¦--from-file=«notes.txt¦key=notes.txt¦raw.bin¦marked.txt¦!=notes.txt¦!gone.txt»¦--from-env-file=app.env»";
 
 /** These commands may change objects, so that each program runs them in a namespace of its own. */
 export const changingForms = [
@@ -30,6 +30,10 @@ export const changingForms = [
   `create «ingress¦ing» ${name} «--rule=«a.example/=web:80¦'/api*=web:http'¦a.example/x=web:80,tls=key¦a.example/=web:80,tls¦!web»¦!» «--rule=a.example/b=b:81» «--class=nginx» «--annotation=a=b» «--default-backend=web:80» ${write}`,
   `«create¦apply¦apply¦replace» «-f «web.yaml¦edited.yaml¦extra.yaml¦- <input.yaml¦!typo.yaml¦!gone.yaml»¦!» «¦¦-o name¦--dry-run=client¦--dry-run=server»`,
   `«create¦apply» -f «extra.yaml¦- <input.yaml» --dry-run=client ${format}`,
+  `create secret docker-registry ${name} --docker-username=u «--docker-password=p¦!» «--docker-server=example.com» «--docker-email=u@example.com» ${write}`,
+  `create «role ${name} ${write}¦clusterrole one --dry-run=client ${format}» «--verb=«get,list,get¦get --verb='*'¦!read»¦!» «--resource=«po¦deploy,pods/log,svc¦jobs.batch¦'*'¦'*.apps'¦!pdos»¦!» «--resource-name=a»`,
+  `create «rolebinding ${name} ${write} «--role=reader¦--clusterrole=view¦!»¦clusterrolebinding one --dry-run=client ${format} «--clusterrole=view¦!»» «--user=b --user=a» «--group=g» «--serviceaccount=«default:robot¦!robot»»`,
+  "delete «cm¦secret» --field-selector=metadata.name=«one¦two» «-A --dry-run=client -l no=match»",
   "replace --force -f extra.yaml",
   `run ${name} ${image} «--restart=«Never¦OnFailure¦!never»» «--env=«A=b¦A=b,c=d¦A=¦!A»» «--labels=«a=b¦a=b,c=d¦!a»» «--port=«80¦!x» «--expose»¦¦!--expose¦!--rm¦!-t» «--command» «--image-pull-policy=«Always¦!often»» ${write} ${command}`,
   `expose «${web}¦pod solo¦svc web¦!cm settings» «--name=«one¦two¦three¦four»¦!» «--port=«80¦!x»» «--target-port=«8080¦http»» «--type=«NodePort¦ClusterIP¦!nodeport»» «¦¦--protocol=UDP¦--selector=a=b¦--labels=c=d¦--cluster-ip=None» ${write}`,
@@ -68,12 +72,18 @@ export const readingForms = [
   "api-resources «--namespaced=«true¦false»» «--api-group=apps» «-o «name¦wide»» «--no-headers»",
   "«api-versions¦top nodes¦cluster-info¦config «view¦current-context¦get-contexts»»",
   "«gte¦descibe¦aply¦log¦lable¦xyzzy¦rollout stat¦set imag¦create pod» «pods»",
-  "logs «gone¦solo -c gone¦deploy/gone¦cm/settings¦-l no=match¦solo -l a=b¦solo --tail=x¦solo a b¦»",
+  "logs «gone¦solo -c gone¦deploy/gone¦cm/settings¦-l no=match¦solo -l a=b¦solo --tail=x¦solo a b¦solo a -c b¦solo -c server --all-containers¦»",
+  "auth can-i «get¦list¦delete¦'*'» «po¦deploy/web¦pods --subresource=log¦nodes¦sc¦'*'¦!pdos¦!» «--as=«reader¦stranger»» «-A»",
+  "«get «pods¦secrets¦deploy web»¦delete pod solo» --as=«reader¦stranger»",
+  "explain «po«.spec«.containers«.livenessProbe¦.resources.limits¦.name¦»»¦.metadata¦!.absent»¦deploy«.spec»¦svc.spec.ports¦cj¦!¦!po svc» «--recursive»",
+  "cp «a¦a b¦a:b c:d¦gone.txt solo:/tmp¦gone:/a b¦a/b/c:d e¦solo: a»",
   "exec «gone -- ls¦solo¦solo ls¦solo -c gone -- ls¦cm/settings -- ls¦»",
 ];
 
 /** Every seed describes its generated objects of each of these kinds. */
-export const describedKinds = "pod deploy rs svc node cm secret job cj ns pvc pv hpa quota limits sa ep ing".split(" ");
+export const describedKinds =
+  "pod deploy rs svc node cm secret job cj ns pvc pv hpa quota limits sa ep ing sts ds netpol pdb sc role rolebinding clusterrole/edit clusterrole/cluster-admin clusterrolebinding/cluster-admin"
+    .split(" ");
 
 const longFlags: Readonly<Record<string, string>> = { o: "output", f: "filename", l: "selector" };
 

@@ -8,6 +8,8 @@ import {
   jobs,
   pods,
   resourceQuotas,
+  roleBindings,
+  roles,
   secrets,
   serviceAccounts,
   services,
@@ -28,6 +30,8 @@ const comparedKinds = [
   deployments,
   services,
   configMaps,
+  roleBindings,
+  roles,
   secrets,
   jobs,
   cronJobs,
@@ -87,6 +91,10 @@ export class CommandJudge implements Disposable {
     const linesOf = (forms: readonly string[]) =>
       Array.from({ length: linesPerForm }, () => forms.map((form) => generateLine(form, choices))).flat();
     await this.#writeFiles(generateFiles(choices));
+    // The editor holds only text, so the shells write a binary file and one with a byte order mark.
+    const script = "echo /wDp | base64 -d > raw.bin; echo 77u/YQ== | base64 -d > marked.txt";
+    await this.#console.ok(script);
+    await run("sh", ["-c", script], this.#kubectl);
     await this.#ok("apply -f volume.yaml");
     let round = 0;
     const namespace = (side: Side) => `judge-${seed}-${round}-${side}`;

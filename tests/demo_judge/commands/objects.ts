@@ -127,6 +127,19 @@ export function generateFiles(choices: Choices): Map<string, string> {
   const web = deployment("web");
   const storage = { accessModes: ["ReadWriteOnce", ...choices.some(["ReadWriteMany"])], storageClassName: "manual" };
   const backend = (name: string) => ({ service: { name, port: { number: 80 } } });
+  const selector = { matchLabels: { app: "set" } };
+  const template = () => ({
+    metadata: { labels: selector.matchLabels },
+    spec: { ...podSpec(choices), nodeSelector: { no: "node" } },
+  });
+  const claim = { ...storage, resources: { requests: { storage: "1Gi" } } };
+  const policyRules = (field: string) =>
+    [0, 1, 2].map(() => ({
+      ports: choices.some([{ port: 80 }, { protocol: "UDP" }, { port: 1, endPort: 9 }]),
+      [field]: choices.some([{ podSelector: selector }, { namespaceSelector: {}, podSelector: {} }, {
+        ipBlock: { cidr: "10.0.0.0/8", except: choices.some(["10.1.0.0/16"]) },
+      }]),
+    }));
   const all = [
     object("v1 ConfigMap", "settings", { data, ...choices.fields({ binaryData: { raw: "/w==" } }) }),
     object("v1 Secret", "key", { data: { password: "c2VjcmV0" } }),
@@ -162,7 +175,42 @@ export function generateFiles(choices: Choices): Map<string, string> {
         ...choices.fields({ startingDeadlineSeconds: 17, suspend: true }),
       },
     }),
-    object("v1 PersistentVolumeClaim", "data", { spec: { ...storage, resources: { requests: { storage: "1Gi" } } } }),
+    object("v1 PersistentVolumeClaim", "data", { spec: claim }),
+    object("apps/v1 StatefulSet", "db", {
+      spec: {
+        selector,
+        template: template(),
+        replicas: 0,
+        volumeClaimTemplates: choices.some(["a", "b"]).map((name) => ({ metadata: { name }, spec: claim })),
+        ...choices.fields({ updateStrategy: { type: "OnDelete" } }),
+      },
+    }),
+    object("apps/v1 DaemonSet", "agent", { spec: { selector, template: template() } }),
+    object("policy/v1 PodDisruptionBudget", "set", {
+      spec: { selector, [choices.one(["minAvailable", "maxUnavailable"])]: "50%" },
+    }),
+    ...["a", "b", "c"].map((name) =>
+      object("networking.k8s.io/v1 NetworkPolicy", name, {
+        spec: choices.fields({
+          podSelector: selector,
+          ingress: policyRules("from"),
+          egress: policyRules("to"),
+          policyTypes: ["Egress"],
+        }),
+      })
+    ),
+    object("rbac.authorization.k8s.io/v1 Role", "reader", {
+      rules: ["list", "get"].map((verb) => ({
+        apiGroups: ["", "apps"],
+        resources: ["pods", ...choices.some(["pods/log", "deployments"])],
+        verbs: [verb, "watch"],
+        resourceNames: choices.some(["web"]),
+      })),
+    }),
+    object("rbac.authorization.k8s.io/v1 RoleBinding", "reader", {
+      roleRef: { kind: "Role", name: "reader" },
+      subjects: [{ kind: "User", name: "reader" }, ...choices.some([{ kind: "ServiceAccount", name: "robot" }])],
+    }),
     object("autoscaling/v1 HorizontalPodAutoscaler", "idle", {
       spec: { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "idle" }, maxReplicas: 3 },
     }),

@@ -1,22 +1,26 @@
 /** The commands of kubectl that the console has, by their full names. */
 import { apply } from "./apply.ts";
+import { canI } from "./auth.ts";
 import { apiResources, apiVersions, clusterInfo, top, version } from "./cluster_info.ts";
 import { configView, currentContext, getContexts, setContext } from "./config.ts";
 import { autoscale } from "./create/autoscale.ts";
-import { createConfigMap, createSecret } from "./create/data.ts";
+import { createConfigMap, createRegistrySecret, createSecret } from "./create/data.ts";
 import { expose } from "./create/expose.ts";
 import { create, replace } from "./create/from_files.ts";
 import { createNamespace, createQuota, createServiceAccount } from "./create/namespaces.ts";
 import { createIngress, createService } from "./create/network.ts";
+import { createClusterRole, createClusterRoleBinding, createRole, createRoleBinding } from "./create/rbac.ts";
 import { createCronJob, createDeployment, createJob } from "./create/workloads.ts";
 import { deleteCommand } from "./delete.ts";
 import { describe } from "./describe/describe.ts";
 import { drain } from "./drain.ts";
 import { eventsCommand } from "./events.ts";
+import { explain } from "./explain.ts";
 import { get } from "./get.ts";
 import { annotate, label } from "./metadata.ts";
 import { cordon, taint, uncordon } from "./nodes.ts";
 import { patch } from "./patch.ts";
+import { cp } from "./pods/cp.ts";
 import { exec } from "./pods/exec.ts";
 import { logs } from "./pods/logs.ts";
 import { portForward } from "./pods/port_forward.ts";
@@ -40,6 +44,8 @@ export const commands: ReadonlyMap<string, KubectlCommand> = new Map(Object.entr
   describe,
   logs,
   exec,
+  cp,
+  explain,
   events: eventsCommand,
   apply,
   delete: deleteCommand,
@@ -49,6 +55,7 @@ export const commands: ReadonlyMap<string, KubectlCommand> = new Map(Object.entr
   "create namespace": createNamespace,
   "create configmap": createConfigMap,
   "create secret generic": createSecret,
+  "create secret docker-registry": createRegistrySecret,
   "create service clusterip": createService("ClusterIP"),
   "create service nodeport": createService("NodePort"),
   "create service loadbalancer": createService("LoadBalancer"),
@@ -58,6 +65,11 @@ export const commands: ReadonlyMap<string, KubectlCommand> = new Map(Object.entr
   "create serviceaccount": createServiceAccount,
   "create quota": createQuota,
   "create ingress": createIngress,
+  "create role": createRole,
+  "create rolebinding": createRoleBinding,
+  "create clusterrole": createClusterRole,
+  "create clusterrolebinding": createClusterRoleBinding,
+  "auth can-i": canI,
   expose,
   scale,
   autoscale,
@@ -105,10 +117,11 @@ export const aliases: ReadonlyMap<string, string> = new Map(Object.entries({
 
 /** The real kubectl has these commands too, so they are refused, and not taken for typing errors. */
 export const missingCommands: readonly string[] = Object.entries({
-  "": "alpha attach auth certificate completion cp debug diff edit explain kustomize options plugin",
+  "": "alpha attach certificate completion debug diff edit kustomize options plugin",
+  auth: "reconcile whoami",
   apply: "edit-last-applied set-last-applied view-last-applied",
-  create: "clusterrole clusterrolebinding pc pdb poddisruptionbudget priorityclass role rolebinding token",
-  "create secret": "docker-registry tls",
+  create: "pc pdb poddisruptionbudget priorityclass token",
+  "create secret": "tls",
   set: "sa selector serviceaccount subject",
   config:
     "delete-cluster delete-context delete-user get-clusters get-users rename-context set set-cluster set-credentials unset use use-context",

@@ -4,8 +4,16 @@ import { nullIfNotFound } from "../../../../client/errors.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { kindText } from "./discovery.ts";
 import { kubectlError } from "./errors.ts";
-import { type Found, nameText, referencesOf, selectionFlags, selectObjects, targetOf } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import {
+  allNamespacesFlag,
+  type Found,
+  nameText,
+  referencesOf,
+  selectionFlags,
+  selectObjects,
+  targetOf,
+} from "./selection.ts";
+import { impersonationFlag, type KubectlCommand, type Session } from "./session.ts";
 import { dryRunFlag, Writer } from "./writer.ts";
 
 const forceWarning = "Immediate deletion does not wait for confirmation that the running resource has been " +
@@ -18,7 +26,10 @@ export const deleteCommand: KubectlCommand = {
   examples: ["delete pod -l app=web", "delete deployment web", "delete -f app.yaml"],
   flags: {
     ...selectionFlags,
+    ...allNamespacesFlag,
+    ...impersonationFlag,
     ...dryRunFlag,
+    fieldSelector: { value: "<selector>" },
     output: { short: "-o", value: "name" },
     cascade: { value: "=background|foreground|orphan", implied: "background" },
     ignoreNotFound: {},

@@ -46,14 +46,18 @@ function infoOf(found: Discovered, group: string, version: string): ResourceInfo
   return { ...info, singular: singularResource || info.singular };
 }
 
-/** Looks up a word such as `deploy`, `Deployment`, `deployments.apps` or `deployments.v1.apps`. @throws CommandError */
-export function findResource(served: readonly ResourceInfo[], word: string): ResourceInfo {
+/** Looks up a word such as `deploy`, `Deployment`, `deployments.apps` or `deployments.v1.apps`. */
+export function tryFindResource(served: readonly ResourceInfo[], word: string): ResourceInfo | undefined {
   const [name = "", ...rest] = word.toLowerCase().split(".");
   const suffix = rest.join(".");
   const inGroup = served.filter(({ group, version }) => ["", group, `${version}.${group}`].includes(suffix));
-  const found =
-    inGroup.find(({ resource, singular, kind }) => [resource, singular, kind.toLowerCase()].includes(name)) ??
-      inGroup.find(({ shortNames }) => shortNames.includes(name));
+  return inGroup.find(({ resource, singular, kind }) => [resource, singular, kind.toLowerCase()].includes(name)) ??
+    inGroup.find(({ shortNames }) => shortNames.includes(name));
+}
+
+/** @throws CommandError */
+export function findResource(served: readonly ResourceInfo[], word: string): ResourceInfo {
+  const found = tryFindResource(served, word);
   if (found !== undefined) return found;
   throw kubectlError(`the server doesn't have a resource type "${word.split(".")[0]}"`);
 }

@@ -3,6 +3,7 @@ import { YamlSyntaxError } from "../../../../api/codec/yaml.ts";
 import { asRecord, text } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../../api/resources.ts";
+import { fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { parseManifests } from "../../../../cluster/operations/lifecycle/manifest_text.ts";
 import { maxFileLength, maxFileObjects } from "../limits.ts";
 import { type CommandError, needsInstalledVersion } from "../types.ts";
@@ -18,14 +19,20 @@ interface FileObject {
   readonly object: KubeObject;
 }
 
-/** Returns the text of a file, or those of a directory's files, by their paths. Returns null if there is neither. */
+/** Returns the content of a file, or that of a directory's files, by their paths. Returns null if there is neither. */
 export async function readPath(
-  { context: { files, process: { host, cwd } } }: Session,
+  { context: { process: { host: { files }, cwd } } }: Session,
   path: string,
-): Promise<Map<string, string> | null> {
-  const names = files.has(path) ? [] : await host.files.readdir(host.files.resolvePath(cwd, path)).catch(() => null);
-  const paths = names && [path, ...names.sort().map((name) => `${path.replace(/\/$/, "")}/${name}`)];
-  return paths && new Map(paths.filter((each) => files.has(each)).map((each) => [each, files.get(each) ?? ""]));
+): Promise<Map<string, Uint8Array> | null> {
+  const whole = files.resolvePath(cwd, path);
+  const stat = path === "" ? null : await files.stat(whole).catch(() => null);
+  if (!stat?.isDirectory) return stat && new Map([[path, await files.readFileBuffer(whole)]]);
+  const found = new Map<string, Uint8Array>();
+  for (const name of (await files.readdir(whole)).sort()) {
+    const bytes = await files.readFileBuffer(`${whole}/${name}`).catch(() => null);
+    if (bytes !== null) found.set(`${path.replace(/\/$/, "")}/${name}`, bytes);
+  }
+  return found;
 }
 
 /** Reads the objects of `-f`. Nothing is changed if a file is missing or is no manifest. @throws CommandError */
@@ -33,9 +40,16 @@ export async function readManifests(session: Session): Promise<(Found & FileObje
   const { given, context: { files, stdin } } = session;
   const texts: [string, string][] = [];
   for (const path of given.all("filename").flatMap((each) => files.has(each) ? each : each.split(","))) {
-    const found = path === "-" ? new Map([["STDIN", stdin]]) : path === "" ? null : await readPath(session, path);
-    if (found === null) throw missingFileError(path, [...files.keys()]);
-    texts.push(...[...found].filter(([file]) => file === path || /^STDIN$|\.(json|ya?ml)$/.test(file)));
+    const found = path === "-" ? new Map([["STDIN", utf8(stdin)]]) : await readPath(session, path);
+    if (found === null) {
+      throw missingFileError(
+        path,
+        [...(await readPath(session, "."))?.keys() ?? []].map((each) => each.slice("./".length)),
+      );
+    }
+    for (const [file, bytes] of found) {
+      if (file === path || /^STDIN$|\.(json|ya?ml)$/.test(file)) texts.push([file, fromUtf8(bytes)]);
+    }
   }
   const objects = parseFiles(texts);
   if (objects.length === 0) throw kubectlError(`no objects passed to ${session.name.split(" ")[1]}`);

@@ -15,7 +15,7 @@ import {
   selectorFlag,
   withKind,
 } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import { impersonationFlag, type KubectlCommand, type Session } from "./session.ts";
 import type { ServerTable } from "./table.ts";
 import { watchObjects } from "./watch.ts";
 
@@ -37,6 +37,7 @@ export const get: KubectlCommand = {
     ...selectorFlag,
     ...filenameFlag,
     ...allNamespacesFlag,
+    ...impersonationFlag,
     ...outputFlags,
     output: { short: "-o", value: `wide|${outputFlags.output.value}|custom-columns=...` },
     fieldSelector: { value: "<selector>" },
@@ -82,6 +83,11 @@ export const get: KubectlCommand = {
       session.printError(
         isInNamespace ? `No resources found in ${session.namespace} namespace.` : "No resources found",
       );
+      if (session.context.model && session.namespace === "kube-system") {
+        session.printError(
+          "(The pods of the control plane and of DNS are not modelled: those components run outside pods here.)",
+        );
+      }
     }
   },
 };

@@ -1,7 +1,22 @@
 import type { Pod } from "../../../../api/gen/types.ts";
+import { getPath } from "../../../../api/json_value.ts";
 import { controllerOf } from "../../../../api/pods.ts";
 import type { Found } from "./selection.ts";
 import type { Session } from "./session.ts";
+
+/** The components without which objects of these kinds, or Secrets of this type, have no effect. */
+const missingComponents = new Map<unknown, string>([
+  ["Ingress", "An Ingress controller is not modelled, so the Ingress gets no address."],
+  ["ResourceClaim", "Device drivers are not modelled."],
+  ["ResourceClaimTemplate", "Device drivers are not modelled."],
+  ["CertificateSigningRequest", "The signing of certificates is not modelled."],
+  ["kubernetes.io/service-account-token", "The signing of tokens is not modelled."],
+]);
+
+/** Returns a sentence if the page's cluster stores an object but lacks the component that would act on it. */
+export function missingComponentOf({ info: { kind }, object }: Found): string | undefined {
+  return missingComponents.get(kind === "Secret" ? getPath(object, "type") : kind);
+}
 
 /** Warns in one line if the state of these pods or workloads rests on something that is not modelled. */
 export function warnOfMarkedPods(session: Session, shown: readonly Found[]): void {

@@ -2,6 +2,7 @@ import { parseYaml, YamlSyntaxError } from "../../../../api/codec/yaml.ts";
 import { asRecord, equalJson } from "../../../../api/json_value.ts";
 import { PatchError } from "../../../../api/patch/errors.ts";
 import { applyJsonPatch, applyMergePatch, applyStrategicMergePatch } from "../../../../api/patch/mod.ts";
+import { fromUtf8 } from "../../../../base/bytes.ts";
 import type { PatchType } from "../../../../client/types.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { intentOf } from "./apply.ts";
@@ -52,7 +53,8 @@ async function readPatch(session: Session): Promise<object> {
   const file = session.given.text("patchFile");
   if (inline && file) throw kubectlError("cannot specify --patch and --patch-file together");
   if (!inline && !file) throw kubectlError("must specify --patch or --patch-file containing the contents of the patch");
-  const text = file ? (await readPath(session, file))?.get(file) : inline;
+  const bytes = file && (await readPath(session, file))?.get(file);
+  const text = bytes ? fromUtf8(bytes) : inline;
   if (text === undefined) throw kubectlError(`unable to read patch file: open ${file}: no such file or directory`);
   try {
     // kubectl takes a text that starts with a brace for JSON.

@@ -73,11 +73,11 @@ export function requireTargets({ given }: Session, targets: readonly string[]): 
 export async function referencesOf(
   session: Session,
   operands: readonly string[],
-  { labelSelector = session.given.text("selector"), readsFiles = true }: SelectOptions = {},
+  { labelSelector = session.given.text("selector") }: SelectOptions = {},
 ): Promise<Reference[]> {
   const { given, namespace } = session;
   const hasSelector = labelSelector || given.text("fieldSelector") || given.isSet("all");
-  if (readsFiles && given.all("filename").length > 0) {
+  if (given.all("filename").length > 0) {
     if (operands.length > 0 || hasSelector) {
       throw kubectlError(
         "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well",
@@ -127,8 +127,6 @@ interface SelectOptions {
   readonly ignoresMissing?: boolean;
   /** The default is the value of `--selector`. */
   readonly labelSelector?: string | undefined;
-  /** Whether `-f` counts, which is the default. */
-  readonly readsFiles?: boolean;
   /** The verb in the message about a file's missing object. */
   readonly action?: string;
 }
@@ -141,13 +139,14 @@ export async function selectObjects<T extends KubeObject>(
 ): Promise<Found<T>[]> {
   const { client, given } = session;
   const { needsName = true, ignoresMissing, labelSelector = given.text("selector"), action } = options;
+  const fieldSelector = given.text("fieldSelector");
   const found: Found<T>[] = [];
   for (const { info, name, namespace, file } of await referencesOf(session, operands, options)) {
     if (name === undefined) {
-      if (needsName && !labelSelector && !given.isSet("all")) {
+      if (needsName && !labelSelector && !fieldSelector && !given.isSet("all")) {
         throw kubectlError("resource(s) were provided, but no name was specified");
       }
-      const { items } = await client.list<T>(info, omitUndefined({ namespace, labelSelector }));
+      const { items } = await client.list<T>(info, omitUndefined({ namespace, labelSelector, fieldSelector }));
       found.push(...items.map((object) => withKind(info, object)));
       continue;
     }

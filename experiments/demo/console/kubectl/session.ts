@@ -4,7 +4,6 @@ import { stringifyWithBigints } from "../../../../api/go_text.ts";
 import { ApiError, errorFromBody } from "../../../../api/status.ts";
 import { fromLatin1, fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { goDurationNanos } from "../../../../api/string_formats.ts";
-
 import { nullIfNotFound, TransportError } from "../../../../client/errors.ts";
 import { createRestClient } from "../../../../client/rest.ts";
 import type { RestClient, Transport } from "../../../../client/types.ts";
@@ -14,7 +13,7 @@ import type { Streams } from "../../shell/types.ts";
 import { type Arguments, type FlagForms, seeHelp } from "../arguments.ts";
 import { withDeadline } from "../deadline.ts";
 import { pollMs } from "../limits.ts";
-import { CommandError, type ConsoleContext } from "../types.ts";
+import { CommandError, type ConsoleContext, needsInstalledVersion } from "../types.ts";
 import { failureText, kubectlError } from "./errors.ts";
 
 export interface KubectlCommand {
@@ -29,6 +28,9 @@ export interface KubectlCommand {
   readonly hasOperands?: boolean;
   run(session: Session): void | Promise<void>;
 }
+
+/** Commands that reach containers lack this flag, because the model does not ask the authorizer. */
+export const impersonationFlag = { as: { value: "<user>" } } as const;
 
 const userAgent = "kubectl";
 
@@ -53,7 +55,8 @@ export class Session {
       const response = await withDeadline(
         context,
         timeoutError,
-        (signal) => context.subject.transport(path, { ...init, signal }),
+        (signal) =>
+          context.subject.transport(path, { ...init, headers: { ...init.headers, ...this.identityHeaders }, signal }),
       );
       for (const [, warning = ""] of response.headers.get("warning")?.matchAll(/299 - "((?:[^"\\]|\\.)*)"/g) ?? []) {
         this.warn(fromUtf8(fromLatin1(warning)).replace(/\\(.)/g, "$1"));
@@ -65,6 +68,12 @@ export class Session {
 
   get namespace(): string {
     return this.given.text("namespace") || this.context.kubeconfig.namespace || "default";
+  }
+
+  get identityHeaders(): Record<string, string> {
+    const user = this.given.text("as") ?? "";
+    if (/[^ -~]/.test(user)) throw needsInstalledVersion("A user whose name is not printable ASCII");
+    return user === "" ? {} : { "impersonate-user": user };
   }
 
   get now(): number {

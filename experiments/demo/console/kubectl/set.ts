@@ -167,7 +167,7 @@ async function importedVariables(session: Session): Promise<EnvVar[]> {
   if (!from && keys.length > 0) {
     throw kubectlError("when specifying --keys, a configmap or secret must be provided with --from");
   }
-  const [source] = from ? await selectObjects(session, [from], { labelSelector: "", readsFiles: false }) : [];
+  const [source] = from ? await selectObjects(session, [from], { labelSelector: "" }) : [];
   if (source === undefined) return [];
   const field = { ConfigMap: "configMapKeyRef", Secret: "secretKeyRef" }[source.info.kind];
   if (field === undefined) throw kubectlError("unsupported resource specified in --from");

@@ -5,11 +5,16 @@ import type { Session } from "./session.ts";
 
 /** Yields the object of each change until Ctrl-C. The typed client's watch cannot ask for tables. */
 export async function* watchObjects(
-  { context: { subject, signal } }: Session,
+  { context: { subject, signal }, identityHeaders }: Session,
   path: string,
   accept: string,
 ): AsyncGenerator<Json> {
-  const response = await subject.transport(path, { method: "GET", headers: { accept }, signal, stream: true });
+  const response = await subject.transport(path, {
+    method: "GET",
+    headers: { accept, ...identityHeaders },
+    signal,
+    stream: true,
+  });
   if (!response.ok || response.body === null) {
     throw errorFromBody(
       response.status,

@@ -3,6 +3,7 @@ import { asRecord, clone, equalJson } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { pathOf } from "../../../../api/resources.ts";
 import { kubectlError } from "./errors.ts";
+import { missingComponentOf } from "./not_modelled.ts";
 import { formatOf, outputFlags, type Printer, printerOf, withoutManagedFields } from "./output/printer.ts";
 import { podTemplateOf } from "./pod_template.ts";
 import { type Found, nameText, targetOf } from "./selection.ts";
@@ -97,6 +98,8 @@ export class Writer {
     });
     const path = pathOf(found.info, namespace || session.namespace, method === "POST" ? undefined : name, subresource);
     const written = { ...found, object: await session.request<KubeObject>(method, `${path}?${query}`, content) };
+    const missing = method === "POST" && session.context.model && missingComponentOf(written);
+    if (missing) session.warn(`${nameText(written)}: ${missing}`);
     const template = podTemplateOf(written.object);
     if (
       template !== undefined && (method !== "PATCH" || !equalJson(template.spec, podTemplateOf(found.object)?.spec))

@@ -2,7 +2,7 @@
 import { configMapKeyProblems } from "../../../../../api/names.ts";
 import { configMaps, secrets } from "../../../../../api/resources.ts";
 import { encodeBase64 } from "../../../../../base/base64.ts";
-import { utf8 } from "../../../../../base/bytes.ts";
+import { fromUtf8, utf8 } from "../../../../../base/bytes.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import { readPath } from "../files.ts";
@@ -16,7 +16,7 @@ const sourceFlags = {
   fromEnvFile: { value: "<file>" },
 };
 
-type Entry = readonly [key: string, value: string];
+type Entry = readonly [key: string, value: Uint8Array];
 
 export const createConfigMap = generatorCommand({
   summary: "store settings for pods",
@@ -30,7 +30,11 @@ export const createConfigMap = generatorCommand({
       repeated: (key) =>
         `cannot add key "${key}", another key by that name already exists in Data for ConfigMap "${name}"`,
     });
-    return { data };
+    const texts = [...data].flatMap(([key, bytes]) => textOf(bytes) === null ? [] : [[key, textOf(bytes)]]);
+    return {
+      data: unlessEmpty(Object.fromEntries(texts)),
+      binaryData: inBase64([...data].filter(([, bytes]) => textOf(bytes) === null)),
+    };
   },
 });
 
@@ -41,28 +45,73 @@ export const createSecret = generatorCommand({
   info: secrets,
   failure: "failed to create secret ",
   async generate(session) {
-    const texts = await dataOf(readSources(session, ["fromLiteral", "fromFile", "fromEnvFile"]), {
+    const data = await dataOf(readSources(session, ["fromLiteral", "fromFile", "fromEnvFile"]), {
       invalid: (key) => `"${key}" is not valid key name for a Secret `,
       repeated: (key) => `cannot add key ${key}, another key by that name already exists`,
     });
-    const data = texts &&
-      Object.fromEntries(Object.entries(texts).map(([key, text]) => [key, encodeBase64(utf8(text))]));
-    return { data, type: session.given.text("type") || undefined };
+    return { data: inBase64([...data]), type: session.given.text("type") || undefined };
   },
 });
+
+export const createRegistrySecret = generatorCommand({
+  summary: "store the login for a registry",
+  examples: ["create secret docker-registry pull --docker-username=robot --docker-password=example"],
+  flags: {
+    dockerServer: { value: "<address>" },
+    dockerUsername: { value: "<name>" },
+    dockerPassword: { value: "<password>" },
+    dockerEmail: { value: "<address>" },
+  },
+  info: secrets,
+  failure: "failed to create secret ",
+  generate({ given }) {
+    const [server = "https://index.docker.io/v1/", username, password, email] = [
+      "Server",
+      "Username",
+      "Password",
+      "Email",
+    ].map((name) => given.text(`docker${name}`));
+    if (!server || !username || !password) {
+      throw kubectlError(
+        "either --from-file or the combination of --docker-username, --docker-password and --docker-server is required",
+      );
+    }
+    const login = {
+      username,
+      password,
+      email: email || undefined,
+      auth: encodeBase64(utf8(`${username}:${password}`)),
+    };
+    const config = JSON.stringify({ auths: { [server]: login } });
+    return { type: "kubernetes.io/dockerconfigjson", data: inBase64([[".dockerconfigjson", utf8(config)]]) };
+  },
+});
+
+/** Returns null for bytes that are not UTF-8. A byte order mark is kept. */
+function textOf(bytes: Uint8Array): string | null {
+  try {
+    return new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
+  } catch {
+    return null;
+  }
+}
+
+function inBase64(entries: readonly Entry[]): Record<string, string> | undefined {
+  return unlessEmpty(Object.fromEntries(entries.map(([key, bytes]) => [key, encodeBase64(bytes)])));
+}
 
 async function dataOf(
   entries: AsyncIterable<Entry>,
   messages: Record<"invalid" | "repeated", (key: string) => string>,
-): Promise<Record<string, string> | undefined> {
-  const data = new Map<string, string>();
+): Promise<Map<string, Uint8Array>> {
+  const data = new Map<string, Uint8Array>();
   for await (const [key, value] of entries) {
     const problems = configMapKeyProblems(key);
     if (problems.length > 0) throw kubectlError(messages.invalid(key) + problems.join(","));
     if (data.has(key)) throw kubectlError(messages.repeated(key));
     data.set(key, value);
   }
-  return unlessEmpty(Object.fromEntries(data));
+  return data;
 }
 
 /** @param order decides which of several mistakes is reported */
@@ -74,7 +123,7 @@ async function* readSources(session: Session, order: readonly (keyof typeof sour
   for (const flag of order) {
     for (const source of flag === "fromLiteral" ? given.all(flag) : given.list(flag)) {
       const entries = flag === "fromLiteral" ? [literalEntry(source)] : await fileEntries(session, source);
-      yield* flag === "fromEnvFile" ? entries.flatMap(([, text]) => variablesOf(text)) : entries;
+      yield* flag === "fromEnvFile" ? entries.flatMap(([, bytes]) => variablesOf(fromUtf8(bytes))) : entries;
     }
   }
 }
@@ -82,7 +131,7 @@ async function* readSources(session: Session, order: readonly (keyof typeof sour
 function literalEntry(source: string): Entry {
   const [key, value] = splitPair(source);
   if (key === "" || value === undefined) throw kubectlError(`invalid literal source ${source}, expected key=value`);
-  return [key, value];
+  return [key, utf8(value)];
 }
 
 async function fileEntries(session: Session, source: string): Promise<Entry[]> {
@@ -92,13 +141,13 @@ async function fileEntries(session: Session, source: string): Promise<Entry[]> {
   const files = await readPath(session, path);
   if (files === null) throw kubectlError(`error reading ${path}: no such file or directory`);
   if (path !== source && !files.has(path)) throw kubectlError("cannot give a key name for a directory path");
-  return [...files].map(([file, text]) => [path === source ? file.replace(/^.*\//, "") : key, text]);
+  return [...files].map(([file, bytes]) => [path === source ? file.replace(/^.*\//, "") : key, bytes]);
 }
 
 function variablesOf(text: string): Entry[] {
   return text.split(/\r?\n/).map((line) => line.trimStart()).filter((line) => /^[^#]/.test(line)).map((line) => {
     const [key, value] = splitPair(line);
     if (value === undefined) throw needsInstalledVersion(`Taking ${key} from the environment`);
-    return [key, value];
+    return [key, utf8(value)];
   });
 }

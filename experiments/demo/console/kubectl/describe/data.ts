@@ -1,9 +1,7 @@
 /** Describes ConfigMaps, Secrets, and the ServiceAccounts that refer to Secrets. */
 import type { ConfigMap, Secret, ServiceAccount } from "../../../../../api/gen/types.ts";
-
 import { base64DecodedLength } from "../../../../../base/base64.ts";
 import { sortedEntries } from "../output/json.ts";
-
 import { labelsAndAnnotations, type Lines, listed, names } from "./layout.ts";
 
 export function describeConfigMap(map: ConfigMap): Lines {

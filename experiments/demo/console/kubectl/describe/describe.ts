@@ -24,13 +24,24 @@ import { describeLimitRange, describeNamespace, describeQuota } from "./namespac
 import { describeEndpoints, describeIngress, describeService } from "./network.ts";
 import { describeNode } from "./node.ts";
 import { describePod } from "./pod.ts";
-import { describeClaim, describeVolume } from "./volumes.ts";
-import { describeCronJob, describeDeployment, describeJob, describeReplicaSet } from "./workloads.ts";
+import { describeBudget, describeNetworkPolicy } from "./policies.ts";
+import { describeBinding, describeRole } from "./rbac.ts";
+import { describeClaim, describeStorageClass, describeVolume } from "./volumes.ts";
+import {
+  describeCronJob,
+  describeDaemonSet,
+  describeDeployment,
+  describeJob,
+  describeReplicaSet,
+  describeStatefulSet,
+} from "./workloads.ts";
 
 const describers = new Map(Object.entries<(object: KubeObject, session: Session) => Lines | Promise<Lines>>({
   pod: describePod,
   "deployment.apps": describeDeployment,
   "replicaset.apps": describeReplicaSet,
+  "statefulset.apps": describeStatefulSet,
+  "daemonset.apps": describeDaemonSet,
   "job.batch": describeJob,
   "cronjob.batch": describeCronJob,
   "horizontalpodautoscaler.autoscaling": describeAutoscaler,
@@ -46,9 +57,26 @@ const describers = new Map(Object.entries<(object: KubeObject, session: Session)
   limitrange: describeLimitRange,
   persistentvolumeclaim: describeClaim,
   persistentvolume: describeVolume,
+  "storageclass.storage.k8s.io": describeStorageClass,
+  "networkpolicy.networking.k8s.io": describeNetworkPolicy,
+  "poddisruptionbudget.policy": describeBudget,
+  "role.rbac.authorization.k8s.io": describeRole,
+  "rolebinding.rbac.authorization.k8s.io": describeBinding,
+  "clusterrole.rbac.authorization.k8s.io": describeRole,
+  "clusterrolebinding.rbac.authorization.k8s.io": describeBinding,
 }));
 
-const kindsWithoutEvents = ["Secret", "Namespace", "ResourceQuota", "LimitRange"];
+const kindsWithoutEvents = [
+  "Secret",
+  "Namespace",
+  "ResourceQuota",
+  "LimitRange",
+  "NetworkPolicy",
+  "Role",
+  "RoleBinding",
+  "ClusterRole",
+  "ClusterRoleBinding",
+];
 
 export const describe: KubectlCommand = {
   summary: "show objects in detail, with their events",

@@ -25,7 +25,7 @@ import {
 
 const maxShownEndpoints = 3;
 
-async function slicesOf({ client }: Session, service: Service): Promise<EndpointSlice[]> {
+export async function slicesOf({ client }: Session, service: Service): Promise<EndpointSlice[]> {
   const { name, namespace } = targetOf(service);
   return (await client.list<EndpointSlice>(endpointSlices, {
     namespace,

@@ -2,6 +2,7 @@ import type {
   PersistentVolume,
   PersistentVolumeClaim,
   Pod,
+  StorageClass,
   Volume,
   VolumeProjection,
 } from "../../../../../api/gen/types.ts";
@@ -11,7 +12,17 @@ import { formatAge } from "../../../../../api/table/duration.ts";
 import { goText } from "../output/json.ts";
 import { targetOf } from "../selection.ts";
 import type { Session } from "../session.ts";
-import { fields, indented, labelsAndAnnotations, type Lines, listed, names, notModelled, pairs } from "./layout.ts";
+import {
+  fields,
+  indented,
+  labelsAndAnnotations,
+  type Lines,
+  listed,
+  names,
+  notModelled,
+  pairs,
+  section,
+} from "./layout.ts";
 
 export function volumeLines({ name: _name, ...source }: Partial<Volume>): Lines {
   const { emptyDir, hostPath, configMap, secret, persistentVolumeClaim: claim, projected, downwardAPI } = source;
@@ -152,5 +163,23 @@ export function describeVolume(volume: PersistentVolume, { now }: Session): Line
     `Message:\t${status?.message ?? ""}`,
     "Source:",
     indented(indented(source ?? "(The description of this source is not modelled.)")),
+  ];
+}
+
+export function describeStorageClass(storageClass: Partial<StorageClass>): Lines {
+  const { metadata, provisioner, parameters, allowVolumeExpansion, mountOptions, reclaimPolicy, volumeBindingMode } =
+    storageClass;
+  return [
+    fields({
+      Name: metadata?.name,
+      IsDefaultClass: metadata?.annotations?.["storageclass.kubernetes.io/is-default-class"] === "true" ? "Yes" : "No",
+      Annotations: pairs(metadata?.annotations).join(",") || "<none>",
+      Provisioner: provisioner,
+      Parameters: pairs(parameters).join(",") || "<none>",
+      AllowVolumeExpansion: allowVolumeExpansion === undefined ? "<unset>" : allowVolumeExpansion ? "True" : "False",
+    }),
+    section("MountOptions", mountOptions, "<none>"),
+    fields({ ReclaimPolicy: reclaimPolicy, VolumeBindingMode: volumeBindingMode }),
+    notModelled(storageClass, "allowedTopologies"),
   ];
 }

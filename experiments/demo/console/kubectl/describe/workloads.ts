@@ -1,9 +1,18 @@
-import type { CronJob, Deployment, Job, Pod, ReplicaSet } from "../../../../../api/gen/types.ts";
+import type {
+  CronJob,
+  DaemonSet,
+  Deployment,
+  Job,
+  Pod,
+  ReplicaSet,
+  StatefulSet,
+} from "../../../../../api/gen/types.ts";
 import type { KubeObject } from "../../../../../api/meta.ts";
 import { equalTemplates } from "../../../../../api/pod_templates.ts";
 import { isControlledBy } from "../../../../../api/pods.ts";
 import { pods, replicaSets, type ResourceInfo } from "../../../../../api/resources.ts";
 import { formatAge } from "../../../../../api/table/duration.ts";
+import { goText } from "../output/json.ts";
 import { targetOf } from "../selection.ts";
 import type { Session } from "../session.ts";
 import {
@@ -12,7 +21,9 @@ import {
   header,
   labelsAndAnnotations,
   type Lines,
+  listed,
   names,
+  pairs,
   section,
   selectorText,
   timeText,
@@ -77,18 +88,69 @@ export async function describeDeployment(deployment: Deployment, session: Sessio
   ];
 }
 
-export async function describeReplicaSet(set: ReplicaSet, session: Session): Promise<Lines> {
+async function podsStatusLine(set: KubeObject, session: Session): Promise<string> {
   const owned = await ownedBy<Pod>(session, set, pods);
   const count = (phase: string) => owned.filter(({ status }) => status?.phase === phase).length;
+  return `Pods Status:\t${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${
+    count("Failed")
+  } Failed`;
+}
+
+export async function describeStatefulSet(set: StatefulSet, session: Session): Promise<Lines> {
+  const { metadata, spec, status } = set;
+  const claims = spec?.volumeClaimTemplates?.map((claim) =>
+    fields({
+      Name: claim.metadata?.name,
+      StorageClass: claim.spec?.storageClassName ?? "",
+      Labels: listed(pairs(claim.metadata?.labels)),
+      Annotations: listed(pairs(claim.metadata?.annotations)),
+      Capacity: claim.spec?.resources?.requests?.storage,
+      "Access Modes": goText(claim.spec?.accessModes),
+    })
+  );
+  return [
+    names(set),
+    fields({ CreationTimestamp: timeText(metadata?.creationTimestamp), Selector: selectorText(spec?.selector) }),
+    labelsAndAnnotations(set),
+    fields({
+      Replicas: `${spec?.replicas} desired | ${status?.replicas ?? 0} total`,
+      "Update Strategy": spec?.updateStrategy?.type,
+      "  Partition": spec?.updateStrategy?.rollingUpdate?.partition,
+      "  MaxUnavailable": spec?.updateStrategy?.rollingUpdate?.maxUnavailable,
+    }),
+    await podsStatusLine(set, session),
+    templateLines(spec?.template),
+    section("Volume Claims", claims, "<none>"),
+  ];
+}
+
+export async function describeDaemonSet(set: DaemonSet, session: Session): Promise<Lines> {
+  const { spec, status } = set;
+  return [
+    names(set),
+    fields({
+      Selector: selectorText(spec?.selector),
+      "Node-Selector": pairs(spec?.template.spec?.nodeSelector).join(",") || "<none>",
+    }),
+    labelsAndAnnotations(set),
+    `Desired Number of Nodes Scheduled: ${status?.desiredNumberScheduled ?? 0}`,
+    `Current Number of Nodes Scheduled: ${status?.currentNumberScheduled ?? 0}`,
+    `Number of Nodes Scheduled with Up-to-date Pods: ${status?.updatedNumberScheduled ?? 0}`,
+    `Number of Nodes Scheduled with Available Pods: ${status?.numberAvailable ?? 0}`,
+    `Number of Nodes Misscheduled: ${status?.numberMisscheduled ?? 0}`,
+    await podsStatusLine(set, session),
+    templateLines(spec?.template),
+  ];
+}
+
+export async function describeReplicaSet(set: ReplicaSet, session: Session): Promise<Lines> {
   return [
     names(set),
     `Selector:\t${selectorText(set.spec?.selector)}`,
     labelsAndAnnotations(set),
     controlledBy(set),
     `Replicas:\t${set.status?.replicas ?? 0} current / ${set.spec?.replicas} desired`,
-    `Pods Status:\t${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${
-      count("Failed")
-    } Failed`,
+    await podsStatusLine(set, session),
     templateLines(set.spec?.template),
     conditionLines(set),
   ];

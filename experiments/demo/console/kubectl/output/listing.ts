@@ -100,12 +100,12 @@ function parseColumns(text: string): CustomColumn[] {
   });
 }
 
-/** If no object has the field, kubectl fails, or for a table prints no rows. */
+/** If no object has the field, kubectl fails, or for a table of several rows prints none. */
 export function sorted(items: readonly Item[], path: string, isTable: boolean): Item[] {
   const query = compileRelaxedPath(path);
   const keyed = items.map((item) => ({ item, key: query(item.object)[0] }));
   if (keyed.length > 0 && keyed.every(({ key }) => key === undefined)) {
-    if (isTable) return [];
+    if (isTable) return items.length === 1 ? [...items] : [];
     throw kubectlError(`couldn't find any field with path "{${path}}" in the list of objects`);
   }
   return keyed.sort((a, b) => compareKeys(a.key ?? null, b.key ?? null)).map(({ item }) => item);

@@ -2,9 +2,10 @@
 import type { ContainerStatus, Pod } from "../../../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../../../api/json_value.ts";
 import { formatSelector, selectorFromObject } from "../../../../../api/labels.ts";
-import { isPodReady, podCondition } from "../../../../../api/pods.ts";
+import { allContainers, isPodReady, isPodTerminal, podCondition } from "../../../../../api/pods.ts";
 import { pods } from "../../../../../api/resources.ts";
-import type { Model } from "../../../model/types.ts";
+import { badRequest } from "../../../../../api/status.ts";
+import type { ContainerHandle, Model } from "../../../model/types.ts";
 import { CommandError, needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import { type Found, referencesOf } from "../selection.ts";
@@ -85,4 +86,21 @@ export function modelOf({ context: { model }, name }: Session, pod?: Pod): Model
     );
   }
   return model;
+}
+
+/** Returns the container in which `exec` and `cp` run their commands. */
+export function runningContainer(session: Session, pod: Pod): ContainerHandle {
+  if (isPodTerminal(pod)) {
+    throw kubectlError(`cannot exec into a container in a completed pod; current phase is ${pod.status?.phase}`);
+  }
+  const name = containerName(session, pod);
+  if (!allContainers(pod.spec).some((each) => each.name === name)) {
+    throw badRequest(`container ${name} is not valid for pod ${pod.metadata?.name}`);
+  }
+  if (!pod.spec?.nodeName) throw badRequest(`pod ${pod.metadata?.name} does not have a host assigned`);
+  const container = modelOf(session, pod).container(containerStatus(pod, name)?.containerID);
+  if (!container?.isRunning) {
+    throw kubectlError(`Internal error occurred: unable to upgrade connection: container not found ("${name}")`);
+  }
+  return container;
 }

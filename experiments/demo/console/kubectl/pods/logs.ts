@@ -30,6 +30,12 @@ export const logs: KubectlCommand = {
     const { given } = session;
     const tail = session.integer("tail") ?? (given.text("selector") ? selectorTail : -1);
     if (tail < -1) throw kubectlError("--tail must be greater than or equal to -1");
+    const inline = given.operands[1];
+    const flagged = given.text("container");
+    if (inline && flagged) throw kubectlError("only one of -c or an inline [CONTAINER] arg is allowed");
+    if (given.isSet("allContainers") && (inline || flagged)) {
+      throw kubectlError(`--all-containers=true should not be specified with container name ${inline || flagged}`);
+    }
     const sinceMs = session.now - (session.durationMs("since") || Infinity);
     const sources = (await choosePods(session)).flatMap((pod) => {
       const names = given.isSet("allContainers")

@@ -85,6 +85,23 @@ for (const isAbridged of [true, false]) {
     );
     match(rows, /^NAME .*\nshop +1\/1 .*(\nshop +1\/2 .*)+\nshop +2\/2 .*$/);
   }, isAbridged);
+
+  shopTest(
+    `roles decide what another user may do, and explain lists fields (abridged: ${isAbridged})`,
+    async (shell) => {
+      equal(await shell.run("kubectl auth can-i list pods --as=reader"), { code: 1, text: "no" });
+      await shell.ok(
+        "kubectl create role r --verb=list --resource=po && kubectl create rolebinding r --role=r --user=reader",
+      );
+      match(
+        await shell.ok("sleep 1; kubectl auth can-i list pods --as=reader && kubectl get pods --as=reader"),
+        /^yes\nNAME/,
+      );
+      match(await shell.text("kubectl delete pod $POD --as=reader"), /\(Forbidden\)/);
+      match(await shell.ok("kubectl explain po.spec"), /\n {2}containers\t<\[\]Container> -required-\n/);
+    },
+    isAbridged,
+  );
 }
 
 shopTest("each command that writes a pod template warns of what is not modelled", async (shell) => {
@@ -110,4 +127,23 @@ shopTest("the commands that show a pod's state name the mark that it got while r
   }
   equal(await shell.ok("kubectl get deploy shop >/dev/null; kubectl get pods -o json >/dev/null"), "");
   match(await shell.ok("kubectl describe pod $POD"), /-\n +Normal +Scheduled /);
+});
+
+shopTest("cp copies a file's bytes in both directions, and refuses a directory", async (shell) => {
+  await shell.ok("echo /wDp | base64 -d > raw; kubectl cp raw $POD:/tmp");
+  equal(
+    await shell.ok("kubectl cp default/$POD:/tmp/raw back; base64 back"),
+    "tar: Removing leading `/' from member names\n/wDp",
+  );
+  match(await shell.text("kubectl cp $POD:/tmp back"), /not modelled/);
+  equal(await shell.ok("kubectl create cm raw --from-file=back -o jsonpath={.binaryData.back}"), "/wDp");
+});
+
+shopTest("pasted lines go on in the shell of a new pod and at the prompt of redis-cli", async (shell) => {
+  await shell.ok("kubectl run db --image=redis");
+  match(
+    await shell.ok("kubectl run test --image=busybox --rm -it --restart=Never --\nhostname\nexit"),
+    /\ntest\npod "test" deleted$/,
+  );
+  equal(await shell.ok("kubectl exec -it db -- redis-cli\nSET a 1\nGET a\nexit\necho back"), 'OK\n"1"\nback');
 });

@@ -1,12 +1,13 @@
 import { parseWithBigints } from "../../../../../api/codec/json.ts";
 import { stringifyWithBigints } from "../../../../../api/go_text.ts";
-import type { EndpointSlice, Pod, Service } from "../../../../../api/gen/types.ts";
+import type { Pod, Service } from "../../../../../api/gen/types.ts";
 import { portNumberProblems } from "../../../../../api/names.ts";
-import { endpointSlices, pods, services } from "../../../../../api/resources.ts";
+import { pods, services } from "../../../../../api/resources.ts";
 import { ApiError, badRequest, serviceUnavailable } from "../../../../../api/status.ts";
 import { utf8 } from "../../../../../base/bytes.ts";
 import type { HttpRequest, HttpResult } from "../../../model/types.ts";
 import { needsInstalledVersion } from "../../types.ts";
+import { slicesOf } from "../describe/network.ts";
 import { failureText } from "../errors.ts";
 import type { KubectlCommand, Session } from "../session.ts";
 import { modelOf } from "./container.ts";
@@ -89,23 +90,19 @@ async function podAddress({ client }: Session, { namespace, name, port }: Target
 }
 
 async function endpointAddress(
-  { client, context }: Session,
+  session: Session,
   { namespace, name, port }: Target,
 ): Promise<[string, number]> {
-  const { spec } = await client.get<Service>(services, name, namespace);
-  const numbered = spec?.ports?.find((each) => String(each.port) === port);
+  const service = await session.client.get<Service>(services, name, namespace);
+  const numbered = service.spec?.ports?.find((each) => String(each.port) === port);
   if (/^\d+$/.test(port) && !numbered) throw serviceUnavailable(`no service port ${port} found for service "${name}"`);
-  const { items } = await client.list<EndpointSlice>(endpointSlices, {
-    namespace,
-    labelSelector: `kubernetes.io/service-name=${name}`,
-  });
-  const addresses = items.flatMap(({ ports, endpoints }) => {
+  const addresses = (await slicesOf(session, service)).flatMap(({ ports, endpoints }) => {
     const number = ports?.find(({ name = "" }) => name === (numbered ? numbered.name ?? "" : port))?.port;
     return (endpoints ?? []).flatMap(({ addresses: [host], conditions }): [string, number][] =>
       host && number && conditions?.ready !== false ? [[host, number]] : []
     );
   });
-  const chosen = addresses[Math.floor(context.subject.platform.random.next() * addresses.length)];
+  const chosen = addresses[Math.floor(session.context.subject.platform.random.next() * addresses.length)];
   if (chosen === undefined) {
     throw serviceUnavailable(`no endpoints available for service "${name}${port && `:${port}`}"`);
   }

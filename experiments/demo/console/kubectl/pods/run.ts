@@ -34,7 +34,7 @@ export const run: KubectlCommand = {
   async run(session) {
     const { given } = session;
     const writer = new Writer(session);
-    const [name] = given.beforeDashes;
+    const [name] = given.operands;
     if (name === undefined) throw session.usageError("NAME is required for run");
     const attaches = given.isSet(given.text("attach") === undefined ? "stdin" : "attach");
     validate(session, attaches, writer);
