@@ -298,3 +298,12 @@ export function mayLeaveTerminated(
   return restartPolicy === "Always" || restartPolicyRules !== undefined ||
     (restartPolicy === "OnFailure" && exitCode !== 0) || hasRestartAllRule(spec);
 }
+
+export function findNamedPort(pod: Readonly<Pod>, name: string, protocol: string): number | undefined {
+  const sidecars = (pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always");
+  for (const container of [...pod.spec?.containers ?? [], ...sidecars]) {
+    const port = container.ports?.find((each) => each.name === name && (each.protocol ?? "TCP") === protocol);
+    if (port !== undefined) return port.containerPort;
+  }
+  return undefined;
+}

@@ -1,7 +1,7 @@
 import { familyOf } from "../../api/service_addresses.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { DiscoveryV1EndpointPort, Endpoint, EndpointSlice, Node, Pod, Service } from "../../api/gen/types.ts";
-import { isControlledBy, isPodReady, isPodTerminal } from "../../api/pods.ts";
+import { findNamedPort, isControlledBy, isPodReady, isPodTerminal } from "../../api/pods.ts";
 import { endpointSlices, services } from "../../api/resources.ts";
 import { endpointsPerSlice } from "../limits.ts";
 import { type Action, compareByCreation, type Decision, eventsFor, independent, makeDecision } from "./action.ts";
@@ -253,15 +253,6 @@ function orderedPort(port: DiscoveryV1EndpointPort): DiscoveryV1EndpointPort {
     protocol: port.protocol ?? "TCP",
     ...(port.appProtocol === undefined ? {} : { appProtocol: port.appProtocol }),
   };
-}
-
-function findNamedPort(pod: Readonly<Pod>, name: string, protocol: string): number | undefined {
-  const sidecars = (pod.spec?.initContainers ?? []).filter((container) => container.restartPolicy === "Always");
-  for (const container of [...pod.spec?.containers ?? [], ...sidecars]) {
-    const port = container.ports?.find((each) => each.name === name && (each.protocol ?? "TCP") === protocol);
-    if (port !== undefined) return port.containerPort;
-  }
-  return undefined;
 }
 
 /** Returns the fields that identify a pod, which Endpoints and EndpointSlices have in common. */

@@ -3,8 +3,8 @@
  * puts at risk. MISS_SEEDS sets the number of seeds.
  */
 import assert from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
-import { pods } from "../../api/resources.ts";
+import type { Pod, Service } from "../../api/gen/types.ts";
+import { pods, services } from "../../api/resources.ts";
 import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { Draw } from "../differential/decisions/draw.ts";
@@ -19,6 +19,8 @@ interface Workload {
   /** The database to which it belongs. A monitor belongs to none, although it connects to one. */
   readonly database?: string;
   readonly ports?: readonly number[];
+  /** The port to which it connects, if that is not the one for queries. */
+  readonly calls?: number;
 }
 
 interface Fault {
@@ -37,7 +39,11 @@ function workloadsOf(draw: Draw, database: string, node: string): Workload[] {
       { ...own, name: `${database}-replica`, image: `${image}:${draw.one(1, 2)}` },
       {
         name: `${database}-monitor`,
-        ...draw.one({ image: "monitor:1", ports: [5432] }, { image: `${image}:1`, ports: [9187] }),
+        ...draw.one({ image: "monitor:1", ports: [5432] }, {
+          image: `${image}:1`,
+          ports: draw.one([], [9187], [9187]),
+          calls: draw.one(5432, 9187),
+        }),
         node: "worker-5",
         connectsTo: draw.some(1, 3, databases),
       },
@@ -66,21 +72,29 @@ function peersOf(
   const nameOf = (pod: Pod) => pod.spec?.containers[0]?.command?.[0] ?? "";
   const connects = (from: Pod, to: Pod) =>
     all.find(({ name }) => name === nameOf(from))?.connectsTo.includes(nameOf(to));
+  const workloadOf = (pod: Pod) => all.find(({ name }) => name === nameOf(pod));
   return async () => {
     const { items } = await client.list<Pod>(pods, { namespace: "default" });
+    const { items: named } = await client.list<Service>(services, { namespace: "default" });
     return new Map(items.map((pod) => {
-      const peers = items.filter((peer) => end === "servers" ? connects(pod, peer) : connects(peer, pod));
-      const none = {
-        servers: [],
-        clients: [],
-        ports: new Set(all.find(({ name }) => name === nameOf(pod))?.ports),
-      };
-      return [pod.metadata?.uid ?? "", {
-        ...none,
-        [end]: peers.map(({ status }) => ({ address: status?.podIP ?? "", port: 5432 })),
-      }];
+      const { ports, calls } = workloadOf(pod) ?? {};
+      const servers = named.filter(({ metadata }) => workloadOf(pod)?.connectsTo.includes(metadata?.name ?? ""))
+        .map(({ spec }) => ({ address: spec?.clusterIP ?? "", port: calls === 9187 ? calls : 80 }));
+      const clients = items.filter((peer) => connects(peer, pod))
+        .map((peer) => ({ address: peer.status?.podIP ?? "", port: workloadOf(peer)?.calls ?? 5432 }));
+      const seen = end === "servers" ? { servers, clients: [] } : { servers: [], clients };
+      return [pod.metadata?.uid ?? "", { ...seen, ports: new Set(ports) }];
     }));
   };
+}
+
+function serviceOf(name: string): object {
+  const ports = [
+    { name: "udp", protocol: "UDP", port: 80, targetPort: 9187 },
+    { name: "sql", port: 80, targetPort: "sql" },
+    { name: "metrics", port: 9187 },
+  ];
+  return { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector: { app: name }, ports } };
 }
 
 async function judge(seed: number, settingsFile: string): Promise<void> {
@@ -105,10 +119,13 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
   const chosen = [...faults.map(({ step }) => step), ...harmless];
   const steps = draw.some(chosen.length, chosen.length, chosen).flatMap((step) => [step, { sleep: "6s" }]);
   const objects = workloads.map(({ name, image, node }) =>
-    deployment(name, { nodeName: node, containers: [{ name: "main", image, command: [name] }] })
+    deployment(name, {
+      nodeName: node,
+      containers: [{ name: "main", image, command: [name], ports: [{ name: "sql", containerPort: 5432 }] }],
+    })
   );
   const end = draw.one<"servers" | "clients">("servers", "clients");
-  const { report, text } = await withManifest(objects, (file) =>
+  const { report, text } = await withManifest([...objects, ...databases.map(serviceOf)], (file) =>
     run(steady, {
       cluster: { controlPlanes: 1, workers: 6, manifests: [file] },
       traffic: clients.map(({ name, image, node }) => ({ name, from: node, pod: { image, command: [name] } })),

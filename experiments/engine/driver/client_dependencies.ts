@@ -1,8 +1,7 @@
 /** Finds the pods that a run's client pods depend on, so that a fault of some other application is no pass. */
 import type { Pod, ServicePort } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { controllerOf, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
-import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
+import { controllerOf, findNamedPort, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import type { PodTraffic } from "../file/types.ts";
 import { objectText } from "../input/objects.ts";
@@ -10,6 +9,7 @@ import type { StepRow } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { isClientPod } from "./client_pod.ts";
 import { type ClusterView, isDnsPod } from "./cluster_view.ts";
+import { DependencyGraph } from "./dependency_graph.ts";
 import type { HitSide } from "./step_reach.ts";
 
 /** The kernel remembers a closed connection for a minute, so this period misses few. */
@@ -18,13 +18,10 @@ export const dependencyPeriodMs = 5_000;
 export class ClientDependencies {
   readonly #subject: Pick<Subject, "podPeers">;
   readonly #view: ClusterView;
-  /** For the UID of a pod, a Service or an owner of pods, the UIDs of those that it needs. */
-  readonly #needs = new Map<string, Set<string>>();
+  readonly #graph = new DependencyGraph();
   /** The clients, by the UIDs of their pods. */
   readonly #clients = new Map<string, PodTraffic>();
   readonly #applicationPods = new Set<string>();
-  /** The ports on which each pod has been seen to listen, by its UID. */
-  readonly #ports = new Map<string, ReadonlySet<number>>();
 
   constructor(subject: Pick<Subject, "podPeers">, view: ClusterView) {
     this.#subject = subject;
@@ -48,36 +45,37 @@ export class ClientDependencies {
     const pods = view.pods.list().filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && !isDnsPod(pod));
     for (const pod of pods) {
       if (!isClientPod(pod) && pod.metadata?.namespace !== "kube-system") this.#applicationPods.add(uidOf(pod));
-      this.#join([uidOf(pod), ownerUidOf(pod)]);
+      this.#graph.join([uidOf(pod), ownerUidOf(pod)]);
     }
-    for (const workload of view.workloads()) this.#join(view.ownerUidsOf(workload));
+    for (const workload of view.workloads()) this.#graph.join(view.ownerUidsOf(workload));
     for (const [client, { database }] of this.#clients) {
-      for (const pod of database ? view.podsOf(database) : []) this.#addNeed(client, uidOf(pod));
+      for (const pod of database ? view.podsOf(database) : []) this.#graph.addNeed(client, uidOf(pod));
     }
     const podsByServiceAddress = new Map<string | undefined, readonly Readonly<Pod>[]>();
     const servicePorts = new Map<string | undefined, readonly ServicePort[] | undefined>();
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
-      this.#join([uid, ...members.map(uidOf)]);
+      this.#graph.join([uid, ...members.map(uidOf)]);
       podsByServiceAddress.set(spec?.clusterIP, members);
       servicePorts.set(spec?.clusterIP, spec?.ports);
     }
-    const podsAt = (address: string) => podsByServiceAddress.get(address) ?? view.pods.byIndex("ip", address);
-    const peers = new Map<string, TcpPeers>();
-    for (const node of new Set(pods.flatMap(({ spec }) => spec?.nodeName ?? []))) {
-      for (const [uid, own] of await this.#subject.podPeers?.(node) ?? []) {
-        peers.set(uid, own);
-        this.#ports.set(uid, own.ports.union(this.#ports.get(uid) ?? new Set()));
-      }
-    }
-    for (const pod of pods) {
-      const { servers = [], clients = [] } = peers.get(uidOf(pod)) ?? {};
-      for (const { address, port } of servers) {
-        for (const server of podsAt(address)) {
-          this.#connect(pod, server, targetPortOf(servicePorts.get(address), port, server));
+    const podsAt = (address: string) =>
+      (podsByServiceAddress.get(address) ?? view.pods.byIndex("ip", address)).filter((pod) => !isDnsPod(pod));
+    for (const [node, own] of Map.groupBy(pods, ({ spec }) => spec?.nodeName)) {
+      const peers = node === undefined ? undefined : await this.#subject.podPeers?.(node);
+      for (const pod of own) {
+        const uid = uidOf(pod);
+        const { servers = [], clients = [], ports = new Set<number>() } = peers?.get(uid) ?? {};
+        if (!isClientPod(pod)) this.#graph.addServer(uid, repositoryOf(pod) ?? "", ports);
+        for (const { address, port } of servers) {
+          for (const server of podsAt(address)) {
+            this.#graph.addCall(uid, uidOf(server), targetPortOf(servicePorts.get(address), port, server));
+          }
+        }
+        for (const { address, port } of clients) {
+          for (const client of podsAt(address)) this.#graph.addCall(uidOf(client), uid, port);
         }
       }
-      for (const { address, port } of clients) for (const client of podsAt(address)) this.#connect(client, pod, port);
     }
   }
 
@@ -86,7 +84,7 @@ export class ClientDependencies {
     if (sides.length === 0) return {};
     const unrelated = this.#missOfAll(sides);
     if (unrelated !== undefined) return { unrelated };
-    const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uid, uids: this.#closureOf([uid]) }));
+    const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uid, uids: this.#graph.closureOf([uid]) }));
     const missedClients = clients.filter(({ uids }) => {
       // A fault of one client counts for all clients of its database. One without a seen connection may use any.
       const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids)).map(({ uid }) => uid);
@@ -108,41 +106,12 @@ export class ClientDependencies {
   }
 
   #dependencies(): { readonly uids: ReadonlySet<string>; readonly isKnown: boolean } {
-    const uids = this.#closureOf(this.#clients.keys());
+    const uids = this.#graph.closureOf(this.#clients.keys());
     if (uids.size > this.#clients.size) return { uids, isKnown: true };
     // Without a connection to go by, the database is known only if the cluster has no other application.
-    const sole = this.#closureOf(this.#applicationPods.values().take(1));
+    const sole = this.#graph.closureOf(this.#applicationPods.values().take(1));
     const isKnown = sole.isSupersetOf(this.#applicationPods);
     return { uids: isKnown ? uids.union(sole) : uids, isKnown };
-  }
-
-  #closureOf(uids: Iterable<string>): Set<string> {
-    const reached = new Set(uids);
-    for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
-    return reached;
-  }
-
-  #connect(client: Readonly<Pod>, server: Readonly<Pod>, port: number): void {
-    if (isDnsPod(server)) return;
-    this.#addNeed(uidOf(client), uidOf(server));
-    if (this.#isReplica(client, server, port)) this.#addNeed(uidOf(server), uidOf(client));
-  }
-
-  /** Clients and backup jobs often have the database's image too, for the tools in it, but do not serve the port that they call. */
-  #isReplica(pod: Readonly<Pod>, primary: Readonly<Pod>, port: number): boolean {
-    return !isClientPod(pod) && repositoryOf(pod) === repositoryOf(primary) &&
-      this.#ports.get(uidOf(pod))?.has(port) === true;
-  }
-
-  #join([first = "", ...others]: readonly string[]): void {
-    for (const other of others) {
-      this.#addNeed(first, other);
-      this.#addNeed(other, first);
-    }
-  }
-
-  #addNeed(uid: string, needed: string): void {
-    this.#needs.set(uid, (this.#needs.get(uid) ?? new Set<string>()).add(needed));
   }
 }
 
@@ -156,11 +125,9 @@ function hitInVain(sides: readonly HitSide[], uids: ReadonlySet<string>): Readon
 }
 
 /** Returns the port at which a connection arrives in a pod. @param ports those of the Service that it passes, if any */
-function targetPortOf(ports: readonly ServicePort[] | undefined, port: number, { spec }: Readonly<Pod>): number {
-  const target = ports?.find((each) => each.port === port)?.targetPort ?? port;
-  if (typeof target === "number") return target;
-  return spec?.containers.flatMap((each) => each.ports ?? []).find(({ name }) => name === target)?.containerPort ??
-    port;
+function targetPortOf(ports: readonly ServicePort[] | undefined, port: number, pod: Readonly<Pod>): number | undefined {
+  const target = ports?.find((each) => each.port === port && each.protocol === "TCP")?.targetPort ?? port;
+  return typeof target === "number" ? target : findNamedPort(pod, target, "TCP");
 }
 
 function uidOf({ metadata }: Readonly<KubeObject>): string {
