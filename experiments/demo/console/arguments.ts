@@ -14,6 +14,15 @@ interface FlagForm extends Pick<Flag, "value" | "short"> {
 /** The flags of a command, by their names in camel case. */
 export type FlagForms = Readonly<Record<string, FlagForm>>;
 
+interface Command {
+  /** The name in messages. */
+  readonly name: string;
+  /** The exit code for a wrong flag. */
+  readonly code: number;
+  /** Whether the real command may have a flag that is not among the forms. By default, it may have any. */
+  mayHave?(flag: string): boolean;
+}
+
 export class Arguments {
   /** The operands before and after `--`. */
   readonly beforeDashes: string[] = [];
@@ -21,11 +30,8 @@ export class Arguments {
   readonly #forms: FlagForms;
   readonly #values = new Map<string, string[]>();
 
-  /**
-   * @param command the command's name in messages, and its exit code for a wrong flag
-   * @throws CommandError for a flag that is not among `forms`, or that lacks its value
-   */
-  constructor(words: readonly string[], forms: FlagForms, command: { readonly name: string; readonly code: number }) {
+  /** @throws CommandError for a flag that is not among `forms`, or that lacks its value */
+  constructor(words: readonly string[], forms: FlagForms, command: Command) {
     this.#forms = forms;
     const remaining = words.toReversed();
     for (let typed; (typed = remaining.pop()) !== undefined;) {
@@ -40,6 +46,10 @@ export class Arguments {
         continue;
       }
       const found = Object.entries(forms).find(([name, { short }]) => [short, `--${kebabCase(name)}`].includes(flag));
+      if (found === undefined && command.mayHave?.(flag) === false) {
+        const what = flag.startsWith("--") ? `flag: ${flag}` : `shorthand flag: '${flag.slice(1)}' in ${word}`;
+        throw new CommandError(`error: unknown ${what}\n${seeHelp(command.name)}`, command.code);
+      }
       if (found === undefined) throw needsInstalledVersion(`The flag ${flag} of ${command.name}`, command.code);
       const [name, form] = found;
       const isSwitch = form.value === undefined;
@@ -60,6 +70,11 @@ export class Arguments {
 
   get operands(): string[] {
     return [...this.beforeDashes, ...this.afterDashes];
+  }
+
+  /** The given flags, each as `--name=value`. */
+  get longForms(): string[] {
+    return [...this.#values].flatMap(([name, values]) => values.map((value) => `--${kebabCase(name)}=${value}`));
   }
 
   /** Returns a flag's names as messages give them, such as `-r, --replicas`. */

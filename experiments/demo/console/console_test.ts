@@ -1,4 +1,5 @@
 import { deepStrictEqual as equal, doesNotMatch, match, ok } from "node:assert/strict";
+import { ExpressionCache } from "../../../api/cel/expressions.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { deployments } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
@@ -296,4 +297,17 @@ consoleTest("a CRD can be applied in virtual time, and its objects patched", asy
     "kubectl apply -f crd.yaml && sleep 1 && kubectl apply -f hat.yaml && sed s/M/L/ hat.yaml | kubectl apply -f -",
   );
   equal(await shell.ok("kubectl get hat a -o jsonpath={.size}"), "L");
+});
+
+consoleTest("a flag that kubectl does not have is the student's mistake", async (shell) => {
+  match((await shell.run("kubectl run p --image=a --replicas=2")).text, /^error: unknown flag: --replicas\n/);
+  match((await shell.run("kubectl run p -image=a")).text, /^error: unknown shorthand flag: 'm' in -mage=a\n/);
+});
+
+Deno.test("once the console is loaded, the apiserver gets the libraries for a CRD without real time passing", async () => {
+  let isLoaded = false;
+  const loading = new ExpressionCache().engine().then(() => isLoaded = true);
+  for (let microtasks = 0; microtasks < 100; microtasks++) await Promise.resolve();
+  ok(isLoaded);
+  await loading;
 });

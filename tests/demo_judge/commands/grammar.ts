@@ -34,6 +34,7 @@ export const changingForms = [
   `create «role ${name} ${write}¦clusterrole one --dry-run=client ${format}» «--verb=«get,list,get¦get --verb='*'¦!read»¦!» «--resource=«po¦deploy,pods/log,svc¦jobs.batch¦'*'¦'*.apps'¦!pdos»¦!» «--resource-name=a»`,
   `create «rolebinding ${name} ${write} «--role=reader¦--clusterrole=view¦!»¦clusterrolebinding one --dry-run=client ${format} «--clusterrole=view¦!»» «--user=b --user=a» «--group=g» «--serviceaccount=«default:robot¦!robot»»`,
   "delete «cm¦secret» --field-selector=metadata.name=«one¦two» «-A --dry-run=client -l no=match»",
+  "«set image deploy/web server=nginx:1.26¦apply -f edited.yaml¦create -f extra.yaml» --record «-o name»",
   "replace --force -f extra.yaml",
   `run ${name} ${image} «--restart=«Never¦OnFailure¦!never»» «--env=«A=b¦A=b,c=d¦A=¦!A»» «--labels=«a=b¦a=b,c=d¦!a»» «--port=«80¦!x» «--expose»¦¦!--expose¦!--rm¦!-t» «--command» «--image-pull-policy=«Always¦!often»» ${write} ${command}`,
   `expose «${web}¦pod solo¦svc web¦!cm settings» «--name=«one¦two¦three¦four»¦!» «--port=«80¦!x»» «--target-port=«8080¦http»» «--type=«NodePort¦ClusterIP¦!nodeport»» «¦¦--protocol=UDP¦--selector=a=b¦--labels=c=d¦--cluster-ip=None» ${write}`,
@@ -74,9 +75,12 @@ export const readingForms = [
   "«gte¦descibe¦aply¦log¦lable¦xyzzy¦rollout stat¦set imag¦create pod» «pods»",
   "logs «gone¦solo -c gone¦deploy/gone¦cm/settings¦-l no=match¦solo -l a=b¦solo --tail=x¦solo a b¦solo a -c b¦solo -c server --all-containers¦»",
   "auth can-i «get¦list¦delete¦'*'» «po¦deploy/web¦pods --subresource=log¦nodes¦sc¦'*'¦!pdos¦!» «--as=«reader¦stranger»» «-A»",
-  "«get «pods¦secrets¦deploy web»¦delete pod solo» --as=«reader¦stranger»",
+  "get «pods¦secrets¦deploy web» --as=«reader¦stranger»",
   "explain «po«.spec«.containers«.livenessProbe¦.resources.limits¦.name¦»»¦.metadata¦!.absent»¦deploy«.spec»¦svc.spec.ports¦cj¦!¦!po svc» «--recursive»",
   "cp «a¦a b¦a:b c:d¦gone.txt solo:/tmp¦gone:/a b¦a/b/c:d e¦solo: a»",
+  "«get pods¦run p¦create pod p¦create deploy d¦logs solo¦expose deploy web¦rollout undo deploy/web» «--replica=2¦--imgae x¦-z¦-zone=a¦--all-namespace¦--to=1»",
+  "«run p «--replicas=2¦-image=nginx¦--requests=cpu=1»¦create deploy d --record» --image=nginx",
+  "«apply¦create» -f lower.yaml",
   "exec «gone -- ls¦solo¦solo ls¦solo -c gone -- ls¦cm/settings -- ls¦»",
 ];
 

@@ -16,6 +16,7 @@ import {
 } from "../../../api/resources.ts";
 import { unifiedDiff } from "../../../api/unified_diff.ts";
 import { createRestClient } from "../../../client/rest.ts";
+import { commands } from "../../../experiments/demo/console/kubectl/commands.ts";
 import { TestConsole } from "../../../experiments/demo/console/testing.ts";
 import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
 import { run } from "../../e2e/harness.ts";
@@ -69,6 +70,7 @@ export class CommandJudge implements Disposable {
   }
 
   async runFixedLines(): Promise<void> {
+    await this.#checkFlagNames();
     await this.#writeFiles(files);
     await this.#useNamespaces("default", "default");
     const expected = new Map<number, Result>();
@@ -84,6 +86,17 @@ export class CommandJudge implements Disposable {
     for (const kind of ["deploy", "sts", "ds"]) await this.#ok(`rollout status ${kind}`);
     for (const line of readings.trim().split("\n")) await this.#compareReading(line);
     await this.#ok("delete -f app.yaml");
+  }
+
+  /** Checks that the console calls no flag unknown that the real kubectl's help lists. */
+  async #checkFlagNames(): Promise<void> {
+    for (const name of commands.keys()) {
+      const { stdout } = await this.#run("real", `${name} --help`);
+      for (const flag of stdout.match(/(?<=^ {4}(-\w, )?)--?[\w-]+(?=[,=].*:$)/gm) ?? []) {
+        const { stderr } = await this.#run("ours", `${name} --help ${flag}=true`);
+        if (/unknown (shorthand )?flag/.test(stderr)) this.#note(`${name} ${flag}`, "", stderr);
+      }
+    }
   }
 
   async runSeed(seed: number): Promise<void> {
@@ -165,7 +178,9 @@ export class CommandJudge implements Disposable {
     if (expected === actual) return;
     // The console checks the output format first, whereas kubectl may report another mistake of the same line.
     const isRefused = /not modelled|unable to match a printer|is not available in this console/.test(ours.stderr);
-    if (isRefused && real.code !== 0 && ours.code === real.code) this.counts.refused++;
+    // A refusal would suggest that the installed version has such a flag.
+    const isUnknownFlag = /unknown (shorthand )?flag/.test(real.stderr);
+    if (isRefused && !isUnknownFlag && real.code !== 0 && ours.code === real.code) this.counts.refused++;
     else this.#note(line, expected, actual);
   }
 

@@ -250,6 +250,7 @@ export function generateFiles(choices: Choices): Map<string, string> {
       object("v1 Secret", "two", { stringData: { a: "b" } }),
     ),
     "input.yaml": manifest(object("v1 ConfigMap", "one", { data: { from: "stdin" } })),
+    "lower.yaml": manifest(object("v1 configmap", "lower", {})),
     "notes.txt": "first\nsecond\n",
     "app.env": '# A comment.\nA=1\n\n  B="two words"\r\n',
   }));

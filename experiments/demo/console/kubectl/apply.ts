@@ -13,6 +13,7 @@ import { filenameFlag, readManifests, requireFiles } from "./files.ts";
 import { lastApplied, withLastApplied } from "./last_applied.ts";
 import { listOf } from "./output/printer.ts";
 import { reclaimFields } from "./ownership.ts";
+import { recordCommand, recordFlag } from "./record.ts";
 import { type Found, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { patchTypeOf, threeWayPatch } from "./three_way_patch.ts";
@@ -25,7 +26,7 @@ const clientSide = { isStrict: true, manager: "kubectl-client-side-apply" };
 export const apply: KubectlCommand = {
   summary: "create or update the objects of a file",
   examples: ["apply -f app.yaml"],
-  flags: { ...filenameFlag, ...writeFlags },
+  flags: { ...filenameFlag, ...writeFlags, ...recordFlag },
   async run(session) {
     const { subject, containers = defaultContainerTimes } = session.context;
     const writer = new Writer(session);
@@ -33,6 +34,7 @@ export const apply: KubectlCommand = {
     const applied: Found[] = [];
     for (const { info, object, file } of await readManifests(session)) {
       const { name, namespace } = targetOf(object);
+      recordCommand(session, object);
       const wanted = { info, object: timedFor(subject, object, containers) };
       const current = await session.client.get(info, name, namespace).catch(nullIfNotFound);
       const update = current?.metadata?.managedFields?.some(({ manager }) => manager === applyManager)

@@ -13,7 +13,7 @@ import {
   selectObjects,
   targetOf,
 } from "./selection.ts";
-import { impersonationFlag, type KubectlCommand, type Session } from "./session.ts";
+import type { KubectlCommand, Session } from "./session.ts";
 import { dryRunFlag, Writer } from "./writer.ts";
 
 const forceWarning = "Immediate deletion does not wait for confirmation that the running resource has been " +
@@ -27,7 +27,6 @@ export const deleteCommand: KubectlCommand = {
   flags: {
     ...selectionFlags,
     ...allNamespacesFlag,
-    ...impersonationFlag,
     ...dryRunFlag,
     fieldSelector: { value: "<selector>" },
     output: { short: "-o", value: "name" },

@@ -94,7 +94,9 @@ function locate(session: Session, served: readonly ResourceInfo[], { file, objec
   const { namespace: ownNamespace, ...metadata } = asRecord(object.metadata);
   const name = text(metadata.name);
   const own = text(ownNamespace);
-  const info = served.find((each) => each.kind === object.kind && apiVersionOf(each) === object.apiVersion);
+  const info = served.find((each) =>
+    [each.kind, each.kind.toLowerCase()].includes(object.kind ?? "") && apiVersionOf(each) === object.apiVersion
+  );
   if (info === undefined) {
     throw kubectlError(
       `resource mapping not found for name: "${name}" namespace: "${own}" from "${file}": ` +

@@ -5,6 +5,7 @@ import { Arguments } from "../arguments.ts";
 import { CommandError, type ConsoleContext, needsInstalledVersion } from "../types.ts";
 import { aliases, commands, missingCommands } from "./commands.ts";
 import { failureText, kubectlError, requirePathSegment } from "./errors.ts";
+import { isMissingFlag } from "./missing_flags.ts";
 import { type KubectlCommand, Session } from "./session.ts";
 
 const commonFlags = { namespace: { short: "-n", value: "<name>" }, help: { short: "-h" } } as const;
@@ -38,7 +39,12 @@ export async function runKubectl(words: readonly string[], context: ConsoleConte
   if (missingCommands.includes(name)) throw needsInstalledVersion(`The command ${fullName}`);
   const command = commands.get(name);
   if (command === undefined && /^[^-]/.test(rest[0] ?? "")) throw unknownCommand(name, rest);
-  const given = new Arguments(rest, { ...command?.flags, ...commonFlags }, { name: fullName, code: 1 });
+  const given = new Arguments(rest, { ...command?.flags, ...commonFlags }, {
+    name: fullName,
+    code: 1,
+    // A flag before the name of a command may belong to any of them.
+    mayHave: (flag) => command === undefined || isMissingFlag(name, flag),
+  });
   if (command === undefined && given.operands.length > 0) throw unknownCommand(name, given.operands);
   if (command === undefined || given.isSet("help")) {
     context.print([command && commandHelp(command), kubectlHelp(name)].filter(Boolean).join("\n"));

@@ -2,6 +2,7 @@
 import { labelValueProblems } from "../../../../api/names.ts";
 import { kubectlError } from "./errors.ts";
 import { sortedEntries } from "./output/json.ts";
+import { changeCause } from "./record.ts";
 import { requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { splitPair } from "./values.ts";
@@ -93,9 +94,7 @@ function parseChanges(changes: readonly string[], noun: Noun): { added: Map<stri
 }
 
 function refuseOverwriting(before: ReadonlyMap<string, string>, added: ReadonlyMap<string, string>, noun: Noun): void {
-  const clashes = [...before].filter(([key, value]) =>
-    (added.get(key) ?? value) !== value && key !== "kubernetes.io/change-cause"
-  )
+  const clashes = [...before].filter(([key, value]) => (added.get(key) ?? value) !== value && key !== changeCause)
     .map(([key, value]) => `'${key}' already has a value (${value})`);
   if (clashes.length === 0) return;
   throw kubectlError(

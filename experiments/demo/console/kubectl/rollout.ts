@@ -14,6 +14,7 @@ import { kubectlError } from "./errors.ts";
 import { filenameFlag } from "./files.ts";
 import { warnOfMarkedPods } from "./not_modelled.ts";
 import { reclaimedManager } from "./ownership.ts";
+import { changeCause } from "./record.ts";
 import { daemonSetProgress, deploymentProgress, type Progress, statefulSetProgress } from "./rollout_progress.ts";
 import { type Found, nameText, selectObjects, selectorFlag, targetOf } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
@@ -26,7 +27,6 @@ const progressByKind = new Map<string, (object: KubeObject) => Progress>([
 ]);
 
 const restartedAt = "kubectl.kubernetes.io/restartedAt";
-const changeCause = "kubernetes.io/change-cause";
 
 /** Defines a subcommand that acts on each chosen workload. */
 function onWorkloads(

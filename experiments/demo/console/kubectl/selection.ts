@@ -80,7 +80,9 @@ export async function referencesOf(
   if (given.all("filename").length > 0) {
     if (operands.length > 0 || hasSelector) {
       throw kubectlError(
-        "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well",
+        operands[0]?.includes("/")
+          ? "resource/name arguments cannot be provided when a path is specified"
+          : "when paths, URLs, or stdin is provided as input, you may not specify resource arguments as well",
       );
     }
     return (await readManifests(session)).map(({ info, object, file }) => ({ info, file, ...targetOf(object) }));

@@ -29,7 +29,7 @@ export interface KubectlCommand {
   run(session: Session): void | Promise<void>;
 }
 
-/** Commands that reach containers lack this flag, because the model does not ask the authorizer. */
+/** Only a command that sends the same requests as kubectl may have this flag, since it needs the same rights. */
 export const impersonationFlag = { as: { value: "<user>" } } as const;
 
 const userAgent = "kubectl";

@@ -5,6 +5,7 @@ import { needsInstalledVersion } from "../types.ts";
 import { kubectlError, rewordAs } from "./errors.ts";
 import { reclaimedManager } from "./ownership.ts";
 import { podTemplateOf } from "./pod_template.ts";
+import { recordCommand, recordFlag } from "./record.ts";
 import { type Found, nameText, requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
 import type { KubectlCommand, Session } from "./session.ts";
 import { parseResources, splitPair } from "./values.ts";
@@ -48,7 +49,10 @@ async function editPodSpecs(
   for (const found of chosen) {
     await session.attempt(async () => {
       const options = what === "image" ? { manager: reclaimedManager } : {};
-      const edited = await writer.edit(found, (object) => change(podSpecOf({ ...found, object }), found), options)
+      const edited = await writer.edit(found, (object) => {
+        change(podSpecOf({ ...found, object }), found);
+        recordCommand(session, object);
+      }, options)
         .catch(rewordAs(failure));
       if (edited !== null) writer.report(edited, `${what === "resources" ? "resource requirements" : what} updated`);
     });
@@ -58,7 +62,7 @@ async function editPodSpecs(
 export const setImage: KubectlCommand = {
   summary: "change the image of a container",
   examples: ["set image deployment/web server=sauropod.dev/echo:2"],
-  flags,
+  flags: { ...flags, ...recordFlag },
   async run(session) {
     const { targets, changes } = splitChanges(session.given.operands, "image");
     const read = await readTargets(session, targets);

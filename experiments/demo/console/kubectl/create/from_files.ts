@@ -3,6 +3,7 @@ import { nullIfNotFound } from "../../../../../client/errors.ts";
 import { deleteObjects } from "../delete.ts";
 import { filenameFlag, readManifests, requireFiles } from "../files.ts";
 import { lastApplied, withLastApplied } from "../last_applied.ts";
+import { recordCommand, recordFlag } from "../record.ts";
 import { targetOf } from "../selection.ts";
 import type { KubectlCommand } from "../session.ts";
 import { writeFlags, Writer } from "../writer.ts";
@@ -10,11 +11,12 @@ import { writeFlags, Writer } from "../writer.ts";
 export const create: KubectlCommand = {
   summary: "create the objects of a file",
   examples: ["create -f app.yaml"],
-  flags: { ...filenameFlag, ...writeFlags, saveConfig: {} },
+  flags: { ...filenameFlag, ...writeFlags, ...recordFlag, saveConfig: {} },
   async run(session) {
     const writer = new Writer(session);
     requireFiles(session);
     for (const { info, object, file } of await readManifests(session)) {
+      recordCommand(session, object);
       const saves = session.given.isSet("saveConfig") || object.metadata?.annotations?.[lastApplied] !== undefined;
       const { resourceVersion: _stale, ...metadata } = object.metadata ?? {};
       const fresh = { ...object, metadata };

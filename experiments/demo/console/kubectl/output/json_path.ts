@@ -16,9 +16,8 @@ function compilePath(text: string): Query {
   const plain = text.replace(/^[$@]/, "").replaceAll("[]", "[0]").replace(/\['([^']*)'\]/g, ".$1");
   const path = plain.replace(knownStep, "") === "" && !plain.endsWith(".") ? tryJsonPath(plain) : undefined;
   if (path === undefined) throw needsInstalledVersion(`The JSONPath ${text}`);
-  return (root) => {
-    const budget = new TemplateOutput();
-    return path.reduce((values, step) =>
+  return (root) =>
+    path.reduce((values, step) =>
       values.flatMap((value) => {
         if (step.kind === "index" || step.kind === "slice" || step.kind === "filter") {
           if (!Array.isArray(value)) throw kubectlError(`${text}: the value before [ is not array or slice`);
@@ -28,12 +27,8 @@ function compilePath(text: string): Query {
             throw kubectlError(`array index out of bounds: index ${outside}, length ${value.length}`);
           }
         }
-        const found = findAll([step], value);
-        // Each `..` multiplies the values.
-        budget.spend(found.length);
-        return found;
+        return findAll([step], value);
       }), [root]);
-  };
 }
 
 /** Compiles a path whose braces and first dot are optional, as in `--sort-by` and custom columns. */

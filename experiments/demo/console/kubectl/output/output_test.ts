@@ -61,8 +61,3 @@ Deno.test("templates refuse what they lack, and work without a bound", () => {
     throws(() => compileJsonPath(source)(data), refusal, source);
   }
 });
-
-Deno.test("a JSONPath whose descents multiply is refused", () => {
-  const deep = Array.from({ length: 30 }).reduce((a) => ({ a }), 1);
-  throws(() => compileJsonPath(`{${"..a".repeat(7)}.absent}`)(deep), /is not available in this console/);
-});

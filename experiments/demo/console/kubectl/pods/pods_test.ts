@@ -97,7 +97,7 @@ for (const isAbridged of [true, false]) {
         await shell.ok("sleep 1; kubectl auth can-i list pods --as=reader && kubectl get pods --as=reader"),
         /^yes\nNAME/,
       );
-      match(await shell.text("kubectl delete pod $POD --as=reader"), /\(Forbidden\)/);
+      match(await shell.text("kubectl get secrets --as=reader"), /\(Forbidden\)/);
       match(await shell.ok("kubectl explain po.spec"), /\n {2}containers\t<\[\]Container> -required-\n/);
     },
     isAbridged,
