@@ -1,5 +1,4 @@
 import { deepStrictEqual as equal, doesNotMatch, match, ok } from "node:assert/strict";
-import { ExpressionCache } from "../../../api/cel/expressions.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { deployments } from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
@@ -304,10 +303,11 @@ consoleTest("a flag that kubectl does not have is the student's mistake", async 
   match((await shell.run("kubectl run p -image=a")).text, /^error: unknown shorthand flag: 'm' in -mage=a\n/);
 });
 
-Deno.test("once the console is loaded, the apiserver gets the libraries for a CRD without real time passing", async () => {
-  let isLoaded = false;
-  const loading = new ExpressionCache().engine().then(() => isLoaded = true);
-  for (let microtasks = 0; microtasks < 100; microtasks++) await Promise.resolve();
-  ok(isLoaded);
-  await loading;
+consoleTest("the advice in place of edit removes a field, and works more than once", async (shell) => {
+  const [save = "", send = ""] = (await shell.run("kubectl edit deploy a")).text.match(/^ +kubectl .*/gm) ?? [];
+  await shell.ok(
+    `kubectl create deploy a --image=a; kubectl label deploy a extra=1; ${save.replace("KIND NAME", "deploy a")}`,
+  );
+  await shell.ok(`sleep 5; sed -i /extra/d f.yaml; ${send} && ${send}`);
+  doesNotMatch(await shell.ok("kubectl get deploy a --show-labels"), /extra/);
 });

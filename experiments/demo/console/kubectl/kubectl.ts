@@ -18,9 +18,9 @@ const knownNames = new Set(
 );
 
 const editAdvice = `The command kubectl edit is not available in this console. Do it in three steps:
-  kubectl get KIND NAME -o yaml > f.yaml
+  kubectl get KIND NAME -o yaml | grep -v resourceVersion: > f.yaml
   change f.yaml under Manifests
-  kubectl apply -f f.yaml`;
+  kubectl replace -f f.yaml`;
 
 /** Lists the commands of a group. The list of all shows only the first one of `create` and of `config`. */
 export function kubectlHelp(group = ""): string {
