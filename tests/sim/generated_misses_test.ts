@@ -5,6 +5,7 @@
 import assert from "node:assert/strict";
 import type { Pod, Service } from "../../api/gen/types.ts";
 import { pods, services } from "../../api/resources.ts";
+import { podPartOf } from "../../experiments/engine/input/objects.ts";
 import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { Draw } from "../differential/decisions/draw.ts";
@@ -88,13 +89,13 @@ function peersOf(
   };
 }
 
-function serviceOf(name: string): object {
+function serviceOf(name: string, selector: object = { app: name }): object {
   const ports = [
     { name: "udp", protocol: "UDP", port: 80, targetPort: 9187 },
     { name: "sql", port: 80, targetPort: "sql" },
     { name: "metrics", port: 9187 },
   ];
-  return { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector: { app: name }, ports } };
+  return { apiVersion: "v1", kind: "Service", metadata: { name }, spec: { selector, ports } };
 }
 
 async function judge(seed: number, settingsFile: string): Promise<void> {
@@ -124,8 +125,13 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
       containers: [{ name: "main", image, command: [name], ports: [{ name: "sql", containerPort: 5432 }] }],
     })
   );
+  for (const each of objects) Object.assign(podPartOf(each)?.pod.metadata?.labels ?? {}, { release: "all" });
   const end = draw.one<"servers" | "clients">("servers", "clients");
-  const { report, text } = await withManifest([...objects, ...databases.map(serviceOf)], (file) =>
+  const { report, text } = await withManifest([
+    ...objects,
+    ...databases.map((name) => serviceOf(name)),
+    ...draw.some(0, 1, [serviceOf("metrics", { release: "all" })]),
+  ], (file) =>
     run(steady, {
       cluster: { controlPlanes: 1, workers: 6, manifests: [file] },
       traffic: clients.map(({ name, image, node }) => ({ name, from: node, pod: { image, command: [name] } })),

@@ -40,9 +40,9 @@ function peersIn({ client }: Subject, end: "servers" | "clients"): NonNullable<S
 }
 
 /** Runs a step against `victim`, which has worker-2 to itself. */
-async function verdictOf(step: object, victim: string, names: readonly string[], end?: "servers" | "clients") {
+function outcomeOf(step: object, victim: string, names: readonly string[], end?: "servers" | "clients") {
   const fields = { traffic: [{ name: "c", pod: { image: "a" }, from: "worker-1" }], steps: [step, { settle: "1s" }] };
-  const { report } = await run(steady, fields, {
+  return run(steady, fields, {
     replace: (subject) => end === undefined ? {} : { podPeers: peersIn(subject, end) },
     prepare: (client) =>
       Promise.all(names.map((name) =>
@@ -58,7 +58,10 @@ async function verdictOf(step: object, victim: string, names: readonly string[],
         })
       )),
   });
-  return report.verdict;
+}
+
+async function verdictOf(...given: Parameters<typeof outcomeOf>): Promise<string> {
+  return (await outcomeOf(...given)).report.verdict;
 }
 
 Deno.test("a step is inconclusive exactly if it hits nothing that the clients depend on", async () => {
@@ -168,4 +171,11 @@ Deno.test("a client with its database's image is no replica, so its other depend
       ),
   });
   assert.deepEqual(report.expectations.map(({ verdict }) => verdict), ["inconclusive", "green"]);
+});
+
+Deno.test("a pass that rests on an inferred part of the database says so", async () => {
+  const textAfter = async (victim: string) =>
+    (await outcomeOf({ delete: `pod/${victim}` }, victim, Object.keys(roles), "servers")).text;
+  assert.match(await textAfter("replica"), /No client connects to pod\/replica/);
+  assert.doesNotMatch(await textAfter("pooler"), /No client connects/);
 });

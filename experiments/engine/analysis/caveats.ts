@@ -119,7 +119,17 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
   });
-  return [...ofSteps, ...untested];
+  return [...ofSteps, ...untested, ...inferredDatabaseCaveat(aimed)];
+}
+
+/** Connections cannot tell a shard from a collector of logs, so a pass that rests on them alone says so. */
+function inferredDatabaseCaveat(steps: readonly StepRow[]): Caveat[] {
+  const hitting = steps.filter((step) => hitsPods(step) && step.unrelated === undefined);
+  const [first] = hitting;
+  if (first === undefined || hitting.some(({ inferred }) => inferred === undefined)) return [];
+  const text = `${first.text}: No client connects to ${first.inferred}. It counts as a part of the database by its ` +
+    "connections with other pods. If it is none, this run has put no data at risk.";
+  return [{ text, inconclusive: [] }];
 }
 
 /** A client that began after the last fault, or stopped reading before it, has not seen what it did. */

@@ -19,6 +19,8 @@ export class ClientDependencies {
   readonly #subject: Pick<Subject, "podPeers">;
   readonly #view: ClusterView;
   readonly #graph = new DependencyGraph();
+  /** The pods that share an owner or a Service. */
+  readonly #applications = new DependencyGraph();
   /** The clients, by the UIDs of their pods. */
   readonly #clients = new Map<string, PodTraffic>();
   readonly #applicationPods = new Set<string>();
@@ -45,9 +47,9 @@ export class ClientDependencies {
     const pods = view.pods.list().filter((pod) => !isMirrorPod(pod) && !isPodTerminal(pod) && !isDnsPod(pod));
     for (const pod of pods) {
       if (!isClientPod(pod) && pod.metadata?.namespace !== "kube-system") this.#applicationPods.add(uidOf(pod));
-      this.#graph.join([uidOf(pod), ownerUidOf(pod)]);
+      this.#join([uidOf(pod), ownerUidOf(pod)]);
     }
-    for (const workload of view.workloads()) this.#graph.join(view.ownerUidsOf(workload));
+    for (const workload of view.workloads()) this.#join(view.ownerUidsOf(workload));
     for (const [client, { database }] of this.#clients) {
       for (const pod of database ? view.podsOf(database) : []) this.#graph.addNeed(client, uidOf(pod));
     }
@@ -55,7 +57,9 @@ export class ClientDependencies {
     const servicePorts = new Map<string | undefined, readonly ServicePort[] | undefined>();
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
-      this.#graph.join([uid, ...members.map(uidOf)]);
+      this.#applications.join([uid, ...members.map(uidOf)]);
+      // Deleting a Service hits the clients of its pods, but a Service for metrics may select unrelated ones.
+      for (const member of members) this.#graph.addNeed(uidOf(member), uid);
       podsByServiceAddress.set(spec?.clusterIP, members);
       servicePorts.set(spec?.clusterIP, spec?.ports);
     }
@@ -87,10 +91,24 @@ export class ClientDependencies {
     const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uid, uids: this.#graph.closureOf([uid]) }));
     const missedClients = clients.filter(({ uids }) => {
       // A fault of one client counts for all clients of its database. One without a seen connection may use any.
-      const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids)).map(({ uid }) => uid);
+      const shared = clients.filter((other) => !other.uids.intersection(uids).isDisjointFrom(this.#applicationPods))
+        .map(({ uid }) => uid);
       return uids.size > 1 && hitInVain(sides, uids.union(new Set(shared))).length > 0;
     }).map(({ name }) => name);
     return missedClients.length > 0 ? { missedClients } : {};
+  }
+
+  /** Names what a step hit, if only the run's inference makes that a part of the database. */
+  inferenceOf(sides: readonly HitSide[]): Pick<StepRow, "inferred"> {
+    const clients = [...this.#clients.keys()];
+    const all = this.#graph.closureOf(clients);
+    const hit = hitInVain(sides, this.#graph.nearestOf(clients)).find((each) => all.has(uidOf(each)));
+    return hit === undefined ? {} : { inferred: objectText(hit.kind?.toLowerCase() ?? "pod", hit.metadata) };
+  }
+
+  #join(uids: readonly string[]): void {
+    this.#graph.join(uids);
+    this.#applications.join(uids);
   }
 
   #missOfAll(sides: readonly HitSide[]): string | undefined {
@@ -109,7 +127,7 @@ export class ClientDependencies {
     const uids = this.#graph.closureOf(this.#clients.keys());
     if (uids.size > this.#clients.size) return { uids, isKnown: true };
     // Without a connection to go by, the database is known only if the cluster has no other application.
-    const sole = this.#graph.closureOf(this.#applicationPods.values().take(1));
+    const sole = this.#applications.closureOf(this.#applicationPods.values().take(1));
     const isKnown = sole.isSupersetOf(this.#applicationPods);
     return { uids: isKnown ? uids.union(sole) : uids, isKnown };
   }

@@ -5,6 +5,7 @@ export class DependencyGraph {
   readonly #needs = new Map<string, Set<string>>();
   /** The ports at which each pod has connected to each other pod. */
   readonly #calls = new Map<string, Map<string, Set<number>>>();
+  readonly #callers = new Map<string, Set<string>>();
   readonly #repositories = new Map<string, string>();
   readonly #listeningPorts = new Map<string, ReadonlySet<number>>();
 
@@ -23,6 +24,7 @@ export class DependencyGraph {
   addCall(client: string, server: string, port: number | undefined): void {
     const ports = this.#calls.getOrInsert(client, new Map()).getOrInsert(server, new Set());
     if (port !== undefined) ports.add(port);
+    this.#callers.getOrInsert(server, new Set()).add(client);
   }
 
   /** Describes a pod that may be a primary or a replica. */
@@ -31,38 +33,39 @@ export class DependencyGraph {
     this.#listeningPorts.set(uid, ports.union(this.#listeningPorts.get(uid) ?? new Set()));
   }
 
+  /** Returns the objects and the pods that they call, with all that those need. */
+  nearestOf(uids: readonly string[]): Set<string> {
+    const reached = new Set(uids.flatMap((uid) => [uid, ...this.#calls.get(uid)?.keys() ?? []]));
+    for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
+    return reached;
+  }
+
   /** Returns the objects, all that they need or call in turn, and the replicas of those. */
   closureOf(uids: Iterable<string>): Set<string> {
     const reached = new Set(uids);
-    const usedPorts = new Map<string | undefined, Set<number>>();
+    const usedPorts = new Map<string, ReadonlySet<number>>();
     for (const uid of reached) {
       for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
       for (const [server, ports] of this.#calls.get(uid) ?? []) {
         reached.add(server);
-        for (const port of ports) usedPorts.getOrInsert(this.#repositories.get(server), new Set()).add(port);
+        usedPorts.set(server, ports.union(usedPorts.get(server) ?? new Set()));
       }
     }
     // A replica is only presumed to be one, so the other pods that it calls are left out.
-    const replicas = this.#replicasByPrimary(usedPorts);
-    for (const uid of reached) {
-      for (const other of [...replicas.get(uid) ?? [], ...this.#needs.get(uid) ?? []]) reached.add(other);
+    for (const [primary, ports] of usedPorts) {
+      for (const uid of this.#callers.get(primary) ?? []) {
+        if (!this.#couldReplace(uid, primary, ports)) continue;
+        reached.add(uid);
+        usedPorts.getOrInsert(uid, ports);
+      }
     }
+    for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
     return reached;
   }
 
-  /**
-   * A replica calls a pod of its own image, as a backup job or an exporter may too. Unlike those, it could take that
-   * pod's place, because it listens on a port that the clients use.
-   */
-  #replicasByPrimary(usedPorts: ReadonlyMap<string | undefined, ReadonlySet<number>>): Map<string, string[]> {
-    const replicas = new Map<string, string[]>();
-    for (const [uid, ports] of this.#listeningPorts) {
-      const repository = this.#repositories.get(uid);
-      if (ports.isDisjointFrom(usedPorts.get(repository) ?? new Set())) continue;
-      for (const primary of this.#calls.get(uid)?.keys() ?? []) {
-        if (this.#repositories.get(primary) === repository) replicas.getOrInsert(primary, []).push(uid);
-      }
-    }
-    return replicas;
+  /** A backup job or an exporter may have its database's image too, but does not listen on the clients' port. */
+  #couldReplace(uid: string, primary: string, usedPorts: ReadonlySet<number>): boolean {
+    return this.#repositories.get(uid) === this.#repositories.get(primary) &&
+      !usedPorts.isDisjointFrom(this.#listeningPorts.get(uid) ?? new Set());
   }
 }

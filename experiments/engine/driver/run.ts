@@ -215,6 +215,7 @@ class Run {
         ...row,
         atMs: row.atMs - originMs,
         ...this.#dependencies.missesOf(this.#steps.hits.get(i) ?? []),
+        ...this.#dependencies.inferenceOf(this.#steps.hits.get(i) ?? []),
       })).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
