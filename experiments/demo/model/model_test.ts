@@ -189,6 +189,8 @@ Deno.test("a tag is modelled, known to be missing, or unknown", () => {
     const image of [
       "nginx:1.91",
       "nginx:1.161",
+      "nginx:2.3.5",
+      "redis:12",
       "nginx:1.21.2",
       "busybox:1.29.0",
       "nginx:latst",
@@ -199,7 +201,17 @@ Deno.test("a tag is modelled, known to be missing, or unknown", () => {
   ) {
     assert.equal(findImage(image), null, image);
   }
-  for (const image of ["nginx:1.33", "nginx:1.7.9", "nginx:perl", "nginx:1.27.9", "redmine", "example.com/nginx"]) {
+  for (
+    const image of [
+      "nginx:1.33",
+      "redis:9.2",
+      "nginx:1.7.9",
+      "nginx:perl",
+      "nginx:1.27.9",
+      "redmine",
+      "example.com/nginx",
+    ]
+  ) {
     assert.equal(findImage(image), undefined, image);
   }
 });

@@ -31,7 +31,9 @@ export function releaseOf(tag: string, releases: Releases): { version: string; v
   const [lastMajor = 0, lastMinor = 0] = latest.split(".").map(Number);
   // Alpine has tags that are dates.
   if (/^20\d{6}$/.test(number)) return undefined;
-  if (major > lastMajor + implausibleStep || (minor ?? 0) > lastMinor + implausibleStep) return null;
+  // Only the first releases of the next major version may appear in the life of an export.
+  if (major > lastMajor + 1 || major > lastMajor && (minor ?? 0) > 2) return null;
+  if ((minor ?? 0) > lastMinor + implausibleStep) return null;
   if (variant !== "" && !tagWord.test(variant) && !/^(rc|m)\d/i.test(variant)) return null;
   const own = series.findLast((each) => `${number}.`.startsWith(`${each}.`) || each.startsWith(`${number}.`));
   const lastPatch = patches[own ?? ""];
