@@ -26,7 +26,7 @@ const words = [
 // deno-fmt-ignore
 const filters = [
   "cat", "grep a", "grep -c .", "grep -v b", "wc -l", "wc -c", "head -n 1", "tail -1", "sort", "uniq", "tr a-z A-Z",
-  "cut -d= -f2", "sed s/a/b/", "awk '{print $1}'", "base64", "base64 | base64 -d", "sh -c cat", "xargs echo",
+  "cut -d= -f2", "sed s/a/b/", "sed s/a/b", "awk '{print $1}'", "base64", "base64 | base64 -d", "sh -c cat", "xargs echo",
   "sort -r", "sort -n", "sort | uniq -c", "base64 | base64 --decode", "xargs -n1", "xargs -I{} echo x{}",
   "while read -r l; do echo \"<$l>\"; done",
 ];
@@ -123,6 +123,7 @@ for (const [dialect, name, ...args] of shells) {
     }
     const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 8).join("\n");
     assert.ok(differences.length === 0, `${differences.length} of ${compared} scripts differ:\n${shortest}`);
+    // Many generated scripts have an error or a feature of bash on purpose, which the other shells report.
     assert.ok(compared > seeds / 3, `only ${compared} scripts were modelled`);
   });
 }

@@ -1,12 +1,16 @@
 /** The file system as one run of just-bash sees it: a host's files, devices for output, and the commands in /bin. */
 import { type FileContent, type FsStat, InMemoryFs } from "just-bash";
 import { fromLatin1, fromUtf8 } from "../../../base/bytes.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
 import { maxBytes } from "./limits.ts";
 import type { FileSystem, Host, Streams } from "./types.ts";
 
 /** These files pass their text to the streams at once, whereas just-bash returns other output when a script ends. */
 export const outputDevices = { 1: "/dev/.stdout", 2: "/dev/.stderr" } as const;
+
+/** The rewriter appends this to the target of a redirection, so that its opening can be told from other calls. */
+export const redirectionMark = "\ue000";
 
 export function newFileSystem(
   platform: Host["platform"],
@@ -43,7 +47,7 @@ interface FileHooks extends Pick<Streams, "stdout" | "stderr"> {
   discard(text: string): void;
   isCommand(name: string): boolean;
   /** The target of a redirection could not be created. */
-  onFailedOpen(): void;
+  onFailedOpen(reason: string): void;
 }
 
 export function shellFiles(
@@ -54,6 +58,9 @@ export function shellFiles(
     [outputDevices[1], stdout],
     [outputDevices[2], stderr],
     ["/dev/null", discard],
+    // These are reached only through a variable, since just-bash knows their names.
+    ["/dev/stdout", stdout],
+    ["/dev/stderr", stderr],
   ]);
   const isBuiltIn = (path: string) => devices.has(path) || isCommand(/^(?:\/usr)?\/bin\/(.+)/.exec(path)?.[1] ?? "");
 
@@ -67,11 +74,7 @@ export function shellFiles(
     return async (path, content, options) => {
       const device = devices.get(path);
       if (device === undefined) {
-        return await requireDirectoryOf(path).then(() => files[method](path, content, options)).catch((error) => {
-          // A redirection opens its file by writing no bytes to it.
-          if (content === "" && options === "binary") onFailedOpen();
-          throw error;
-        });
+        return await requireDirectoryOf(path).then(() => files[method](path, content, options));
       }
       if (content.length === 0) return;
       if (typeof content !== "string") return device(fromUtf8(content));
@@ -79,11 +82,31 @@ export function shellFiles(
     };
   }
 
+  /** The target of the redirection that just-bash is about to open. */
+  let opening: string | undefined;
+  function resolvePath(base: string, path: string): string {
+    const resolved = files.resolvePath(base, path.replace(redirectionMark, ""));
+    opening = path.endsWith(redirectionMark) ? resolved : undefined;
+    return resolved;
+  }
+
+  // A failed write would end the whole script, whereas an error of this earlier call fails only the command.
+  async function exists(path: string): Promise<boolean> {
+    if (path === opening) {
+      await writer("appendFile")(path, "").catch((error) => {
+        onFailedOpen(withSystemErrorTexts(errorMessage(error)));
+        throw error;
+      });
+    }
+    opening = undefined;
+    return isBuiltIn(path) || await files.exists(path);
+  }
+
   // The optional methods are left out. With some, just-bash would fill /bin, /dev and /proc with files of its own.
   return {
     writeFile: writer("writeFile"),
     appendFile: writer("appendFile"),
-    exists: async (path) => isBuiltIn(path) || await files.exists(path),
+    exists,
     stat: async (path) => isBuiltIn(path) ? commandStat : await files.stat(path),
     readFile: async (path, options) => devices.has(path) ? "" : await files.readFile(path, options),
     readFileBuffer: async (path) => devices.has(path) ? new Uint8Array() : await files.readFileBuffer(path),
@@ -97,7 +120,7 @@ export function shellFiles(
     readdir: files.readdir.bind(files),
     readlink: files.readlink.bind(files),
     realpath: files.realpath.bind(files),
-    resolvePath: files.resolvePath.bind(files),
+    resolvePath,
     rm: files.rm.bind(files),
     symlink: files.symlink.bind(files),
     utimes: files.utimes.bind(files),

@@ -3,21 +3,12 @@ import { Bash, type CommandName, type ExecResult, type ResolvedCommandContext as
 import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
-import { decodeBytes, shellFiles, withSystemErrorTexts } from "./files.ts";
+import { decodeBytes, redirectionMark, shellFiles, withSystemErrorTexts } from "./files.ts";
 import { bytesPerCommand, maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
 import { notModelledCode, type Run } from "./programs.ts";
 import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
 import { builtIns, unsupportedSyntax } from "./support.ts";
-import {
-  commandOf,
-  endsAtFirstFailure,
-  type FunctionDefinition,
-  literalOf,
-  nodesOf,
-  type Script,
-  statementOf,
-  wordOf,
-} from "./syntax.ts";
+import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
 import type { Dialect, FileSystem, Process } from "./types.ts";
 import { runUtility, silent } from "./utilities.ts";
 
@@ -57,6 +48,7 @@ const statusCommand = "__status";
 const interruptedCode = 130;
 /** A script that passes a limit of just-bash ends with this code. */
 const limitExceededCode = 126;
+const failedOpen = /^bash: (.*): cannot open redirect target$/gm;
 const aliasPrefix = "BASH_ALIAS_";
 
 /** A script may run for days, so its rate is limited instead of its totals. A finite time would set a real timer. */
@@ -84,7 +76,8 @@ export class Interpreter {
   readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
   readonly #jobs = new Set<Promise<unknown>>();
   #mayExit = false;
-  #endsAtFailure = false;
+  /** The reason for which the last redirection has failed. */
+  #openError = "";
   /** For how long the commands in a pipe or a function have slept since a command outside them ran. */
   #sleptMs = 0;
 
@@ -126,7 +119,7 @@ export class Interpreter {
       stderr: (text) => this.#printError(text),
       discard: (text) => this.#noteError(text),
       isCommand: (name) => commands.has(name) || /^(un)?alias$/.test(name),
-      onFailedOpen: () => this.#onFailedOpen(),
+      onFailedOpen: (reason) => this.#openError = reason,
     });
   }
 
@@ -161,7 +154,10 @@ export class Interpreter {
     });
     const options = { env: state.variables, stdin: process.stdin, rawScript: true, signal: this.#process.signal };
     const result = await bash.exec(typeof source === "string" ? source : ":", options)
-      .catch((error) => this.#failRedirection(errorMessage(error)));
+      .catch((error) => {
+        this.#giveUp(`the rest of a script after the error "${withSystemErrorTexts(errorMessage(error))}"`);
+        return silent(notModelledCode);
+      });
     if (process.signal.aborted) return interruptedCode;
     if (this.#stop.signal.aborted) return notModelledCode;
     if (result.stdout !== "") process.stdout(result.stdout);
@@ -173,24 +169,19 @@ export class Interpreter {
     return result.exitCode;
   }
 
-  /** A file that cannot be opened for writing ends the whole script in just-bash, where a real shell goes on. */
-  #failRedirection(message: string): ExecResult {
-    const { process, dialect } = this.#options;
-    process.stderr(`${process.name}: ${/'(.*)'/.exec(message)?.[1] ?? "error"}: ${withSystemErrorTexts(message)}\n`);
-    return silent(dialect === "dash" ? 2 : 1);
-  }
-
-  #onFailedOpen(): void {
-    if (!this.#endsAtFailure) this.#process.notModelled("the rest of a script after a failed redirection");
-  }
-
   #printError(text: string): void {
-    this.#process.stderr(text.replace(/^bash:/gm, () => `${this.#process.name}:`));
+    const { name } = this.#process;
+    const isBash = this.#options.dialect === "bash";
+    const reason = isBash ? this.#openError : this.#openError.replace(/^No such.*/, "nonexistent directory");
+    const explained = text.replaceAll(redirectionMark, "")
+      .replace(failedOpen, (_, path) => `bash: ${isBash ? "" : "can't create "}${path}: ${reason}`);
+    this.#process.stderr(explained.replace(/^bash:/gm, () => `${name}:`));
     this.#noteError(text);
   }
 
   /** For a failed `cd` or a missing variable, bash's exit code is 1, and that of the other shells is mostly 2. */
-  #noteError(text: string): void {
+  #noteError(given: string): void {
+    const text = this.#options.dialect === "ash" ? given.replace(failedOpen, "") : given;
     const [, unknown] = /^bash: (.*): command not (?:found|available)/m.exec(text) ?? [];
     if (unknown !== undefined && !this.#process.host.lacks(unknown)) {
       this.#process.notModelled(`the command ${unknown}`);
@@ -215,7 +206,6 @@ export class Interpreter {
       if (first !== undefined) Object.assign(node, { name: first, args: [...rest, ...node.args] });
       else if (alias !== "") this.#giveUp("an alias that is more than a list of words");
     }
-    this.#endsAtFailure = endsAtFirstFailure(own);
     const unsupported = unsupportedSyntax(script, dialect);
     if (unsupported !== undefined) this.#giveUp(unsupported);
     this.#rewriter.rewrite(script, { ...routing, execsLast });

@@ -2,7 +2,7 @@
  * Rewrites a parsed script for what just-bash lacks: output while a script runs, background jobs, an `exec` that does
  * not return, and programs that the host looks up.
  */
-import { outputDevices } from "./files.ts";
+import { outputDevices, redirectionMark } from "./files.ts";
 import {
   type Command,
   commandOf,
@@ -59,8 +59,7 @@ export class Rewriter {
     }
     const last = execsLast ? script.statements.at(-1)?.pipelines.at(-1) : undefined;
     for (const node of nodesOf(script)) {
-      // With the usual spelling, just-bash would drop its errors before the interpreter has seen them.
-      if (node.type === "Redirection" && literalOf(node.target) === "/dev/null") node.target = wordOf("/dev/./null");
+      if (node.type === "Redirection") markTarget(node);
       if (node.type !== "Pipeline") continue;
       const isLast = node === last && node.commands.length === 1 && !node.negated;
       node.commands = node.commands.map((each) => each.type === "SimpleCommand" ? this.#spawning(each, isLast) : each);
@@ -109,6 +108,13 @@ export class Rewriter {
     if (!isExec) return spawning;
     return { type: "Group", body: [spawning, commandOf("exit")].map(statementOf), redirections: [] };
   }
+}
+
+/** The mark also keeps just-bash from dropping the errors for /dev/null before the interpreter has seen them. */
+function markTarget({ operator, target }: Redirection): void {
+  const isStream = /^\/dev\/\.?std(out|err)$/.test(literalOf(target) ?? "");
+  if (!/^&?>>?$/.test(operator) || target.type !== "Word" || isStream) return;
+  target.parts.push(...wordOf(redirectionMark).parts);
 }
 
 function appending(outputs: Outputs): Redirection[] {

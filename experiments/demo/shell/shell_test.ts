@@ -38,6 +38,7 @@ Deno.test("what the shell lacks is reported, even where errors are discarded", a
       "echo {1..20000}",
       "echo $((1<<32))",
       "eval curl",
+      "touch f; sed -i.bak s/a/b/ f",
     ],
   ];
   for (const line of lines) {
@@ -61,4 +62,24 @@ Deno.test("a line sees the variables, functions, directory and exit code that ea
 Deno.test("a file that cannot be read is reported with the true cause", async () => {
   const { stderr } = await typeLines(["mkdir d; cat d none"]);
   assert.equal(stderr, "cat: d: Is a directory\ncat: none: No such file or directory\n");
+});
+
+Deno.test("a script goes on after a redirection has failed", async () => {
+  const outcome = await typeLines(["for i in 1 2; do echo $i >>d/f; mkdir -p d; done; cat d/f"], { dialect: "ash" });
+  assert.deepEqual(outcome, {
+    code: 0,
+    stdout: "2\n",
+    stderr: "sh: can't create d/f: nonexistent directory\n",
+    notModelled: [],
+  });
+});
+
+Deno.test("a here-document that was not finished leaves its file as it is", async () => {
+  const { stdout, notModelled } = await typeLines([
+    "echo kept >a",
+    "cat <<EOF >a",
+    "cat <<EOF >>a\nmore\nEOF",
+    "cat a",
+  ]);
+  assert.deepEqual([stdout, notModelled.length], ["kept\nmore\n", 1]);
 });

@@ -60,6 +60,9 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
       return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;
     }
     case "Redirection":
+      if (node.target.type === "HereDoc" && node.target.terminated === false) {
+        return "a here-document without its last line";
+      }
       if (dialect === "dash" && node.operator.startsWith("&")) return `${node.operator} in Debian's sh`;
       return dialect !== "bash" && node.operator === "<<<" ? "<<< in sh" : undefined;
     case "ConditionalCommand":

@@ -61,13 +61,6 @@ export function statementsIn(command: Command): Statement[] {
   }
 }
 
-/** Tells whether a script is only simple commands that `&&` joins. */
-export function endsAtFirstFailure(script: Script): boolean {
-  const [only, ...others] = nodesOf(script).filter((node) => node.type === "Statement");
-  return only !== undefined && others.length === 0 && only.operators.every((each) => each === "&&") &&
-    only.pipelines.every(({ commands, negated }) => commands.length === 1 && !negated);
-}
-
 /** Returns the statements of the outermost `$(...)` in a command's assignments and arguments. */
 export function substitutedStatements({ assignments, args }: SimpleCommand): Statement[] {
   return [...assignments.flatMap(({ value }) => value ?? []), ...args].flatMap(({ parts }) => parts)

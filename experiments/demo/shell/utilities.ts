@@ -29,15 +29,21 @@ export async function runUtility(
   const lacksPadding = isDecoding && String(context.stdin).replace(/\s/g, "").length % 4 !== 0;
   const hasSortKey = name === "sort" && flags.some((each) => !/^-[nru]+$/.test(each));
   const hasPerlPattern = name === "grep" && host.sh === "ash" && flags.some((each) => each.includes("P"));
+  // The library writes no backup, and accepts a substitution without its last delimiter.
+  const isLaxSed = name === "sed" &&
+    args.some((each) => /^(-i.|--in-place=)|^s\/([^/\\]|\\.)*(\/([^/\\]|\\.)*)?$/.test(each));
   if (lacksPadding) {
-    process.notModelled("the output of base64 up to an invalid input", { keepsOutcome: true });
+    process.notModelled("the output of base64 up to an invalid input");
     return { ...silent(1), stderr: "base64: invalid input\n" };
   }
-  if (hasLongOption || readsDate || hasSortKey || hasPerlPattern) return silent(refuse(process));
+  if (hasLongOption || readsDate || hasSortKey || hasPerlPattern || isLaxSed) return silent(refuse(process));
   const result = await must(context.origCommand, "just-bash has the utility")(argumentsFor(process, dialect, context));
   // The real cut prints a line without the delimiter whole.
   const hasLostLine = name === "cut" && /(^|\n)\n/.test(result.stdout);
   if (hasLostLine || unsupportedUse.test(result.stderr)) return silent(refuse(process));
+  if (name === "jq" && result.stdout === "" && result.exitCode === 0 && args.some((each) => each.includes("[]"))) {
+    process.stderr("jq: no output. The error for iterating over null is not modelled\n");
+  }
   if (name === "ls" && flags.some((each) => /^-\w*l/.test(each))) {
     process.stderr("ls: the owners, modes, sizes and times of files are not modelled\n");
   }
