@@ -70,6 +70,17 @@ await type("kubectl scale deployment api --replicas 5");
 await student.sees("5 ready, 5 desired");
 await page.reload();
 await student.sees("5 ready, 5 desired");
+await type("vi new.txt");
+await editor.fill("typed in the editor");
+await student.click("Close");
+await type("kubectl exec -it deployment/api -- sh");
+await page.locator(".commands code", { hasText: "#" }).waitFor();
+await student.click("Manifests");
+await page.getByLabel("File").selectOption("app.yaml");
+await student.click("Apply");
+await student.sees("deployment.apps/api configured");
+await type("cat new.txt");
+await student.sees("typed in the editor");
 
 await page.addInitScript(() =>
   Object.defineProperty(globalThis, "localStorage", {

@@ -47,7 +47,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
     story,
     stage,
     plane: planeOf(simulator, { showsErrors: !hasTerminal }),
-    panel: hasTerminal && <Terminal player={player} simulator={simulator} />,
+    panel: hasTerminal && <Terminal player={player} simulator={simulator} onEdit={setEdited} />,
   };
   function run(line: string): void {
     setHasTerminal(true);

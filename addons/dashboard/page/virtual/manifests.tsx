@@ -22,7 +22,7 @@ export interface ManifestsProps {
 
 export function Manifests({ simulator, first, onClose, onRun }: ManifestsProps) {
   const { plan, files, drafts } = simulator;
-  const names = [...new Set([...files.keys(), ...drafts.keys(), ownName])];
+  const names = [...new Set([...files.keys(), ...drafts.keys(), ownName, first || ownName])];
   const [name, setName] = useState(first || (names.find((each) => each === lastName) ?? names[0] ?? ownName));
   const [editedNames] = useState(() => new Set<string>());
   const survey = useSurvey(plan);

@@ -190,8 +190,14 @@ export class Simulator {
     this.onChange();
   }
 
-  /** Runs a command as if it had been typed, with the editor's text of each file that it names. */
+  /** Runs a button's command, for which it leaves the shell of a container. */
   run(line: string): void {
+    if ((this.player?.prompt ?? "$") !== "$") this.type("exit");
+    this.type(line);
+  }
+
+  /** Runs a typed command, with the editor's text of each file that it names. */
+  type(line: string): void {
     const namesAll = /\bls\b|\*\.|\s(\*|\.\/?)(\s|$)/.test(line);
     for (const name of this.drafts.keys()) if (namesAll || line.includes(name)) this.writeDraft(name);
     this.send({ kind: "act", action: { kind: "command", line } });

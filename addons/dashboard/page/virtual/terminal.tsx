@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type PlayerView, scriptLimits, type TerminalEntry } from "../../demo_types.ts";
+import { fileToEdit, isUnfinished } from "../../typed_lines.ts";
 import { chineseHelp, chineseRefusal } from "../ui/chinese_demo.ts";
 import { Button, Problem } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
@@ -7,8 +8,14 @@ import type { Simulator } from "./simulator.ts";
 
 const maxRows = 6;
 
+interface TerminalProps {
+  readonly player: PlayerView;
+  readonly simulator: Simulator;
+  onEdit(name: string): void;
+}
+
 /** Shows the commands of the run with their output, and takes the next one. */
-export function Terminal({ player: { terminal, prompt }, simulator }: { player: PlayerView; simulator: Simulator }) {
+export function Terminal({ player: { terminal, prompt }, simulator, onEdit }: TerminalProps) {
   const screen = useRef<HTMLPreElement>(null);
   const input = useRef<HTMLTextAreaElement>(null);
   /** How many commands the arrow keys have gone back. */
@@ -29,10 +36,14 @@ export function Terminal({ player: { terminal, prompt }, simulator }: { player: 
     const { key, ctrlKey, shiftKey, isComposing, currentTarget: field } = event;
     const recalledLine = () => terminal[terminal.length - recalled.current]?.line ?? "";
     if (isComposing) return;
-    if (key === "Enter" && !shiftKey) {
+    if (key === "Enter" && !shiftKey && !isUnfinished(field.value)) {
       event.preventDefault();
       if (field.value.length > scriptLimits.lineLength || field.value.trim() === "") return;
-      simulator.run(field.value.replace(/^\s*\$ /, "").trimEnd());
+      const line = field.value.replace(/^\s*\$ /, "").trimEnd();
+      // The editor has the files of the home directory, and no others.
+      const file = prompt === "$" && isAtHome(simulator) ? fileToEdit(line) : undefined;
+      if (file === undefined) simulator.type(line);
+      else onEdit(file);
       setText(field.value = "");
       recalled.current = 0;
     } else if (/^Arrow(Up|Down)$/.test(key) && (!field.value.includes("\n") || field.value === recalledLine())) {
@@ -70,6 +81,10 @@ export function Terminal({ player: { terminal, prompt }, simulator }: { player: 
       </div>
     </section>
   );
+}
+
+function isAtHome({ script }: Simulator): boolean {
+  return !script.actions.some((each) => each.kind === "command" && /(^|[;&]) *cd /m.test(each.line));
 }
 
 /** The output of programs stays English, as it is on a real cluster. */
