@@ -12,7 +12,7 @@ const service = {
   apiVersion: "v1",
   kind: "Service",
   metadata: { name: "web" },
-  spec: { selector: { app: "web" }, ports: [{ port: 80 }] },
+  spec: { selector: { app: "web" }, ports: [{ port: 80, targetPort: 8080 }] },
 };
 const cluster = { controlPlanes: 1, workers: 4, timers: "upstream" };
 const traffic = [{ workload: "statefulset/db", rate: 5 }];
