@@ -89,7 +89,7 @@ function peersOf(
   };
 }
 
-function serviceOf(name: string, selector: object = { app: name }): object {
+function serviceOf(name: string, selector: object = { instance: name }): object {
   const ports = [
     { name: "udp", protocol: "UDP", port: 80, targetPort: 9187 },
     { name: "sql", port: 80, targetPort: "sql" },
@@ -125,7 +125,12 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
       containers: [{ name: "main", image, command: [name], ports: [{ name: "sql", containerPort: 5432 }] }],
     })
   );
-  for (const each of objects) Object.assign(podPartOf(each)?.pod.metadata?.labels ?? {}, { release: "all" });
+  for (const [i, { name, database, ports }] of workloads.entries()) {
+    // A loose selector also takes in a pod that does not serve the Service's port.
+    const isSelected = name === database || ports?.length === 0;
+    const labels = { release: "all", ...isSelected && { instance: name.charAt(0) } };
+    Object.assign(podPartOf(objects[i] ?? {})?.pod.metadata?.labels ?? {}, labels);
+  }
   const end = draw.one<"servers" | "clients">("servers", "clients");
   const { report, text } = await withManifest([
     ...objects,
@@ -144,10 +149,19 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
     ),
     `seed ${seed}: ${JSON.stringify({ clients, workloads, steps })}\n${text}`,
   );
+  for (const { name, connectsTo } of clients) {
+    const own = faults.filter(({ database = "" }) => connectsTo.includes(database));
+    const hitsOnlyReplicas = own.length > 0 && own.every(({ step }) => JSON.stringify(step).includes("-replica"));
+    assert.equal(
+      text.replace(/\s+/g, " ").includes(`${name} was not seen to connect to`),
+      hitsOnlyReplicas,
+      `seed ${seed}\n${text}`,
+    );
+  }
 }
 
 Deno.test("a client's data passes exactly if a fault has hit one of its own databases", async () => {
   await withManifest([objectOf("v1", "ConfigMap", "settings")], async (file) => {
-    for (let seed = 1; seed <= Number(Deno.env.get("MISS_SEEDS") ?? 12); seed++) await judge(seed, file);
+    for (let seed = 1; seed <= Number(Deno.env.get("MISS_SEEDS") ?? 20); seed++) await judge(seed, file);
   });
 });

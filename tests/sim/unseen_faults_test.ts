@@ -176,6 +176,6 @@ Deno.test("a client with its database's image is no replica, so its other depend
 Deno.test("a pass that rests on an inferred part of the database says so", async () => {
   const textAfter = async (victim: string) =>
     (await outcomeOf({ delete: `pod/${victim}` }, victim, Object.keys(roles), "servers")).text;
-  assert.match(await textAfter("replica"), /No client connects to pod\/replica/);
-  assert.doesNotMatch(await textAfter("pooler"), /No client connects/);
+  assert.match(await textAfter("replica"), /c was not seen to connect to pod\/replica/);
+  assert.doesNotMatch(await textAfter("pooler"), /was not seen to connect/);
 });

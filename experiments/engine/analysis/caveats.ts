@@ -119,16 +119,16 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
   });
-  return [...ofSteps, ...untested, ...inferredDatabaseCaveat(aimed)];
+  return [...ofSteps, ...untested, ...clients.flatMap(({ name }) => inferredDatabaseCaveat(aimed, name))];
 }
 
 /** Connections cannot tell a shard from a collector of logs, so a pass that rests on them alone says so. */
-function inferredDatabaseCaveat(steps: readonly StepRow[]): Caveat[] {
-  const hitting = steps.filter((step) => hitsPods(step) && step.unrelated === undefined);
-  const [first] = hitting;
-  if (first === undefined || hitting.some(({ inferred }) => inferred === undefined)) return [];
-  const text = `${first.text}: No client connects to ${first.inferred}. It counts as a part of the database by its ` +
-    "connections with other pods. If it is none, this run has put no data at risk.";
+function inferredDatabaseCaveat(steps: readonly StepRow[], name: string): Caveat[] {
+  const hitting = steps.filter((step) => hitsClient(step, name));
+  const objects = hitting.map(({ inferred }) => inferred?.find(({ client }) => client === name)?.object);
+  if (hitting[0] === undefined || objects.includes(undefined)) return [];
+  const text = `${hitting[0].text}: ${name} was not seen to connect to ${objects[0]}. If that is not a part of its ` +
+    "database, no fault has put its data at risk. A client's field database can name it.";
   return [{ text, inconclusive: [] }];
 }
 

@@ -58,8 +58,6 @@ export class ClientDependencies {
     for (const { metadata: { namespace = "", name = "", uid = "" } = {}, spec } of view.services.list()) {
       const members = view.podsOf({ resource: "services", namespace, name });
       this.#applications.join([uid, ...members.map(uidOf)]);
-      // Deleting a Service hits the clients of its pods, but a Service for metrics may select unrelated ones.
-      for (const member of members) this.#graph.addNeed(uidOf(member), uid);
       podsByServiceAddress.set(spec?.clusterIP, members);
       servicePorts.set(spec?.clusterIP, spec?.ports);
     }
@@ -69,11 +67,12 @@ export class ClientDependencies {
       const peers = node === undefined ? undefined : await this.#subject.podPeers?.(node);
       for (const pod of own) {
         const uid = uidOf(pod);
-        const { servers = [], clients = [], ports = new Set<number>() } = peers?.get(uid) ?? {};
-        if (!isClientPod(pod)) this.#graph.addServer(uid, repositoryOf(pod) ?? "", ports);
+        const { servers = [], clients = [], ports } = peers?.get(uid) ?? {};
+        if (ports !== undefined && !isClientPod(pod)) this.#graph.addServer(uid, repositoryOf(pod) ?? "", ports);
         for (const { address, port } of servers) {
           for (const server of podsAt(address)) {
-            this.#graph.addCall(uid, uidOf(server), targetPortOf(servicePorts.get(address), port, server));
+            const target = targetPortOf(servicePorts.get(address), port, server);
+            if (target !== undefined) this.#graph.addCall(uid, uidOf(server), target);
           }
         }
         for (const { address, port } of clients) {
@@ -91,19 +90,22 @@ export class ClientDependencies {
     const clients = Array.from(this.#clients, ([uid, { name }]) => ({ name, uid, uids: this.#graph.closureOf([uid]) }));
     const missedClients = clients.filter(({ uids }) => {
       // A fault of one client counts for all clients of its database. One without a seen connection may use any.
-      const shared = clients.filter((other) => !other.uids.intersection(uids).isDisjointFrom(this.#applicationPods))
+      const shared = clients.filter((other) => !other.uids.isDisjointFrom(uids))
         .map(({ uid }) => uid);
       return uids.size > 1 && hitInVain(sides, uids.union(new Set(shared))).length > 0;
     }).map(({ name }) => name);
     return missedClients.length > 0 ? { missedClients } : {};
   }
 
-  /** Names what a step hit, if only the run's inference makes that a part of the database. */
+  /** Names what a step hit, for each client of whose database only the run's inference makes that a part. */
   inferenceOf(sides: readonly HitSide[]): Pick<StepRow, "inferred"> {
-    const clients = [...this.#clients.keys()];
-    const all = this.#graph.closureOf(clients);
-    const hit = hitInVain(sides, this.#graph.nearestOf(clients)).find((each) => all.has(uidOf(each)));
-    return hit === undefined ? {} : { inferred: objectText(hit.kind?.toLowerCase() ?? "pod", hit.metadata) };
+    const inferred = [...this.#clients].flatMap(([uid, { name: client }]) => {
+      const all = this.#graph.closureOf([uid]);
+      const others = hitInVain(sides, this.#graph.nearestOf([uid]));
+      const hit = others.find((each) => all.has(uidOf(each)) || all.has(ownerUidOf(each))) ?? others[0];
+      return hit === undefined ? [] : { client, object: objectText(hit.kind?.toLowerCase() ?? "pod", hit.metadata) };
+    });
+    return inferred.length > 0 ? { inferred } : {};
   }
 
   #join(uids: readonly string[]): void {

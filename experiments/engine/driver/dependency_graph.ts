@@ -21,9 +21,8 @@ export class DependencyGraph {
     }
   }
 
-  addCall(client: string, server: string, port: number | undefined): void {
-    const ports = this.#calls.getOrInsert(client, new Map()).getOrInsert(server, new Set());
-    if (port !== undefined) ports.add(port);
+  addCall(client: string, server: string, port: number): void {
+    this.#calls.getOrInsert(client, new Map()).getOrInsert(server, new Set()).add(port);
     this.#callers.getOrInsert(server, new Set()).add(client);
   }
 
@@ -35,7 +34,7 @@ export class DependencyGraph {
 
   /** Returns the objects and the pods that they call, with all that those need. */
   nearestOf(uids: readonly string[]): Set<string> {
-    const reached = new Set(uids.flatMap((uid) => [uid, ...this.#calls.get(uid)?.keys() ?? []]));
+    const reached = new Set(uids.flatMap((uid) => [uid, ...this.#callsOf(uid).map(([server]) => server)]));
     for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
     return reached;
   }
@@ -46,7 +45,7 @@ export class DependencyGraph {
     const usedPorts = new Map<string, ReadonlySet<number>>();
     for (const uid of reached) {
       for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
-      for (const [server, ports] of this.#calls.get(uid) ?? []) {
+      for (const [server, ports] of this.#callsOf(uid)) {
         reached.add(server);
         usedPorts.set(server, ports.union(usedPorts.get(server) ?? new Set()));
       }
@@ -61,6 +60,13 @@ export class DependencyGraph {
     }
     for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
     return reached;
+  }
+
+  /** A call of a Service is recorded for all its pods, but cannot have reached one that never listened on the port. */
+  #callsOf(uid: string): (readonly [server: string, ports: ReadonlySet<number>])[] {
+    return [...this.#calls.get(uid) ?? []].filter(([server, ports]) =>
+      !this.#listeningPorts.get(server)?.isDisjointFrom(ports)
+    );
   }
 
   /** A backup job or an exporter may have its database's image too, but does not listen on the clients' port. */

@@ -163,8 +163,8 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly cutsVolumePower?: true;
   /** Says which pods it hit, if the client pods depend on none of them. */
   readonly unrelated?: string;
-  /** A pod or a workload that it hit, if that is taken for a part of the database although no client connects to it. */
-  readonly inferred?: string;
+  /** The clients that connect to nothing that it hit, each with one of the pods or workloads that it hit. */
+  readonly inferred?: readonly { readonly client: string; readonly object: string }[];
   /** The client pods whose database it missed, although it hit that of another. */
   readonly missedClients?: readonly string[];
 }
