@@ -1,5 +1,4 @@
 import { numberOrBigint, parseWithBigints } from "../../api/codec/json.ts";
-import { fromUtf8 } from "../../base/bytes.ts";
 import { type FieldType, schemaOf, type TypeSchema } from "../../api/schema.ts";
 import { formatMicroTime, formatTime } from "../../api/time.ts";
 import type { Json } from "../../api/json_value.ts";
@@ -200,8 +199,11 @@ function bytesOf(value: bigint | Uint8Array): Uint8Array {
   return value;
 }
 
+/** A file in a ConfigMap may begin with a byte order mark, which is a part of its value. */
+const stringDecoder = new TextDecoder("utf-8", { ignoreBOM: true });
+
 function textOf(value: bigint | Uint8Array): string {
-  return fromUtf8(bytesOf(value));
+  return stringDecoder.decode(bytesOf(value));
 }
 
 function textAt(bytes: Uint8Array, number: number): string {

@@ -126,3 +126,12 @@ Deno.test("a POST with a protobuf body creates the object, and a malformed proto
   assert.equal(broken.status, 400);
   await broken.body?.cancel();
 });
+
+Deno.test("decodeProtobuf() keeps a byte order mark at the start of a string", () => {
+  const encoded = body("v1", "ConfigMap", message([2, message([1, "file"], [2, "\ufeffa"])]));
+  assert.deepEqual(decodeProtobuf(encoded, "io.k8s.api.core.v1.ConfigMap"), {
+    kind: "ConfigMap",
+    apiVersion: "v1",
+    data: { file: "\ufeffa" },
+  });
+});
