@@ -41,7 +41,10 @@ export async function runUtility(
   // The real cut prints a line without the delimiter whole.
   const hasLostLine = name === "cut" && /(^|\n)\n/.test(result.stdout);
   if (hasLostLine || unsupportedUse.test(result.stderr)) return silent(refuse(process));
-  if (name === "jq" && result.stdout === "" && result.exitCode === 0 && args.some((each) => each.includes("[]"))) {
+  if (
+    name === "jq" && result.stdout === "" && result.exitCode === 0 &&
+    args.some((each) => each.includes("[]") && !each.includes("select"))
+  ) {
     process.stderr("jq: no output. The error for iterating over null is not modelled\n");
   }
   if (name === "ls" && flags.some((each) => /^-\w*l/.test(each))) {
