@@ -7,6 +7,8 @@ Deno.test("a command of several lines is unfinished until its last one", () => {
     ["kubectl get \\", "pods |", "grep do"],
     ["for i in 1 2; do", "if true; then", "echo done", "fi", "done"],
     ["cat <<<word"],
+    ['echo "a << b"; for i in 1; do sleep 1 & done'],
+    ["cat <<END-X", "END-X"],
   ];
   for (const lines of commands) {
     const unfinished = lines.map((_, i) => isUnfinished(lines.slice(0, i + 1).join("\n")));

@@ -115,7 +115,7 @@ export class Interpreter {
       return silent(Number(context.env.get("?") ?? 0));
     });
     this.#files = shellFiles(process.host.files, {
-      stdout: (text) => process.stdout(text),
+      stdout: (text) => process.stdout(text.replaceAll(redirectionMark, "")),
       stderr: (text) => this.#printError(text),
       discard: (text) => this.#noteError(text),
       isCommand: (name) => commands.has(name) || /^(un)?alias$/.test(name),

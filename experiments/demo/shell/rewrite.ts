@@ -114,6 +114,7 @@ export class Rewriter {
 function markTarget({ operator, target }: Redirection): void {
   const isStream = /^\/dev\/\.?std(out|err)$/.test(literalOf(target) ?? "");
   if (!/^&?>>?$/.test(operator) || target.type !== "Word" || isStream) return;
+  if (target.parts.some(({ type }) => type === "Glob")) return;
   target.parts.push(...wordOf(redirectionMark).parts);
 }
 

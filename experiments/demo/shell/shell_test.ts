@@ -38,6 +38,8 @@ Deno.test("what the shell lacks is reported, even where errors are discarded", a
       "echo {1..20000}",
       "echo $((1<<32))",
       "eval curl",
+      "set -C",
+      "echo a | sed 's|a|b'",
       "touch f; sed -i.bak s/a/b/ f",
     ],
   ];
@@ -82,4 +84,9 @@ Deno.test("a here-document that was not finished leaves its file as it is", asyn
     "cat a",
   ]);
   assert.deepEqual([stdout, notModelled.length], ["kept\nmore\n", 1]);
+});
+
+Deno.test("jq says that it may have hidden an error, unless a select explains its empty output", async () => {
+  assert.match((await typeLines(["echo {} | jq '.items[].selector'"])).stderr, /not modelled/);
+  assert.equal((await typeLines(["echo [1] | jq '.[] | select(. > 1)'"])).stderr, "");
 });

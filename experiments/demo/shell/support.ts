@@ -55,6 +55,7 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
         return "a variable that is set before a command and used in its arguments";
       }
       if (dialect === "dash" && ["source", "let"].includes(name)) return `${name} in Debian's sh`;
+      if (name === "set" && node.args.some((each) => /^-\w*C|noclobber/.test(literalOf(each) ?? ""))) return "set -C";
       const hasDoubleEquals = ["[", "test"].includes(name) && node.args.some((each) => literalOf(each) === "==");
       if (dialect === "dash" && hasDoubleEquals) return "== in a test of Debian's sh";
       return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;

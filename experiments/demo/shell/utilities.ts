@@ -31,7 +31,7 @@ export async function runUtility(
   const hasPerlPattern = name === "grep" && host.sh === "ash" && flags.some((each) => each.includes("P"));
   // The library writes no backup, and accepts a substitution without its last delimiter.
   const isLaxSed = name === "sed" &&
-    args.some((each) => /^(-i.|--in-place=)|^s\/([^/\\]|\\.)*(\/([^/\\]|\\.)*)?$/.test(each));
+    args.some((each) => /^(-i.|--in-place=)|^s(?<by>[/|#])((?!\k<by>).)*(\k<by>((?!\k<by>).)*)?$/.test(each));
   if (lacksPadding) {
     process.notModelled("the output of base64 up to an invalid input");
     return { ...silent(1), stderr: "base64: invalid input\n" };
@@ -43,7 +43,7 @@ export async function runUtility(
   if (hasLostLine || unsupportedUse.test(result.stderr)) return silent(refuse(process));
   if (
     name === "jq" && result.stdout === "" && result.exitCode === 0 &&
-    args.some((each) => each.includes("[]") && !each.includes("select"))
+    args.some((each) => each.includes("[]") && !each.includes("select("))
   ) {
     process.stderr("jq: no output. The error for iterating over null is not modelled\n");
   }
