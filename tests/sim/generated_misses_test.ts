@@ -58,7 +58,7 @@ function faultOf(draw: Draw, { name, node, database }: Workload): Fault {
     { pause: node, for: "1s" },
     { partition: node, for: "1s" },
     { partition: ["worker-1", node], for: "1s" },
-    { delete: `pod-of/deployment/${name}` },
+    { delete: `pod-of/${name === database ? "service" : "deployment"}/${name}` },
     { restart: `deployment/${name}` },
   );
   return { step, database };
