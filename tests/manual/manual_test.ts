@@ -14,9 +14,9 @@ import { specialCommands, withoutComment } from "./special_commands.ts";
 
 const introductionWordsMax = 70;
 
-Deno.test("the README links every page of the manual", () => {
-  const readme = readPage("../README.md");
-  assert.deepEqual(pageNames().filter((name) => !readme.includes(`](docs/${name})`)), []);
+Deno.test("the index lists every page of the manual once, in the form that the site's navigation is made from", () => {
+  const listed = [...readPage("README.md").matchAll(/^- \[.+?\]\((\S+)\): \S/gm)].map(([, name]) => name);
+  assert.deepEqual(listed.toSorted(), [...pageNames(), ...pageNames("development/"), "adr/README.md"].toSorted());
 });
 
 Deno.test("the README and versions.md state the versions of Kubernetes that the code emulates", () => {

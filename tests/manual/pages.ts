@@ -8,8 +8,11 @@ export interface Step {
   readonly shown: readonly string[];
 }
 
-export function pageNames(): string[] {
-  return [...Deno.readDirSync(docs)].map(({ name }) => name).filter((name) => name.endsWith(".md")).sort();
+/** Returns the pages of a folder, without its index. The folder ends in a slash, and all names are relative to docs/. */
+export function pageNames(folder = ""): string[] {
+  return [...Deno.readDirSync(new URL(folder, docs))]
+    .filter(({ name }) => name.endsWith(".md") && name !== "README.md")
+    .map(({ name }) => folder + name).sort();
 }
 
 /** @param name relative to docs/ */
