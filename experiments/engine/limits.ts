@@ -1,4 +1,4 @@
-/** The limits and fixed times of experiment files. docs/experiments.md states those that users meet. */
+/** The limits and fixed times of experiment files. The manual states those that users meet. */
 export const maxRuns = 1_000;
 export const maxTraffic = 200;
 /** The seeds of two consecutive runs' traffic are this far apart. Changing it would change every recording. */

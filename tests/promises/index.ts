@@ -21,8 +21,10 @@ export const promises: Readonly<Record<string, string>> = {
     only then applies the restart policy => kubelet/runtime/container/killed_shim_test.ts => has no process when its exit is reported
     still find the container => cluster/operations/control/cleanup_test.ts => kills a container whose shim was killed
   `,
-  "experiments.md": `
+  "experiment-faults.md": `
     the same words in => tests/long/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
+  `,
+  "experiment-checks.md": `
     make the expectations of the application's traffic inconclusive => tests/long/sim/experiment_reports_test.ts => misses the application is inconclusive
   `,
   "input.md": `

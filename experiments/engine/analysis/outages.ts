@@ -1,4 +1,4 @@
-/** Groups the failed requests of one traffic into outages, by the rule that docs/experiments.md states. */
+/** Groups the failed requests of one traffic into outages, by the rule that docs/experiment-checks.md states. */
 import { percentile } from "../common/statistics.ts";
 import type { RequestRow, StepRow } from "../recording/rows.ts";
 

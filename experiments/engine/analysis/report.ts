@@ -1,4 +1,4 @@
-/** Combines the results of all runs into the report, which docs/experiments.md describes. */
+/** Combines the results of all runs into the report, which docs/experiment-reports.md describes. */
 import {
   type Difference,
   mean,

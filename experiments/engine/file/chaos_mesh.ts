@@ -1,4 +1,4 @@
-/** Names the step that corresponds to an object of Chaos Mesh. docs/experiments.md has the table. */
+/** Names the step that corresponds to an object of Chaos Mesh. docs/experiment-faults.md has the table. */
 import { asRecord, getPath, items } from "../../../api/json_value.ts";
 
 export function isChaosMesh(object: unknown): boolean {
