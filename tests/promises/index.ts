@@ -13,7 +13,6 @@ export const promises: Readonly<Record<string, string>> = {
   `,
   "versions.md": `
     Going down or skipping a version is refused => tests/long/kubernetes_upgrade_test.ts => cannot skip a version
-    those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
     If the command is interrupted, run it again => tests/long/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version
     refused, as in Kubernetes => api/feature_gates_test.ts => refuses an unknown, removed or locked gate
   `,
@@ -51,7 +50,6 @@ export const promises: Readonly<Record<string, string>> = {
   `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
-    which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
   `,
   "nodes.md": `
     stays ready until its last container has ended => kubelet/terminating_test.ts => stays ready until its last container has ended
@@ -196,5 +194,11 @@ export const promises: Readonly<Record<string, string>> = {
     encrypted values as they are => apiserver/tests/encryption_test.ts => without a word of plain text
     approved automatically where RBAC grants => tests/integration/certificates_test.ts => a bootstrap token's kubelet CSR is auto-approved where RBAC allows it, and other CSRs stay pending
     are exempt whatever is stored => apiserver/tests/flow_control_test.ts => exempt whatever flow control is stored
+  `,
+  "upgrading.md": `
+    those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
+  `,
+  "store-format.md": `
+    which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject
   `,
 };
