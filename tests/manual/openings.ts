@@ -94,6 +94,7 @@ export const lists: readonly string[] = [
   "experiment-reports.md",
   "experiment-traffic.md",
   "features.md",
+  "glossary.md",
   "performance.md",
   "reference.md",
   "store-format.md",
