@@ -27,7 +27,7 @@ export async function examples(directory: string): Promise<void> {
   const unchanged = identical.length === 0 ? "" : `, and kept ${countFiles(identical.length)} that it already had`;
   ok(`wrote ${countFiles(written.length)} to ${escapeForTerminal(directory)}${unchanged}`);
   for (const { path, reason } of kept) printNote(`kept ${escapeForTerminal(path)}, which ${reason}`);
-  print(`The manual is in ${join(product, "docs")}, and ${join(product, "README.md")} lists its pages.`);
+  print(`The manual is in ${join(product, "docs")}, and ${join(product, "docs/README.md")} lists its pages.`);
 }
 
 function countFiles(count: number): string {
