@@ -94,7 +94,7 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
     irrelevant: "",
     ignored: {
       accessModes:
-        "A ReadWriteOnce volume moves without a delay, and one of the class standard can be used on two nodes at once.",
+        "A ReadWriteOnce volume attaches as soon as it is detached, and one of the class standard can be used on two nodes at once.",
     },
   },
   "core.v1.PersistentVolumeSpec": {
