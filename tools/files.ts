@@ -8,6 +8,7 @@ export const sideProjects: readonly string[] = [
   "tests/browser",
   "tests/client_node",
   "tools/package/declarations",
+  "tools/site/generator",
 ];
 
 /**

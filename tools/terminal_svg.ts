@@ -1,6 +1,6 @@
 /**
- * Renders terminal text as SVG: `deno run -A tools/terminal_svg.ts TITLE <text >picture.svg`. docs/cluster.svg was made
- * this way from the last frame of `cluster status -w` on a real cluster.
+ * Renders terminal text as SVG: `deno run -A tools/terminal_svg.ts TITLE <text >picture.svg`. `deno task samples`
+ * makes docs/cluster.svg with it.
  */
 const fontSize = 13;
 const lineHeight = 19;

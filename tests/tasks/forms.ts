@@ -24,6 +24,8 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // Arguments only add to this task's folders. The runner names the first path without tests, so the others have some.
   "test:pure": { args: ["last"], prints: /no tests in last$/m, exitCodes: [2] },
   "soak:long": { args: ["last"], prints: /no tests in last$/m, exitCodes: [2] },
+  // This task rewrites pictures, which differ between runs, so it only loads its samples and refuses another.
+  "samples": { args: ["none"], prints: /There is no sample "none".*sacct/s, exitCodes: [2] },
   "sim": oneSeed,
   "soak": { args: ["--seeds", "1", "--processes", "1"], prints: passed },
   "soak:controllers": oneSeed,
@@ -101,6 +103,7 @@ export const startedByTests: Readonly<Record<string, string>> = {
   bench: "tests/long/bench_controllers_test.ts",
   "soak:faults": "tests/long/fault_probes_test.ts",
   "soak:objects": "tests/long/bad_objects_test.ts",
+  site: "tests/long/site_test.ts",
   suite: "tests/long/kubectl_suite_test.ts",
   differential: "tests/long/differential_test.ts",
 };

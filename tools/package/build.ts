@@ -14,8 +14,6 @@ import {
   builtPageDirectory,
   builtSiteDirectory,
   pageDirectory,
-  workerEntry,
-  workerPrelude,
 } from "../../cluster/host/addons/dashboard_page.ts";
 import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts";
 import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
@@ -27,6 +25,7 @@ import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { filesOf, rewriteImportsToJs, stripTypes } from "./compile.ts";
 import { declarationsOf } from "./declarations.ts";
+import { demoLicences } from "./demo_licences.ts";
 import { packageProblems, runtimeImports, writeApiModelTypings } from "./manifest.ts";
 import { deno, licencesOf, vendorDependencies } from "./vendor.ts";
 
@@ -90,14 +89,8 @@ async function build(root: string): Promise<string> {
   const pageLicences = await licencesOf(`${root}/${pageDirectory}`, pageImports);
   await write("vendor/LICENSES.txt", licences);
   await write(`${builtPageDirectory}.LICENSES.txt`, pageLicences);
-  const workerEdges = edgesOf(await readGraph(root, [workerEntry, workerPrelude]), root);
-  const workerLicences = await licencesOf(root, runtimeImports(settings, workerEdges));
   const site = new Map(await buildSite());
-  // A site is published without the package, so it carries the licences of everything that it bundles.
-  site.set(
-    "LICENSES.txt",
-    new Uint8Array(gzipSync([read("LICENSE"), pageLicences, workerLicences].join("\n\n"))),
-  );
+  site.set("LICENSES.txt", new Uint8Array(gzipSync(await demoLicences(root))));
   for (const [name, gzipped] of site) await write(`${builtSiteDirectory}/${name}.gz`, gzipped);
   // Fails if anything that is started would need a download.
   await deno(

@@ -20,6 +20,8 @@ const needsRegistry: readonly string[] = [
   "tests/long/readme_test.ts",
   "tests/long/recovery_test.ts",
   "tests/long/rewriting_tasks_test.ts",
+  "tests/long/site_test.ts",
+  "tests/soak/site_test.ts",
   "tests/long/tutorial_test.ts",
 ];
 
