@@ -1,5 +1,6 @@
-# Publishes the demo on GitHub Pages. In the repository's settings, the source of Pages must be "GitHub Actions".
-name: Demo on GitHub Pages
+# Publishes the site on GitHub Pages. In the repository's settings, the source of Pages must be "GitHub Actions".
+# This workflow is checked by actionlint, and has not run on GitHub.
+name: Site on GitHub Pages
 on:
   push:
     branches: [main]
@@ -9,17 +10,23 @@ permissions:
 concurrency:
   group: pages
 jobs:
+  test:
+    uses: ./.github/workflows/test.yml
   build:
+    needs: test
+    permissions:
+      contents: read
+      pages: read
     runs-on: ubuntu-latest
     steps:
       - uses: actions/checkout@v6
       - uses: actions/setup-node@v6
         with: { node-version: 22 }
-      # Only the export of the package carries the licences of the libraries that the site bundles.
-      - name: Install the package
-        run: npm install --global --prefix "$RUNNER_TEMP/sauropod" "./$(npm pack --quiet | tail -n 1)"
-      - name: Export the demo
-        run: '"$RUNNER_TEMP/sauropod/bin/sauropod" demo --export site'
+      - id: pages
+        uses: actions/configure-pages@v5
+      - run: npx -y deno@2.9.6 task site --base "$BASE_PATH/" --out site
+        env:
+          BASE_PATH: ${{ steps.pages.outputs.base_path }}
       - uses: actions/upload-pages-artifact@v5
         with: { path: site }
   deploy:

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { root, run, succeeded } from "../e2e/harness.ts";
 import { action } from "./github_action.ts";
@@ -31,3 +31,19 @@ testWith(["actionlint"], "actionlint accepts the action, and the manual's workfl
     await Deno.remove(project, { recursive: true });
   }
 });
+
+testWith(
+  ["actionlint"],
+  "actionlint accepts the repository's workflows, which publish only after the tests",
+  async () => {
+    const directory = `${root}.github/workflows`;
+    const files = [...Deno.readDirSync(directory)].map(({ name }) => `${directory}/${name}`);
+    succeeded(await run("actionlint", ["-no-color", ...files], { cwd: root }));
+    for (const name of ["pages.yml", "release.yml"]) {
+      const { test, ...others } = parse(await Deno.readTextFile(`${directory}/${name}`)).jobs;
+      assert.equal(test.uses, "./.github/workflows/test.yml");
+      // actionlint refuses cycles, so every chain of `needs` ends at the tests.
+      for (const job of Object.keys(others)) assert.ok(others[job].needs, `${name}: ${job} waits for nothing`);
+    }
+  },
+);
