@@ -53,8 +53,14 @@ Deno.test("every link of a page that the npm package ships leads to a file that 
       .filter(([, file = ""]) => !isShipped(join(dirname(page), file)))
       .map(([, file]) => `${page}: ${file}`)
   );
-  assert.deepEqual(unshipped, [], "add these to `files` in package.json, or do not link them");
+  assert.deepEqual(unshipped, [], "add a page to `files` in package.json, and name a source file without a link");
   assert.deepEqual(shipped.filter((path) => path !== join(root, "dist") && !exists(path)), []);
+});
+
+Deno.test("the npm package ships NOTICE, and lists no source file or workflow", () => {
+  const { files }: { files: string[] } = JSON.parse(Deno.readTextFileSync(join(root, "package.json")));
+  assert.ok(files.includes("NOTICE"));
+  assert.deepEqual(files.filter((file) => /\.tsx?$|^\.github/.test(file)), []);
 });
 
 Deno.test("every source file path mentioned in the docs exists", () => {
@@ -75,7 +81,13 @@ Deno.test("the docs refer to the npm tarball by the name and version in package.
 Deno.test("the docs, CI and the package name one version of Deno to run, and one page states the oldest", () => {
   const files = [
     ...pages,
-    ...[".ci/run", "package.json", "examples/lima/sauropod.yaml"].map((file) => join(root, file)),
+    ...[
+      ".ci/run",
+      ".github/workflows/test.yml",
+      ".github/workflows/pages.yml",
+      "package.json",
+      "examples/lima/sauropod.yaml",
+    ].map((file) => join(root, file)),
   ];
   const named = files.flatMap((file) => Deno.readTextFileSync(file).match(/npx -y deno\S*|deno@[\d.]+/g) ?? []);
   assert.deepEqual([...new Set(named.map((text) => /@([\d.]+)/.exec(text)?.[1]))], [pinnedDeno]);

@@ -90,7 +90,7 @@ Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"
     for (const text of [await sauropod(project, "up", "--help"), failed.stderr]) {
       assert.ok(text.includes(`${project}/node_modules/sauropod/docs/versions.md`), text);
     }
-    for (const file of ["docs/versions.md", "docs/demo.png"]) {
+    for (const file of ["docs/versions.md", "docs/demo.png", "NOTICE"]) {
       await Deno.stat(`${project}/node_modules/sauropod/${file}`);
     }
   });
