@@ -69,6 +69,7 @@ function mainContainer(draw: Draw): [Omit<Container, "name">, port: number] {
         ["/app/start"],
         ["echo", "$(MODE)", "$MODE"],
         ["false"],
+        ["sh", "-c", "sleep", "3600"],
         ["nginx"],
         shell("nginx -g 'daemon off;'"),
         shell(`echo own >${html}/index.html && exec nginx -g 'daemon off;'`),
@@ -123,7 +124,14 @@ const features: readonly ((draw: Draw, application: Application) => unknown)[] =
   },
   (draw, { main }) =>
     main.envFrom = [{ configMapRef: { name: draw.one("settings", "late"), optional: draw.chance(0.3) } }],
-  (draw, application) => mount(application, configuration(draw), "/config"),
+  (draw, application) => {
+    if (application.main.image !== images.busybox || draw.chance(0.5)) {
+      return mount(application, configuration(draw), "/config");
+    }
+    application.spec.securityContext = { runAsUser: 1000, ...draw.one({}, { runAsGroup: 3000 }, { fsGroup: 3000 }) };
+    application.main.command = shell("cat /config/index.html; sleep 3600");
+    return mount(application, { secret: { secretName: "key", defaultMode: draw.one(0o400, 0o440) } }, "/config");
+  },
   (draw, application) => {
     if (draw.chance(0.3)) return mount(application, { configMap: { name: "settings" } }, `${html}/index.html`, "MODE");
     if (draw.chance(0.6)) return mount(application, configuration(draw), html);

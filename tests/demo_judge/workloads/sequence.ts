@@ -44,6 +44,8 @@ function surroundings(draw: Draw, { port }: Application): object[] {
     "server { listen 81; root /usr/share/nginx/html; }",
     'server { listen 80; location / { return 200 "site\\n"; } }',
     "server { listen 80 root /tmp; }",
+    "server { listen 80; rooot /tmp; }",
+    "server { listen 80; return 204; }",
     "server { listen 127.0.0.1:80; root /usr/share/nginx/html; }",
   );
   const targetPort = draw.chance(0.7) ? port : draw.one<number | string>("main", "main", port + 1, "other");
