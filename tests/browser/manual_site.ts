@@ -12,13 +12,11 @@ const { page } = reader;
 const problems: string[] = [];
 page.on("response", (response) => response.status() >= 400 && problems.push(`${response.url()} is missing`));
 
-async function look(name: string, { mustFit = true } = {}): Promise<void> {
+async function look(name: string): Promise<void> {
   for (const [screen, width, height] of [["phone", 390, 844], ["laptop", 1280, 720]] as const) {
     await page.setViewportSize({ width, height });
-    if (mustFit) {
-      await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth, null, { timeout: 10_000 })
-        .catch(() => problems.push(`${name} does not fit a ${screen}`));
-    }
+    await page.waitForFunction(() => document.documentElement.scrollWidth <= innerWidth, null, { timeout: 10_000 })
+      .catch(() => problems.push(`${name} does not fit a ${screen}`));
     if (pictures) await page.screenshot({ path: `${pictures}/${screen}-${name}.png`, animations: "disabled" });
   }
 }
@@ -44,9 +42,8 @@ for (const report of await reports.all()) {
   await report.click();
   await page.waitForURL(/report\.html$/);
   await page.locator("table").first().waitFor({ state: "attached" });
-  // The heading of an experiment's report is a path, which does not wrap on a phone.
   const kind = page.url().split("/").at(-2);
-  await look(`report-${kind}`, { mustFit: kind !== "experiment" });
+  await look(`report-${kind}`);
   await page.goBack();
 }
 
