@@ -84,6 +84,24 @@ function command(random: Prng, depth: number): string {
   return pick(random, depth > 0 && random.int(3) > 0 ? compound : simple)();
 }
 
+/** Returns a script that copies, moves or rewrites a file, and then shows what has become of all files. */
+function fileScript(random: Prng): string {
+  const change = pick(random, [
+    `${pick(random, ["mv f", "cp f", "mv d", "cp -r d/."])} ${pick(random, ["new/", "new/", "g/", "e/", "new/x"])}`,
+    `${pick(random, ["echo echo 3 >", "echo echo 3 >>", "echo echo 3 | tee"])} ${pick(random, ["f", "link"])}`,
+  ]);
+  return `mkdir d e; echo echo 1 >f; echo 2 >g; touch d/a; chmod +x f; ln -s f link; ${change}; echo $?; ls; ls e; cat g; test -x f && cat f`;
+}
+
+function patternScript(random: Prng): string {
+  const pattern = pick(random, ["a", "\\w", "[a-z]", "\\d", "\\<b"]) + pick(random, ["\\+", "\\?b", "+", ""]);
+  return `echo 'aab a+ b1' | grep -o${pick(random, ["", "", "E", "F"])} '${pattern}'`;
+}
+
+function commandScript(random: Prng): string {
+  return ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join("\n");
+}
+
 const applets = "sh cat grep wc head tail sort uniq tr cut sed awk base64 xargs ls seq rm cp mv".split(" ");
 const shells = [["bash", "bash"], ["dash", "dash"], ["ash", "busybox", "sh"]] as const;
 const skipReason = Deno.build.os === "linux" ? null : "the utilities of other systems differ";
@@ -92,14 +110,12 @@ for (const [dialect, name, ...args] of shells) {
   const title = skipIf(skipReason, `the demo's ${dialect} prints and exits as the real one, or reports what it lacks`);
   testWith([name], title, async () => {
     const program = programPath(name);
-    const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 40);
+    const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 80);
     const differences: string[] = [];
     let compared = 0;
     for (let seed = 1; seed <= seeds; seed++) {
       const random = prng(seed);
-      const script = ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join(
-        "\n",
-      );
+      const script = pick(random, [commandScript, commandScript, fileScript, patternScript])(random);
       const own = await typeLines([script], { dialect });
       if (own.notModelled.length > 0) continue;
       compared++;

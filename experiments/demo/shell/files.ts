@@ -12,12 +12,26 @@ export const outputDevices = { 1: "/dev/.stdout", 2: "/dev/.stderr" } as const;
 /** The rewriter appends this to the target of a redirection, so that its opening can be told from other calls. */
 export const redirectionMark = "\ue000";
 
+/** The library's own writes replace a symbolic link, and reset a file's mode. */
+class MemoryFiles extends InMemoryFs {
+  override async writeFile(...[path, ...rest]: Parameters<InMemoryFs["writeFile"]>): Promise<void> {
+    const target = await this.realpath(path).catch(() => path);
+    const before = await this.stat(target).catch(() => null);
+    await super.writeFile(target, ...rest);
+    if (before !== null) await this.chmod(target, before.mode);
+  }
+
+  override async appendFile(...[path, ...rest]: Parameters<InMemoryFs["appendFile"]>): Promise<void> {
+    await super.appendFile(await this.realpath(path).catch(() => path), ...rest);
+  }
+}
+
 export function newFileSystem(
   platform: Host["platform"],
   files: Readonly<Record<string, FileContent>> = {},
 ): InMemoryFs {
   serveAmbientFrom(platform);
-  return new InMemoryFs(files, { maxTotalBytes: maxBytes });
+  return new MemoryFiles(files, { maxTotalBytes: maxBytes });
 }
 
 const commandStat: FsStat = {
@@ -33,6 +47,8 @@ const errorTexts: Readonly<Record<string, string>> = {
   ENOENT: "No such file or directory",
   EROFS: "Read-only file system",
   EACCES: "Permission denied",
+  EPERM: "Operation not permitted",
+  EBUSY: "Device or resource busy",
   EISDIR: "Is a directory",
   ENOTDIR: "Not a directory",
   ENOSPC: "No space left on device",

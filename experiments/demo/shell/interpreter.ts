@@ -7,7 +7,7 @@ import { decodeBytes, redirectionMark, shellFiles, withSystemErrorTexts } from "
 import { bytesPerCommand, maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
 import { notModelledCode, type Run } from "./programs.ts";
 import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
-import { builtIns, unsupportedSyntax } from "./support.ts";
+import { builtIns, copiesInputToFile, unsupportedSyntax } from "./support.ts";
 import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
 import type { Dialect, FileSystem, Process } from "./types.ts";
 import { runUtility, silent } from "./utilities.ts";
@@ -208,6 +208,9 @@ export class Interpreter {
     }
     const unsupported = unsupportedSyntax(script, dialect);
     if (unsupported !== undefined) this.#giveUp(unsupported);
+    if (!execsLast && this.#process.stdin === "" && copiesInputToFile(script)) {
+      this.#giveUp("the keyboard as the input of cat (use cat > FILE <<EOF, or vi FILE outside a pod)");
+    }
     this.#rewriter.rewrite(script, { ...routing, execsLast });
     if (settings !== undefined) script.statements.unshift(statementOf(commandOf("set", ...settings.map(wordOf))));
     const lastCode = this.#options.state.variables["?"] ?? "0";

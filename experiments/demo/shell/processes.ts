@@ -67,7 +67,8 @@ async function start(process: Process, ancestry: Ancestry): Promise<number> {
   if (isUtility(host, name)) return await runUtility(process, ancestry);
   if (await hasProgram(host, process.name, process.cwd)) return await runFile(process, ancestry);
   if (builtIns.has(name) || otherBuiltIns.has(name) || !host.lacks(name)) {
-    process.notModelled(`the command ${process.name}`);
+    const hint = /[\u00a0\u3000]/.test(name) ? ", which has a no-break or full-width space in its name," : "";
+    process.notModelled(`the command ${process.name}${hint}`);
   } else {
     const problem = ancestry.shellName.endsWith("bash") ? "command not found" : "not found";
     process.stderr(`${ancestry.shellName}: ${process.name}: ${problem}\n`);

@@ -39,6 +39,9 @@ Deno.test("what the shell lacks is reported, even where errors are discarded", a
       "echo $((1<<32))",
       "eval curl",
       "set -C",
+      "echo $((2**62))",
+      "echo a | sed 's/\\<a//'",
+      "echo a | sed 's/a/b\\/c'",
       "echo a | sed 's|a|b'",
       "touch f; sed -i.bak s/a/b/ f",
     ],
@@ -89,4 +92,9 @@ Deno.test("a here-document that was not finished leaves its file as it is", asyn
 Deno.test("jq says that it may have hidden an error, unless a select explains its empty output", async () => {
   assert.match((await typeLines(["echo {} | jq '.items[].selector'"])).stderr, /not modelled/);
   assert.equal((await typeLines(["echo [1] | jq '.[] | select(. > 1)'"])).stderr, "");
+});
+
+Deno.test("cat is refused before it empties a file that it would read from the keyboard", async () => {
+  const { stdout, notModelled } = await typeLines(["echo kept | sh -c 'cat >f'", "cat >f", "cat - >f", "cat f"]);
+  assert.deepEqual([stdout, notModelled.length], ["kept\n", 2]);
 });

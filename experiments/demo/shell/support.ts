@@ -35,6 +35,15 @@ export function unsupportedSyntax(script: Script, dialect: Dialect): string | un
   return nodesOf(script).values().map((node) => unsupported(node, dialect)).find((each) => each !== undefined);
 }
 
+/** Whether a script has a `cat` that copies the shell's own input to a file. */
+export function copiesInputToFile({ statements }: Script): boolean {
+  return statements.flatMap(({ pipelines }) => pipelines).some(({ commands: [first] }) =>
+    first?.type === "SimpleCommand" && literalOf(first.name) === "cat" &&
+    first.args.every((each) => literalOf(each) === "-") && first.redirections.length > 0 &&
+    first.redirections.every(({ operator }) => !operator.startsWith("<"))
+  );
+}
+
 function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
   switch (node.type) {
     case "Pipeline":
@@ -50,6 +59,7 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
     case "SimpleCommand": {
       const name = literalOf(node.name) ?? "";
       if (node.assignments.some(({ array }) => array !== null)) return "an array of the shell";
+      if (dialect !== "bash" && node.assignments.some(({ append }) => append)) return "+= in sh";
       const used = nodesOf(node.args).flatMap((each) => each.type === "ParameterExpansion" ? [each.parameter] : []);
       if (node.assignments.some((each) => used.includes(each.name))) {
         return "a variable that is set before a command and used in its arguments";
@@ -69,6 +79,8 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
     case "ConditionalCommand":
       return dialect === "dash" ? "[[ in Debian's sh" : undefined;
     case "ArithmeticExpansion":
+      // The library's numbers have 53 bits, which a power soon exceeds.
+      if (JSON.stringify(node).includes('"operator":"**')) return "a power in the shell's arithmetic";
       // The library shifts numbers of 32 bits.
       return /"operator":"(<<|>>)/.test(JSON.stringify(node)) ? "a shift in the shell's arithmetic" : undefined;
     case "BraceExpansion":

@@ -28,16 +28,33 @@ export async function runUtility(
   const isDecoding = name === "base64" && flags.some((each) => /^--?d/.test(each));
   const lacksPadding = isDecoding && String(context.stdin).replace(/\s/g, "").length % 4 !== 0;
   const hasSortKey = name === "sort" && flags.some((each) => !/^-[nru]+$/.test(each));
-  const hasPerlPattern = name === "grep" && host.sh === "ash" && flags.some((each) => each.includes("P"));
+  // BusyBox has no Perl patterns, and prints only the first match of a fixed string in a line.
+  const needsGnuGrep = name === "grep" && host.sh === "ash" &&
+    (hasFlag(args, "P") || hasFlag(args, "F") && hasFlag(args, "o"));
   // The library writes no backup, and accepts a substitution without its last delimiter.
   const isLaxSed = name === "sed" &&
-    args.some((each) => /^(-i.|--in-place=)|^s(?<by>[/|#])((?!\k<by>).)*(\k<by>((?!\k<by>).)*)?$/.test(each));
+    args.some((each) =>
+      /^(-i.|--in-place=)|^s(?<by>[/|#])(\\.|(?!\k<by>)[^\\])*(\k<by>(\\.|(?!\k<by>)[^\\])*)?$/.test(each)
+    );
+  // The library takes \d for a digit, as only Perl does, and never matches the edge of a word.
+  const hasOtherEscape = /^(e?grep|sed|awk)$/.test(name) && !(name === "grep" && hasFlag(args, "FP")) &&
+    args.some((each) => /\\[dD<>]/.test(each.replaceAll("\\\\", "")));
   if (lacksPadding) {
     process.notModelled("the output of base64 up to an invalid input");
     return { ...silent(1), stderr: "base64: invalid input\n" };
   }
-  if (hasLongOption || readsDate || hasSortKey || hasPerlPattern || isLaxSed) return silent(refuse(process));
+  if (hasLongOption || readsDate || hasSortKey || needsGnuGrep || isLaxSed || hasOtherEscape) {
+    return silent(refuse(process));
+  }
+  const failure = (text: string) => ({
+    ...silent(1),
+    stderr: correctedErrors(withSystemErrorTexts(text), host.sh === "ash"),
+  });
+  const targetError = name === "cp" || name === "mv" ? await targetErrorOf(process, context) : "";
+  if (targetError !== "") return failure(targetError);
   const result = await must(context.origCommand, "just-bash has the utility")(argumentsFor(process, dialect, context));
+  const hidden = name === "rm" && result.exitCode === 0 ? await removalErrorsOf(process, context) : "";
+  if (hidden !== "") return failure(hidden);
   // The real cut prints a line without the delimiter whole.
   const hasLostLine = name === "cut" && /(^|\n)\n/.test(result.stdout);
   if (hasLostLine || unsupportedUse.test(result.stderr)) return silent(refuse(process));
@@ -58,14 +75,51 @@ export async function runUtility(
   };
 }
 
+function hasFlag(args: readonly string[], letters: string): boolean {
+  return args.some((each) => new RegExp(`^-\\w*[${letters}]`).test(each));
+}
+
+function operandsOf(args: readonly string[]): string[] {
+  return args.filter((each) => /^[^-]/.test(each));
+}
+
+/** The library drops the slash at the end of a target, and blames the source for a missing directory. */
+async function targetErrorOf({ name, args }: Process, { fs, cwd }: ResolvedCommandContext): Promise<string> {
+  const [source, target, ...others] = operandsOf(args);
+  if (source === undefined || target === undefined || others.length > 0) return "";
+  const [from, to, parent] = await Promise.all(
+    [source, target, `${target}/..`].map((each) => fs.stat(fs.resolvePath(cwd, each)).catch(() => null)),
+  );
+  if (!from || to?.isDirectory) return "";
+  const action = name === "mv" ? `move '${source}' to` : "create";
+  if (!parent) return `${name}: cannot ${action} '${target}': No such file or directory\n`;
+  const needsDirectory = /\/\.?$/.test(target) && (to || !from.isDirectory);
+  return needsDirectory ? `${name}: cannot ${action} '${target}': Not a directory\n` : "";
+}
+
+/** The library's `rm -f` hides every error, so a second attempt asks why a file is still there. */
+async function removalErrorsOf({ args }: Process, { fs, cwd }: ResolvedCommandContext): Promise<string> {
+  if (!hasFlag(args, "f") || args.includes("--help")) return "";
+  const errors = await Array.fromAsync(
+    operandsOf(args),
+    (path) =>
+      fs.rm(fs.resolvePath(cwd, path), { force: true, recursive: hasFlag(args, "rR") })
+        .then(() => "", (error) => `rm: cannot remove '${path}': ${errorMessage(error)}\n`),
+  );
+  return errors.join("");
+}
+
 /** The library says of every file that it cannot read that the file does not exist. */
 async function withTrueCauses(errors: string, { fs, cwd }: ResolvedCommandContext): Promise<string> {
   const lines = await Array.fromAsync(errors.split("\n"), async (line) => {
     const [, name, path] = /^(\w+): (.*): No such file or directory$/.exec(line) ?? [];
     if (path === undefined) return line;
-    return await fs.readFile(fs.resolvePath(cwd, path)).then(
+    const changed = name === "chmod" ? /'(.*)'/.exec(path)?.[1] : undefined;
+    const whole = fs.resolvePath(cwd, changed ?? path);
+    const attempt = changed ? fs.stat(whole).then(({ mode }) => fs.chmod(whole, mode)) : fs.readFile(whole);
+    return await attempt.then(
       () => line,
-      (error) => `${name}: ${path}: ${errorMessage(error)}`,
+      (error) => `${name}: ${changed ?? path}: ${errorMessage(error)}`,
     );
   });
   return lines.join("\n");
@@ -92,6 +146,13 @@ function argumentsFor({ name, args }: Process, dialect: Dialect, { env }: Resolv
   // The echo of dash always expands escapes, and has only the option -n.
   if (name === "echo" && dialect === "dash") {
     return ["-ne", args[0] === "-n" ? args.slice(1).join(" ") : `${args.join(" ")}\n`];
+  }
+  // The library's basic patterns lack these two operators.
+  if (name === "grep" && !hasFlag(args, "EFP") && !args.some((each) => /^--(extended|fixed|perl)/.test(each))) {
+    const intervals: Record<string, string> = { "\\+": "\\{1,\\}", "\\?": "\\{0,1\\}" };
+    return args.map((each) =>
+      each.replace(/^\^?\\.|\[[^\]]+\]|\\./g, (token, at) => at > 0 && intervals[token] || token)
+    );
   }
   // The library would use the time zone of the visitor's machine.
   return name === "date" && !env.has("TZ") ? ["-u", ...args] : [...args];
