@@ -54,6 +54,8 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
   readonly exited: Promise<number> = this.#exit.promise;
   /** This signal aborts when the container ends. */
   readonly ended: AbortSignal = this.#life.signal;
+  readonly #abandon = new AbortController();
+  readonly abandoned: AbortSignal = this.#abandon.signal;
   #exitCode = 0;
   /** The name of the first process, if it is a shell that waits for input. */
   #waitingShell: string | undefined;
@@ -85,6 +87,7 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
     const processes = this.#processes;
     if (processes === undefined) {
       this.write(`${sentenceOf("the program of this container")} Nothing runs in it.\n`);
+      this.#abandon.abort();
       return sockets.add(this);
     }
     const { command, args, pod } = this.launch;
@@ -125,6 +128,7 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
     // The failure may be the model's own, so the container goes on as one of an unknown image does.
     if (runsToCompletion(this.launch.pod, this.launch.name)) return this.end(0);
     this.isUnknown = true;
+    this.#abandon.abort();
     this.onTerminate = () => this.end(sigtermExitCode);
   }
 

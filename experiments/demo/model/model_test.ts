@@ -215,3 +215,45 @@ Deno.test("a tag is modelled, known to be missing, or unknown", () => {
     assert.equal(findImage(image), undefined, image);
   }
 });
+
+Deno.test("a pod's utilities and its clients' addresses are the real ones, or are reported", () =>
+  ModelConsole.with(true, async (cluster) => {
+    const user = { ...script("sleep 999"), ...mountAt("/v"), securityContext: { runAsUser: 1000 } };
+    await cluster.apply(
+      pod("user", user, volume({ emptyDir: {} })),
+      pod("db", { image: "redis:7" }),
+      object("ConfigMap", "time", { data: { "a.conf": "server { listen 80; return 200 $time_iso8601; }" } }),
+      pod("time", mountAt("/etc/nginx/conf.d"), volume({ configMap: { name: "time" } })),
+      pod("web", {}),
+      service("web", 80, { type: "NodePort", ports: [{ port: 80, nodePort: 30080 }] }),
+      service("local", 80, { type: "LoadBalancer", externalTrafficPolicy: "Local", healthCheckNodePort: 30081 }),
+    );
+    await cluster.wait(10);
+    const asUser = (line: string) => `kubectl exec user -- sh -c 'cd /tmp; ${line}'`;
+    const answers: [string, RegExp][] = [
+      [asUser("mkdir a; touch a/f; cp -r a/. /v; cp a/f /v/f; ls /v"), /^f$/],
+      [asUser("cp a/f none/x"), /none\/x/],
+      [asUser("chmod 777 /etc/hosts"), /Operation not permitted/],
+      [asUser("rm -rf /v"), /busy/],
+      [asUser("mkdir e; rm -f e; ls -d e"), /directory\ne\/?$/],
+      ["kubectl exec db -- redis-cli --no-raw echo é", /^"\\xc3\\xa9"$/],
+      ["kubectl exec db -- redis-cli flushall x", /ERR syntax error/],
+      ["kubectl exec time -- curl -s localhost", /^[\d-]{10}T[\d:]{8}\+00:00$/],
+      ["kubectl\u00a0get", /no-break or full-width space/],
+      [asUser("a+=2"), /not modelled/],
+      [asUser("cat /proc/1/cmdline"), /not modelled/],
+      ["kubectl exec web -- sh -c 'echo >/etc/resolv.conf'", /not modelled/],
+      ["curl -s $(minikube ip):30080 >f; kubectl logs web | grep -c ^$(minikube ip)", /^1$/],
+      ["curl $(minikube ip):30081/healthz", /not modelled/],
+      [
+        "timeout 90 kubectl run t --image busybox --restart Never -it --rm -- wget 10.109.1.1; echo $?",
+        /deleted[^]*\n1$/,
+      ],
+    ];
+    const wrong: string[] = [];
+    for (const [line, expected] of answers) {
+      const text = await cluster.text(line);
+      if (!expected.test(text)) wrong.push(`${line}: ${text}`);
+    }
+    assert.deepEqual(wrong, []);
+  }));

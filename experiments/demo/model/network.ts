@@ -20,6 +20,9 @@ export interface Destination {
   readonly port: number;
 }
 
+/** A destination after translation, with the address that replaces the client's if the node masquerades it. */
+type Route = Destination & { readonly source?: string | undefined };
+
 export interface Connection {
   readonly server: Server;
   /** The address that the server sees. */
@@ -111,7 +114,7 @@ export class Network {
       return failure("timeout", Infinity);
     }
     const caveat = "the effect of a NetworkPolicy on the terminal (send the request from a pod)";
-    return { ...this.#accept(to, from, latencyMs), ...isDenied && { caveat } };
+    return { ...this.#accept(to, to.source ?? from, latencyMs), ...isDenied && { caveat } };
   }
 
   /** Decides a whole request at once. @param call is that of the request which has caused this one */
@@ -160,7 +163,7 @@ export class Network {
   }
 
   /** Translates the address of a Service, a load balancer, a node port or a host port to that of a pod. */
-  #route(client: Client, to: Destination, random: Prng): Destination | Timed<NetworkFailure> {
+  #route(client: Client, to: Destination, random: Prng): Route | Timed<NetworkFailure> {
     const isTcp = ({ protocol = "TCP" }: { protocol?: string }) => protocol === "TCP";
     const node = this.#nodeAt(to.ip);
     if (node !== undefined && !this.isReachable(node)) return failure("timeout", Infinity);
@@ -170,7 +173,18 @@ export class Network {
         service.status?.loadBalancer?.ingress?.some(({ ip }) => ip === to.ip);
       if (!isOwn && node === undefined) continue;
       const port = ports.find((each) => isTcp(each) && (isOwn ? each.port : each.nodePort) === to.port);
-      if (port !== undefined) return this.#backendOf(client, { service, port, node }, random);
+      if (port !== undefined) {
+        const backend = this.#backendOf(client, { service, port, node }, random);
+        if ("failure" in backend || clusterIP === to.ip || service.spec?.externalTrafficPolicy === "Local") {
+          return backend;
+        }
+        // A load balancer may choose any node, and this one chooses that of the pod.
+        const source = node === undefined ? this.#view.pods.byIndex("ip", backend.ip)[0]?.status?.hostIP : to.ip;
+        return { ...backend, source };
+      }
+      if (node !== undefined && service.spec?.healthCheckNodePort === to.port) {
+        return failure("notModelled", 0, "the health check port of a Service");
+      }
       // A proxy in nftables mode rejects the other ports of a cluster IP. Packets to other addresses are lost.
       if (node === undefined) return clusterIP === to.ip ? failure("refused", 1) : failure("timeout", Infinity);
     }

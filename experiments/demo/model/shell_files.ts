@@ -30,7 +30,7 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     const { inode, parent, rest } = files.locate(path);
     // A missing directory in /etc is far more often a volume that is not mounted.
     const mayExist = inode === undefined && parent.isPartial && (rest.length === 1 || parent !== files.find("/etc"));
-    if (mayExist) notModelled(`the image's file ${path}`);
+    if (mayExist || inode === undefined && systemPath.test(path)) notModelled(`the image's file ${path}`);
     return files.read(path);
   }
 
@@ -53,6 +53,7 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
 
   function writer(appends: boolean): FileSystem["writeFile"] {
     return async (path, content, options) => {
+      if (path === "/etc/resolv.conf" && content.length > 0) notModelled("the effect of a change to /etc/resolv.conf");
       const isBytes = typeof content === "string" && isBinary(options) && !/[\u0100-\uffff]/.test(content);
       reportingLimit(() => files.write(path, isBytes ? fromLatin1(content) : content, { appends }));
     };
@@ -93,7 +94,8 @@ export function fileSystemOf(files: ContainerFiles, notModelled: (what: string) 
     exists: async (path) => exists(path),
     async stat(path) {
       if (!exists(path)) throw new FileError("ENOENT");
-      return statOf(files.stat(path));
+      // Without an identity, cp and mv refuse to overwrite a file.
+      return { ...statOf(files.stat(path)), identity: files.locate(path).path };
     },
     lstat: async (path) => statOf(files.stat(path, false)),
     async mkdir(path, options) {

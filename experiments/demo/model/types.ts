@@ -14,6 +14,8 @@ export interface ContainerHandle {
   readonly isRunning: boolean;
   /** Resolves with the exit code. */
   readonly exited: Promise<number>;
+  /** This signal aborts once the model runs no program in a container that nevertheless keeps running. */
+  readonly abandoned: AbortSignal;
   /** Returns standard output and standard error so far. A container that is not modelled says so in its log. */
   log(): readonly LogLine[];
   /** Calls `onLine` for each further line, and resolves when the container has ended or `signal` aborts. */

@@ -24,7 +24,7 @@ const maxDirectives = 2_000;
 const token = /\s+|#.*|"((?:[^"\\]|\\[^])*)"|'((?:[^'\\]|\\[^])*)'|([;{}])|([^\s;{"'][^\s;{]*)|([^])/g;
 const escapes: Readonly<Record<string, string>> = { n: "\n", r: "\r", t: "\t" };
 const knownVariable =
-  /\$(remote_addr|remote_user|time_local|request|request_uri|request_method|status|body_bytes_sent|uri|host|hostname|server_addr|server_port|nginx_version|http_\w+)\b/g;
+  /\$(remote_addr|remote_user|time_local|time_iso8601|request|request_uri|request_method|status|body_bytes_sent|uri|host|hostname|server_addr|server_port|nginx_version|http_\w+)\b/g;
 
 const inHttp = "http server location";
 const flag = /^(on|off)$/;

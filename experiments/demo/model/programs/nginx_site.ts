@@ -171,6 +171,7 @@ export class NginxRequest {
     const values: Readonly<Record<string, string | number | undefined>> = {
       remote_addr: this.#call.from,
       time_local: `${day}/${month}/${year}:${time} +0000`,
+      time_iso8601: new Date(this.#site.now()).toISOString().replace(/\..*/, "+00:00"),
       request: `${method} ${path} HTTP/1.1`,
       request_uri: path,
       request_method: method,

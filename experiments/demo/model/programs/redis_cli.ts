@@ -1,4 +1,5 @@
 /** A model of redis-cli, for commands in its arguments or on its standard input. */
+import { utf8 } from "../../../../base/bytes.ts";
 import type { Process } from "../../shell/types.ts";
 import { NotModelled } from "../not_modelled.ts";
 import { lookUp, requireModelled } from "./http.ts";
@@ -49,10 +50,15 @@ function raw(reply: Reply): string {
   return "status" in reply ? reply.status : reply.map(raw).join("\n");
 }
 
+function quoted(text: string): string {
+  const escaped = (other: string) => Array.from(utf8(other), (byte) => `\\x${byte.toString(16)}`).join("");
+  return JSON.stringify(text).replace(/[^ -~]+/g, escaped);
+}
+
 function forTerminal(reply: Reply): string {
   if (reply instanceof Error) return `(error) ${reply.message}`;
   if (reply === null) return "(nil)";
-  if (typeof reply !== "object") return typeof reply === "string" ? JSON.stringify(reply) : `(integer) ${reply}`;
+  if (typeof reply !== "object") return typeof reply === "string" ? quoted(reply) : `(integer) ${reply}`;
   if ("status" in reply) return reply.status;
   return reply.map((each, i) => `${i + 1}) ${forTerminal(each)}`).join("\n") || "(empty array)";
 }

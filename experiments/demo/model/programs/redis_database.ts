@@ -27,7 +27,11 @@ export class RedisDatabase implements Server {
     incrby: [2, 2, (key, [, step = ""]) => this.#add(key, step)],
     keys: [1, 1, (pattern) => this.#keys(pattern)],
     dbsize: [0, 0, () => BigInt(this.#data.size)],
-    flushall: [0, 1, () => (this.#data.clear(), ok)],
+    flushall: [
+      0,
+      1,
+      (_, [mode = "sync"]) => /^a?sync$/i.test(mode) ? (this.#data.clear(), ok) : new Error("ERR syntax error"),
+    ],
     save: [0, 0, () => (this.#save(), ok)],
     config: [1, Infinity, (_, args) => this.#config(args)],
   }));

@@ -36,7 +36,13 @@ export async function attachToNewPod(session: Session, created: Found, others: r
       return;
     }
     for (const { text } of container?.log() ?? []) session.write(text);
-    await container?.follow(({ text }) => session.write(text), session.context.signal);
+    await container?.follow(
+      ({ text }) => session.write(text),
+      AbortSignal.any([session.context.signal, container.abandoned]),
+    );
+    if (container?.abandoned.aborted) {
+      throw kubectlError(`the further output and the exit code of pod ${name} are not modelled`);
+    }
     await requireSuccess(session, created);
   } finally {
     // In a real terminal Ctrl-C goes to the container, so that kubectl lives to delete the pod.
