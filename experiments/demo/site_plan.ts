@@ -1,5 +1,5 @@
 /** Turns a plan into one that may be published: it holds no value that may be a password, and no path of this machine. */
-import { resolve } from "node:path";
+import { basename, extname, resolve } from "node:path";
 import { encodeYaml } from "../../api/codec/yaml.ts";
 import { asRecord } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -15,14 +15,17 @@ export function sitePlanOf(
 ): Omit<SitePlan, "survey"> {
   const redactor = new Redactor();
   /** The name in the site of each path. */
-  const names = new Map<string, string>();
+  const sharedNames = new Map<string, string>();
   const sharedFiles = new Map<string, string>();
 
-  function publish(objects: readonly ManifestObject[], files = sharedFiles): ManifestObject[] {
+  function publish(objects: readonly ManifestObject[], files = sharedFiles, names = sharedNames): ManifestObject[] {
     const all = objects.map(({ object, file }) => {
       const path = resolve(file);
       const text = publicTextOf(path);
-      const name = names.getOrInsertComputed(path, () => freeFileName(file, new Set(names.values())));
+      const name = names.getOrInsertComputed(
+        path,
+        () => freeFileName(names === sharedNames ? plainNameOf(file) : basename(path), new Set(names.values())),
+      );
       if (text !== undefined) files.set(name, text);
       return { object: text === undefined ? redacted(object, redactor) : object, file: name };
     });
@@ -45,8 +48,10 @@ export function sitePlanOf(
       return { ...step, objects, traffic: step.traffic.map(withoutContent), steps: step.steps.map(publishStep) };
     }
     const files = new Map<string, string>();
-    const objects = publish(step.objects, files);
-    publish(step.lesson.offered, files);
+    // A lesson's text names its files, so they keep their names unless the application has taken them.
+    const names = new Map(step.lesson.hasApplication ? sharedNames : []);
+    const objects = publish(step.objects, files, names);
+    publish(step.lesson.offered, files, names);
     return { ...step, objects, lesson: { ...step.lesson, offered: [], files: [...files] } };
   }
 
@@ -70,11 +75,17 @@ function withoutContent(traffic: Traffic): Traffic {
 }
 
 /** Returns the last part of a path as a name that needs no quotes, such as `app.yaml`. */
-function freeFileName(path: string, taken: ReadonlySet<string>): string {
+function plainNameOf(path: string): string {
   const stem = path.replace(/.*[\\/]/s, "").replace(/\.(ya?ml|json)$/, "").replace(/[^\w.-]+/g, "-")
     .replace(/^[.-]+|-+$/g, "") || "app";
+  return `${stem}.yaml`;
+}
+
+function freeFileName(wanted: string, taken: ReadonlySet<string>): string {
+  const extension = extname(wanted);
+  const stem = basename(wanted, extension);
   for (let number = 1;; number++) {
-    const name = `${stem}${number === 1 ? "" : `-${number}`}.yaml`;
+    const name = `${stem}${number === 1 ? "" : `-${number}`}${extension}`;
     if (!taken.has(name)) return name;
   }
 }

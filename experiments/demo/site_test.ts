@@ -120,3 +120,17 @@ Deno.test("a lesson publishes its marked manifest with values and comments, and 
     await assert.rejects(readSitePlan({ file: undefined, tour, workers: 3 }, () => {}), message);
   }
 });
+
+Deno.test("each lesson has its files under their own names", async () => {
+  await using directory = await temporaryDirectory();
+  for (const name of ["a", "b"]) {
+    await Deno.mkdir(`${directory.path}/${name}`);
+    await Deno.writeTextFile(`${directory.path}/${name}/部署.yml`, application);
+    await Deno.writeTextFile(
+      `${directory.path}/${name}.yaml`,
+      `{ apiVersion: sauropod.dev/v1alpha1, kind: Lesson, title: ${name}, files: [${name}/部署.yml], parts: [{ text: B }] }`,
+    );
+  }
+  const { steps } = await readSitePlan({ file: undefined, tour: directory.path, workers: 3 }, () => {});
+  assert.deepEqual(steps.map(({ lesson }) => lesson?.files[0]?.[0]), ["部署.yml", "部署.yml"]);
+});
