@@ -45,7 +45,7 @@ function parseActions(json: string): Script["actions"] | null {
   for (const item of list) {
     const { kind, atMs, line, name, text } = asRecord(item);
     if (!isWithin(atMs, scriptLimits.atMs) || atMs < (actions.at(-1)?.atMs ?? 0)) return null;
-    if (kind === "interrupt" || kind === "next") actions.push({ kind, atMs });
+    if (kind === "interrupt" || kind === "next" || kind === "closeEditor") actions.push({ kind, atMs });
     else if (kind === "command" && isText(line, scriptLimits.lineLength)) actions.push({ kind, line, atMs });
     else if (kind === "file" && isText(name, scriptLimits.lineLength) && isText(text, scriptLimits.textLength)) {
       actions.push({ kind, name, text, atMs });

@@ -80,6 +80,8 @@ export type UserAction =
   | { readonly kind: "file"; readonly name: string; readonly text: string }
   /** It ends the commands that still run, as Ctrl-C does. */
   | { readonly kind: "interrupt" }
+  /** It lets the command that waits for the editor go on. */
+  | { readonly kind: "closeEditor" }
   /** It goes on to the next part of a lesson. */
   | { readonly kind: "next" };
 
@@ -117,6 +119,15 @@ export interface PlayerView {
   readonly pod?: PodDetails | undefined;
   /** It is `$`, or the prompt of a container's shell. */
   readonly prompt: string;
+  /** Whether the terminal's shell is in another directory than that of the editor's files. */
+  readonly hasLeftHome?: boolean;
+  readonly editing?: EditedFile | undefined;
+}
+
+/** A file that a command has opened in the editor. Each opening has another ID. */
+export interface EditedFile {
+  readonly id: number;
+  readonly name: string;
 }
 
 export interface TerminalEntry {

@@ -10,6 +10,12 @@ export type WorkNotice = "unsaved" | "damaged" | "replaced" | "otherExport" | "s
 /** A replay shortens each pause to this, which is still longer than the eviction from a lost node takes. */
 export const maxPauseMs = 7 * 60_000;
 
+/** Versions, UIDs, the names of a CronJob's Jobs and addresses depend on the time that has passed. */
+const timeDependentValue = /resourceVersion\W+\d|\buid\W+\w{8}-|-\d{8}\b|\b10\.(96|244)\.\d/;
+
+/** A longer file of the shell is saved only in part, so that it cannot take the storage from the run that writes it. */
+const maxShellFileLength = 50_000;
+
 export interface SavedWorkOptions {
   /** The site's path, since several sites may share an origin. */
   readonly path: string;
@@ -103,6 +109,29 @@ export class SavedWork {
     this.#remove(`file/${name}`);
   }
 
+  /** Keeps a file that a step's shell has written, for the download. @param text undefined if it was removed */
+  saveShellFile(step: string, name: string, text: string | undefined): void {
+    const key = `shell/${step}: ${name}`;
+    if (text === undefined) this.#remove(key);
+    else if (text.length <= maxShellFileLength) this.#set(key, text);
+    else this.#set(key, `${text.slice(0, maxShellFileLength)}\n[The rest of this file is left out.]`);
+  }
+
+  hasShellFile(step: string, name: string): boolean {
+    return this.#get(`shell/${step}: ${name}`) !== null;
+  }
+
+  /** Returns the texts by their names. That of a file which was saved only in part is undefined. */
+  shellFiles(step: string): Map<string, string | undefined> {
+    const prefix = `shell/${step}: `;
+    return new Map(
+      this.#keys().filter((key) => key.startsWith(prefix)).map((key) => {
+        const text = this.#get(key) ?? "";
+        return [key.slice(prefix.length), text.length > maxShellFileLength ? undefined : text];
+      }),
+    );
+  }
+
   /** A lesson is known by its title, so that it stays finished when the teacher adds another before it. */
   isFinished(title: string): boolean {
     return this.#get(`finished/${title}`) !== null;
@@ -181,10 +210,11 @@ export class SavedWork {
 
 /** The seed decides the names of pods whatever the time, so later commands still find them. */
 function withShortPauses({ script, atMs }: Moment): Moment {
+  const exactUntilMs = script.actions.findLast((each) => timeDependentValue.test(contentOf(each)))?.atMs ?? 0;
   let givenMs = 0;
   let shortMs = 0;
   function shorten(nextMs: number): number {
-    shortMs += Math.min(nextMs - givenMs, maxPauseMs);
+    shortMs += Math.min(nextMs - givenMs, nextMs <= exactUntilMs ? Infinity : maxPauseMs);
     givenMs = nextMs;
     return shortMs;
   }

@@ -83,3 +83,12 @@ Deno.test("the actions that a reader leaves behind by going back stay in the dow
   work.saveRun(runOf("echo second"));
   assert.deepEqual([[...notices], work.text().includes("echo first")], [["replaced"], true]);
 });
+
+Deno.test("a resumed run keeps the pauses before an action that quotes what time has decided", () => {
+  for (const line of ["kubectl logs c-29453774-4hp4g", `echo 'resourceVersion: "812"'`, "curl 10.244.1.7"]) {
+    const { work } = openPage(new Map());
+    work.saveRun(runOf(line, [9e5]));
+    work.saveTime({ script: lesson, atMs: 8e7 });
+    assert.deepEqual(work.resume(lesson), { script: runOf(line, [9e5]), atMs: 9e5 + maxPauseMs });
+  }
+});

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { fileToEdit, isUnfinished } from "./typed_lines.ts";
+import { isUnfinished } from "./typed_lines.ts";
 
 Deno.test("a command of several lines is unfinished until its last one", () => {
   const commands = [
@@ -7,6 +7,9 @@ Deno.test("a command of several lines is unfinished until its last one", () => {
     ["kubectl get \\", "pods |", "grep do"],
     ["for i in 1 2; do", "if true; then", "echo done", "fi", "done"],
     ["cat <<<word"],
+    ["sh -c '", "echo a", "'"],
+    ["echo it\\'s $# # it's"],
+    ["cat <<END", "it's", "END"],
     ['echo "a << b"; for i in 1; do sleep 1 & done'],
     ["cat <<END-X", "END-X"],
   ];
@@ -14,9 +17,4 @@ Deno.test("a command of several lines is unfinished until its last one", () => {
     const unfinished = lines.map((_, i) => isUnfinished(lines.slice(0, i + 1).join("\n")));
     assert.deepEqual(unfinished, lines.map((_, i) => i < lines.length - 1), lines.join("\n"));
   }
-});
-
-Deno.test("only a lone editor, or cat without input, opens a file", () => {
-  const lines = ["vi pod.yaml # edit", "cat > ./a", "cat a", "cat > a <<EOF", "vi a; ls", "vi /etc/hosts"];
-  assert.deepEqual(lines.flatMap((line) => fileToEdit(line) ?? []), ["pod.yaml", "a"]);
 });

@@ -13,6 +13,8 @@ await page.setViewportSize({ width: 1280, height: 720 });
 async function type(line: string): Promise<void> {
   if (!await page.getByLabel("Command").isVisible()) await student.click("Terminal");
   await page.getByLabel("Command").fill(line);
+  // A user of a shell presses Tab, which must leave the focus where it is.
+  await page.keyboard.press("Tab");
   await page.keyboard.press("Enter");
 }
 
@@ -59,7 +61,7 @@ await seesInFile("note.yaml", markup);
 await student.click("Start over");
 await student.click("Restart this step");
 await student.sees("a pod refuses connections on port 8000");
-await type("grep -c second shop.yaml; grep targetPort shop.yaml");
+await type("echo answer $((6*7)) >note.yaml; grep -c second shop.yaml; grep targetPort shop.yaml");
 await student.sees(/0\s+targetPort: 8000/);
 
 // A reload stays outside the course.
@@ -70,17 +72,36 @@ await type("kubectl scale deployment api --replicas 5");
 await student.sees("5 ready, 5 desired");
 await page.reload();
 await student.sees("5 ready, 5 desired");
-await type("vi new.txt");
-await editor.fill("typed in the editor");
+// Another step's shell has written a note.yaml too, which must survive this one.
+await type("mkdir w; cd w\nvi ../note.yaml\ntr a-z A-Z <../note.yaml");
+await editor.waitFor();
+await page.keyboard.press("Tab");
+await page.keyboard.type("typed in the editor");
 await student.click("Close");
+await student.sees("TYPED IN THE EDITOR");
 await type("kubectl exec -it deployment/api -- sh");
 await page.locator(".commands code", { hasText: "#" }).waitFor();
 await student.click("Manifests");
 await page.getByLabel("File").selectOption("app.yaml");
 await student.click("Apply");
 await student.sees("deployment.apps/api configured");
-await type("cat new.txt");
+await type("cat note.yaml");
 await student.sees("typed in the editor");
+await page.goto(`${given("LINK")}#lesson=11`);
+await student.sees("a pod refuses connections on port 8000");
+await seesInFile("note.yaml", "answer 42");
+await student.click("Contents");
+await student.click("Free practice");
+await student.sees("Deployment api");
+
+// Another export starts its clusters anew, and keeps the files that the shell wrote.
+await page.route("**/demo.json", async (route) => route.fulfill({ body: `${await (await route.fetch()).text()} ` }));
+await page.reload();
+await student.sees("This site has changed");
+await page.goto(`${given("LINK")}#lesson=11`);
+await student.sees("a pod refuses connections on port 8000");
+await type("cat note.yaml");
+await student.sees("answer 42");
 
 await page.addInitScript(() =>
   Object.defineProperty(globalThis, "localStorage", {
@@ -92,9 +113,9 @@ await page.addInitScript(() =>
 page.on("dialog", (dialog) => dialog.accept());
 await page.reload();
 await student.sees("storage is full or disabled");
-await type("kubectl scale deployment web --replicas 4");
+await type("echo answer $((6*7)) >a.txt; kubectl scale deployment web --replicas 4");
 await student.sees("4 ready, 4 desired");
 const [download] = await Promise.all([page.waitForEvent("download"), student.click("Download my work")]);
-assert.match(await Deno.readTextFile(await download.path()), /\$ kubectl scale/);
+assert.match(await Deno.readTextFile(await download.path()), /kubectl scale.*answer 42/s);
 await student.click("中文");
 await student.sees("就绪 4，期望 4");

@@ -27,6 +27,14 @@ function Demo({ simulator }: { simulator: Simulator }) {
   // An exercise has no button that would open the terminal.
   const isExercise = Boolean(story?.tour?.lesson?.part.hints.length);
   useLayoutEffect(() => void (isExercise && setHasTerminal(true)), [isExercise, story?.tour?.index]);
+  const editing = player?.editing;
+  useLayoutEffect(() => void (editing && setEdited((open) => open ?? editing.name)), [editing?.id]);
+  function closeEditor(): void {
+    setEdited(null);
+    if (editing === undefined) return;
+    simulator.writeDraft(editing.name);
+    simulator.send({ kind: "act", action: { kind: "closeEditor" } });
+  }
   const busy = progress !== undefined && (
     <p class="busy" role="status">
       <progress aria-label={t("Loading…")} value={progress ?? 0} />
@@ -47,7 +55,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
     story,
     stage,
     plane: planeOf(simulator, { showsErrors: !hasTerminal }),
-    panel: hasTerminal && <Terminal player={player} simulator={simulator} onEdit={setEdited} />,
+    panel: hasTerminal && <Terminal player={player} simulator={simulator} />,
   };
   function run(line: string): void {
     setHasTerminal(true);
@@ -82,7 +90,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
               onEdit={setEdited}
             />
           )
-          : <Stage {...shared} hasLinks={false} />}
+          : <Stage {...shared} hasLinks={false} heading={simulator.script.isCourse ? t("An empty cluster") : undefined} />}
         {busy}
       </main>
       {player.pod && <PodDialog pod={player.pod} onClose={() => simulator.send({ kind: "inspect", pod: null })} />}
@@ -90,7 +98,7 @@ function Demo({ simulator }: { simulator: Simulator }) {
         <LazyManifests
           simulator={simulator}
           first={edited}
-          onClose={() => setEdited(null)}
+          onClose={closeEditor}
           onRun={run}
         />
       )}

@@ -35,11 +35,15 @@ async function minikube(words: readonly string[], context: ConsoleContext): Prom
   return 0;
 }
 
-async function editor(_words: readonly string[], { process }: ConsoleContext): Promise<number> {
-  throw new CommandError(
-    `The command ${process.name} is not available in this console. Open Manifests to edit the files of this terminal.`,
-    notFoundCode,
-  );
+async function editor([path, ...others]: readonly string[], context: ConsoleContext): Promise<number> {
+  const { name } = context.process;
+  if (path === undefined || others.length > 0 || /^[-+]/.test(path)) {
+    throw new CommandError(
+      `This use of ${name} is not available in this console. Type ${name} and the name of one file.`,
+    );
+  }
+  await context.edit(path);
+  return 0;
 }
 
 export const consoleCommands: Readonly<Record<string, ConsoleCommand>> = {

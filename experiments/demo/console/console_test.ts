@@ -199,7 +199,7 @@ consoleTest("what the console does not have is refused, and changes nothing", as
     const line of [
       "helm list",
       "sauropod up",
-      "kubectl edit deploy/web",
+      "kubectl edit deploy/web --output-patch",
       "kubectl debug web",
       "kubectl create token default",
       "kubectl get pods -AR",
@@ -301,13 +301,4 @@ consoleTest("a CRD can be applied in virtual time, and its objects patched", asy
 consoleTest("a flag that kubectl does not have is the student's mistake", async (shell) => {
   match((await shell.run("kubectl run p --image=a --replicas=2")).text, /^error: unknown flag: --replicas\n/);
   match((await shell.run("kubectl run p -image=a")).text, /^error: unknown shorthand flag: 'm' in -mage=a\n/);
-});
-
-consoleTest("the advice in place of edit removes a field, and works more than once", async (shell) => {
-  const [save = "", send = ""] = (await shell.run("kubectl edit deploy a")).text.match(/^ +kubectl .*/gm) ?? [];
-  await shell.ok(
-    `kubectl create deploy a --image=a; kubectl label deploy a extra=1; ${save.replace("KIND NAME", "deploy a")}`,
-  );
-  await shell.ok(`sleep 5; sed -i /extra/d f.yaml; ${send} && ${send}`);
-  doesNotMatch(await shell.ok("kubectl get deploy a --show-labels"), /extra/);
 });

@@ -1,5 +1,6 @@
 import { type Process, type Program, Shell, type Streams } from "../shell/mod.ts";
 import { type ConsoleCommand, consoleCommands } from "./commands.ts";
+import { Editor } from "./editor.ts";
 import { homeDirectory, HomeFiles } from "./home_files.ts";
 import { maxLineLength } from "./limits.ts";
 import { boundedWriter } from "./output.ts";
@@ -19,17 +20,23 @@ const leavesShell = /^(?:exit|logout)\b.*\n/m;
 
 /** A student's terminal: a shell with its variables and files, and the shell of a container that it has opened. */
 export class Terminal {
+  readonly editor: Editor;
   readonly #target: ConsoleTarget;
   readonly #home: HomeFiles;
   readonly #shell: Shell;
   readonly #kubeconfig: ConsoleContext["kubeconfig"] = {};
   #remote: RemoteShell | undefined;
+  /** Each typed text has a function of its own for reports, which its processes inherit and which so identifies it. */
+  readonly #texts = new WeakMap<Streams["notModelled"], AbortController>();
+  /** This ends the text that waits for the editor. */
+  #editingText: AbortController | undefined;
 
   /** @param files the editor's texts, which are the files of the home directory. Commands change this map. */
   constructor(target: ConsoleTarget, files: Map<string, string>) {
     const { platform } = target.subject;
     this.#target = target;
     this.#home = new HomeFiles(platform, files);
+    this.editor = new Editor(this.#home);
     const programs = new Map<string, Program>(Object.entries(target.model?.programs ?? {}));
     for (const [name, command] of Object.entries(consoleCommands)) {
       programs.set(name, (process) => this.#runCommand(command, process));
@@ -45,18 +52,25 @@ export class Terminal {
     return this.#remote?.prompt ?? "$";
   }
 
+  get hasLeftHome(): boolean {
+    return this.#shell.cwd !== homeDirectory;
+  }
+
   /**
    * Runs what was typed or pasted, and resolves to its exit code. Bad input and a failing cluster are printed, not
    * thrown. On a simulated cluster the command makes progress only while the caller advances virtual time.
    */
   async run(text: string, output: TerminalOutput): Promise<number> {
-    const streams = streamsOf(output);
+    if (this.editor.file !== undefined) this.#editingText?.abort();
+    const stop = new AbortController();
+    const streams = streamsOf({ ...output, signal: AbortSignal.any([output.signal, stop.signal]) });
+    this.#texts.set(streams.notModelled, stop);
     if (text.length > maxLineLength) {
       streams.stderr(`A command may have ${maxLineLength} characters.\n`);
       return 2;
     }
     let code = 0;
-    for (let rest = text.replaceAll("\r\n", "\n"); rest.trim() !== "";) {
+    for (let rest = text.replaceAll("\r\n", "\n"); rest.trim() !== "" && !(code !== 0 && streams.signal.aborted);) {
       const remote = this.#remote;
       const boundary = (remote === undefined ? opensShell : leavesShell).exec(rest);
       const part = boundary === null ? rest : rest.slice(0, boundary.index + boundary[0].length);
@@ -98,6 +112,10 @@ export class Terminal {
       print: (text) => process.stdout(`${text}\n`),
       printError: (text) => process.stderr(`${text}\n`),
       write: (text) => process.stdout(text),
+      edit: (path) => {
+        if (this.editor.file === undefined) this.#editingText = this.#texts.get(process.notModelled);
+        return this.editor.open(path, process);
+      },
       enter: (shell) => void (this.#remote = shell),
     };
     return await printingErrors(process, () => command(process.args, context));

@@ -31,6 +31,8 @@ export interface ConsoleContext extends ConsoleTarget {
   printError(text: string): void;
   /** Prints the text on standard output as it is. */
   write(text: string): void;
+  /** Opens a file in the page's editor, and resolves when the reader has closed that. */
+  edit(path: string): Promise<void>;
   /** Sends the lines that are typed from now on to a shell in a container, until that has ended. */
   enter(shell: RemoteShell): void;
 }

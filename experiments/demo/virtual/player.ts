@@ -193,7 +193,7 @@ export class Player {
     const { post } = this.#deps;
     const session = this.#session;
     if (session === null) return;
-    const { script, files, atMs, terminal, prompt } = session;
+    const { script, files, atMs, terminal, prompt, hasLeftHome, editing } = session;
     const state = [script, ...files.keys(), ...files.values()];
     if (state.length !== this.#posted.length || state.some((each, i) => each !== this.#posted[i])) {
       this.#posted = state;
@@ -201,7 +201,17 @@ export class Player {
     }
     this.#endMs = Math.max(this.#endMs, atMs);
     const pod = this.#inspectedPod === null ? undefined : session.guide.podDetails(this.#inspectedPod);
-    const player = { atMs, endMs: this.#endMs, isPaused: this.#isPaused, speed: this.#speed, terminal, prompt, pod };
+    const player = {
+      atMs,
+      endMs: this.#endMs,
+      isPaused: this.#isPaused,
+      speed: this.#speed,
+      terminal,
+      prompt,
+      hasLeftHome,
+      editing,
+      pod,
+    };
     post({ kind: "view", plane: session.view(), player });
   }
 }

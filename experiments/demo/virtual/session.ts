@@ -3,6 +3,7 @@
  * divides the time, so that going back and opening a link are both a replay.
  */
 import {
+  type EditedFile,
   type Script,
   scriptLimits,
   type TerminalEntry,
@@ -31,7 +32,7 @@ const replayNotice = "Note: this fault needs a fuller simulation, so your run wa
 const maxTerminalEntries = 30;
 /** The account lists only the commands that can change the cluster. */
 const actingCommand =
-  /(^|&&|[;|])\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
+  /(^|&&|[;|])\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|edit|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
 
 export class Session {
   readonly subject: VirtualSubject;
@@ -121,6 +122,15 @@ export class Session {
     return this.#console?.prompt ?? "$";
   }
 
+  get hasLeftHome(): boolean {
+    return this.#console?.hasLeftHome ?? false;
+  }
+
+  /** The file for which a command waits, unless the script already holds what the reader did next. */
+  get editing(): EditedFile | undefined {
+    return this.#doneCount < this.script.actions.length ? undefined : this.#console?.editor.file;
+  }
+
   get isCommandRunning(): boolean {
     return this.terminal.some(({ exitCode }) => exitCode === null);
   }
@@ -172,6 +182,7 @@ export class Session {
       };
       void this.#runCommand(action.line, id, this.#console ??= new LoadedTerminal(target, this.files));
     }
+    if (action.kind === "closeEditor") this.#console?.editor.close();
     if (action.kind === "next") this.guide.lesson?.next();
     if (action.kind === "interrupt") {
       this.#interrupt.abort();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { englishOf } from "../../../addons/dashboard/mod.ts";
 import { readSitePlan } from "../../../experiments/demo/site.ts";
+import { Session } from "../../../experiments/demo/virtual/session.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 import { Reader } from "./reader.ts";
 
@@ -69,4 +70,45 @@ Deno.test("a plain wait accepts the author's own image that is not modelled, but
   await reader.type("kubectl scale deployment shop --replicas 1");
   await reader.wait(30);
   assert.deepEqual([reader.missing, reader.story.tour?.state], ["", "done"]);
+});
+
+Deno.test("vi and kubectl edit wait for the page's editor, and the rest of their block waits for them", async () => {
+  const reader = await Reader.open(plan, { step: -1 });
+  const { session } = reader;
+  async function act(action: Parameters<typeof session.add>[0]): Promise<void> {
+    session.add(action);
+    await reader.wait(1);
+  }
+  async function edit(line: string, from: string, to: string): Promise<string> {
+    await act({ kind: "command", line });
+    const name = session.editing?.name;
+    assert.ok(name, line);
+    await act({ kind: "file", name, text: (session.files.get(name) ?? "").replace(from, to) });
+    await act({ kind: "closeEditor" });
+    return session.terminal.at(-1)?.output ?? "";
+  }
+  assert.match(
+    await edit('mkdir d; cd d; echo echo old >部署; chmod +x 部署\nvi "部署"\n./部署', "old", "new"),
+    /\nnew\n$/,
+  );
+  assert.match(await edit("nano /tmp/a; cat /tmp/a", "", "outside"), /outside$/);
+  for (const action of [{ kind: "interrupt" }, { kind: "command", line: "true" }] as const) {
+    await act({ kind: "command", line: "vi ~/a\ntouch ~/later" });
+    await act(action);
+    assert.deepEqual([session.editing, session.isCommandRunning, session.files.has("later")], [
+      undefined,
+      false,
+      false,
+    ]);
+  }
+  await reader.type("kubectl create deployment e --image nginx");
+  const line = "kubectl edit deployment e";
+  assert.match(await edit(line, "", ""), /Edit cancelled, no changes made/);
+  assert.match(await edit(line, "name: e\n", "name: f\n"), /name was changed/);
+  assert.match(await edit(line, "replicas: 1", "replicas: -1"), /stored to "\/tmp\/[^]*invalid/);
+  assert.match(await edit(line, "replicas: 1", "replicas: 2"), /deployment.apps\/e edited/);
+  assert.equal(await reader.type("kubectl get deployment e -o jsonpath={.spec.replicas}"), "2");
+  const replay = await Session.start(plan, session.script);
+  await replay.advance(session.atMs);
+  assert.deepEqual(replay.terminal, session.terminal);
 });

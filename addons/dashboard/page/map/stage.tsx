@@ -11,9 +11,10 @@ import { TourBar } from "./tour_bar.tsx";
 interface StageProps extends PictureProps {
   /** It stands above the account. */
   readonly panel?: ComponentChildren;
+  readonly heading?: string | undefined;
 }
 
-export function Stage({ panel, ...picture }: StageProps) {
+export function Stage({ panel, heading, ...picture }: StageProps) {
   const { story, stage: { isApiWorking }, plane } = picture;
   const apiStatus = isApiWorking !== null && (
     <Badge tone={isApiWorking ? "good" : "bad"}>
@@ -22,7 +23,7 @@ export function Stage({ panel, ...picture }: StageProps) {
   );
   return (
     <div class={`stage demo ${panel ? "with-panel" : ""}`}>
-      {story.tour && <TourBar tour={story.tour} plane={plane} />}
+      {story.tour && <TourBar tour={story.tour} plane={plane} heading={heading} />}
       <ClusterPicture {...picture} />
       <div class="beside">
         {panel}

@@ -13,12 +13,12 @@ const maxStepButtons = 16;
 /** A step that was asked for counts as the present one for this long, until the view shows it. */
 const pendingMs = 5_000;
 
-export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
+export function TourBar({ tour, plane, heading }: Omit<TourHeaderProps, "isFinished">) {
   const { index, state, command, conclusion, missing, steps } = tour;
   const step = steps[index];
   return (
     <section class="card tour" aria-label={t("Tour")}>
-      <TourHeader tour={tour} plane={plane} />
+      <TourHeader tour={tour} plane={plane} heading={heading} />
       <div class="caption">
         {command && conclusion.length === 0 && <code>$ {command}</code>}
         {conclusion.length > 0
@@ -49,11 +49,13 @@ export function TourBar({ tour, plane }: { tour: TourView; plane: PlaneFeed }) {
 interface TourHeaderProps {
   readonly tour: TourView;
   readonly plane: PlaneFeed;
+  /** It stands in the place of a title while no step is open. */
+  readonly heading?: string | undefined;
   isFinished?(step: TourStepView): boolean;
 }
 
 /** Shows the step's title, and leads to the other steps. */
-export function TourHeader({ tour: { index, state, steps, lesson }, plane, isFinished }: TourHeaderProps) {
+export function TourHeader({ tour: { index, state, steps, lesson }, plane, heading, isFinished }: TourHeaderProps) {
   const asked = useRef({ index, atMs: -Infinity });
   if (asked.current.index === index) asked.current.atMs = -Infinity;
 
@@ -80,7 +82,7 @@ export function TourHeader({ tour: { index, state, steps, lesson }, plane, isFin
   const [tone, words] = states[state];
   return (
     <header>
-      <h2>{titles[index] ?? t("How a cluster heals")}</h2>
+      <h2>{titles[index] ?? heading ?? t("How a cluster heals")}</h2>
       {step && (lesson === undefined || state === "done") && <Badge tone={tone}>{words}</Badge>}
       <nav class="row steps" aria-label={t("Steps")}>
         <Button label={t("Back")} disabled={!plane.mayInject || index < 1} onClick={() => go(-1)}>←</Button>

@@ -1,4 +1,4 @@
-import { defaultKeymap, history, historyKeymap } from "@codemirror/commands";
+import { defaultKeymap, history, historyKeymap, indentMore } from "@codemirror/commands";
 import { yaml } from "@codemirror/lang-yaml";
 import { foldGutter, syntaxHighlighting } from "@codemirror/language";
 import { type Diagnostic, linter, lintGutter } from "@codemirror/lint";
@@ -17,16 +17,19 @@ interface EditorProps {
   readonly text: string;
   /** If set, differences from this text are highlighted. */
   readonly original?: string;
+  /** If set, Tab indents, and only Shift+Tab moves the focus. */
+  readonly indentsWithTab?: boolean;
   /** If unset, the editor is read-only. */
   onChange?(text: string): void;
 }
 
-export function Editor({ text, original, onChange }: EditorProps) {
+export function Editor({ text, original, indentsWithTab, onChange }: EditorProps) {
   const parent = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView | null>(null);
   useLayoutEffect(() => {
     const editExtensions = [
       history(),
+      keymap.of(indentsWithTab ? [{ key: "Tab", run: indentMore }] : []),
       linter(({ state }) => syntaxErrorsOf(state.doc.toString()), { delay: 300 }),
       lintGutter(),
       EditorView.updateListener.of(({ docChanged, state }) => docChanged && onChange?.(state.doc.toString())),
@@ -45,7 +48,8 @@ export function Editor({ text, original, onChange }: EditorProps) {
         original === undefined ? [] : unifiedMergeView({ original, mergeControls: false }),
       ],
     });
-    if (onChange !== undefined) editorView.focus();
+    // A dialog around the editor opens after this effect, and focuses its own first control.
+    if (onChange !== undefined) queueMicrotask(() => editorView.focus());
     return () => editorView.destroy();
   }, [original, onChange]);
   useLayoutEffect(() => {

@@ -29,6 +29,7 @@ export const chineseOfDemo = {
     "本站内容已更新，因此集群将重新开始。你之前的命令可以下载。",
   "Your work was replayed with each long pause shortened to {0} minutes.":
     "已重放你的操作，其中较长的停顿均缩短为 {0} 分钟。",
+  "Closing the editor saves your changes.": "关闭编辑器即保存修改。",
   "A command may have {0} characters.": "命令最多 {0} 个字符。",
   "This pod no longer exists.": "此 Pod 已不存在。",
   "A part of this pod is not modelled, so a real one may behave differently.":

@@ -42,6 +42,9 @@ export function Manifests({ simulator, first, onClose, onRun }: ManifestsProps) 
     // The command writes the file that it names.
     editedNames.delete(name);
     close();
+    // `kubectl edit` sends its own file, and then removes it.
+    const { editing, terminal = [] } = simulator.player ?? {};
+    if (name === editing?.name && /\sedit\s/.test(terminal.at(-1)?.line ?? "") && name.startsWith("/tmp/")) return;
     onRun(`kubectl apply -f ${shownWord(name)}`);
   }
   return (
@@ -64,7 +67,8 @@ export function Manifests({ simulator, first, onClose, onRun }: ManifestsProps) 
 {!survey.isRunning && `\n\n${t("The flags that this report names belong to the installed command, sauropod chaos survey.")}`}
         </pre>
       )}
-      <Editor key={name} text={text} onChange={onChange} />
+      <small>{t("Closing the editor saves your changes.")}</small>
+      <Editor key={name} text={text} indentsWithTab onChange={onChange} />
     </Dialog>
   );
 }

@@ -118,6 +118,10 @@ export class Simulator {
       const name = key.split("\n").at(-1) ?? "";
       if (key === this.#draftKeyOf(name)) this.drafts.set(name, text);
     }
+    // No replay brings back the shell's files if their run is damaged, or belongs to another export.
+    for (const [name, text] of isOwn && moment.script.actions.length === 0 ? this.work.shellFiles(this.#stepName) : []) {
+      if (text !== undefined && !this.drafts.has(name)) this.edit(name, text);
+    }
     this.progress = null;
     this.#isOwn = isOwn;
     this.#isOpening = true;
@@ -130,8 +134,11 @@ export class Simulator {
   }
 
   startOver(scope: "step" | "all"): void {
-    const names = scope === "all" ? [...this.drafts.keys()] : this.plane?.story?.tour?.lesson?.files ?? [];
-    for (const name of names) this.edit(name, undefined);
+    const names = scope === "all" ? [...this.drafts.keys()] : [...this.plane?.story?.tour?.lesson?.files ?? [], ...this.work.shellFiles(this.#stepName).keys()];
+    for (const name of names) {
+ this.edit(name, undefined);
+ this.work.saveShellFile(this.#stepName, name, undefined);
+}
     if (scope === "all") this.work.forgetAll();
     else this.work.forgetRun(this.script);
     this.openStep(scope === "all" ? this.#firstStep : {});
@@ -157,14 +164,24 @@ export class Simulator {
   }
 
   #onScript(script: Script, files: ReadonlyMap<string, string>): void {
-    // A draft follows what the shell does to its file, but not the earlier versions that a replay brings.
-    for (const [name, text] of this.progress === undefined && this.#isOwn ? this.drafts : []) {
-      if (text === this.files.get(name) && text !== files.get(name)) this.edit(name, files.get(name));
-    }
+    // The earlier versions that a replay brings are not the reader's changes.
+    if (this.progress === undefined && this.#isOwn) this.#followShell(files);
     this.script = script;
     this.files = files;
     this.#savedAtMs = -Infinity;
     if (this.#isOwn && script.actions.length > 0) this.work.saveRun(script);
+  }
+
+  /** Saves the files that the shell has changed, and lets their drafts follow. */
+  #followShell(files: ReadonlyMap<string, string>): void {
+    for (const name of new Set([...this.files.keys(), ...files.keys()])) {
+      const [before, text, draft] = [this.files, files, this.drafts].map((each) => each.get(name));
+      if (text === before || text !== undefined && text === draft) continue;
+      // The draft's key depends on the saved file, which is therefore written first and removed last.
+      if (text !== undefined) this.work.saveShellFile(this.#stepName, name, text);
+      if (draft !== undefined && draft === before) this.edit(name, text);
+      if (text === undefined) this.work.saveShellFile(this.#stepName, name, undefined);
+    }
   }
 
   #onView(plane: ControlPlaneView, player: PlayerView): void {
@@ -190,16 +207,17 @@ export class Simulator {
     this.onChange();
   }
 
-  /** Runs a button's command, for which it leaves the shell of a container. */
+  /** Runs a button's command, for which it leaves the shell of a container and returns to the home directory. */
   run(line: string): void {
     if ((this.player?.prompt ?? "$") !== "$") this.type("exit");
+    if (this.player?.hasLeftHome) this.type("cd");
     this.type(line);
   }
 
   /** Runs a typed command, with the editor's text of each file that it names. */
   type(line: string): void {
     const namesAll = /\bls\b|\*\.|\s(\*|\.\/?)(\s|$)/.test(line);
-    for (const name of this.drafts.keys()) if (namesAll || line.includes(name)) this.writeDraft(name);
+    for (const name of this.drafts.keys()) if (namesAll || line.includes(name.replace(/.*\//, ""))) this.writeDraft(name);
     this.send({ kind: "act", action: { kind: "command", line } });
   }
 
@@ -215,10 +233,18 @@ export class Simulator {
     this.onChange();
   }
 
-  /** A lesson's own files have drafts of their own, since several lessons may bring the same file. */
+  get #step(): OutlineStep | undefined {
+    return this.outline[this.script.isCourse ? "course" : "steps"][this.script.step];
+  }
+
+  get #stepName(): string {
+    return this.#step?.title.en ?? (this.script.isCourse ? "An empty cluster" : "Free practice");
+  }
+
+  /** The files that a step brings or that its shell writes have drafts of their own, since other steps may use their names. */
   #draftKeyOf(name: string): string {
-    const step = this.outline[this.script.isCourse ? "course" : "steps"][this.script.step];
-    return step?.lesson?.files.some(([each]) => each === name) ? `${step.title.en}\n${name}` : name;
+    const isOwn = this.#step?.lesson?.files.some(([each]) => each === name) || this.work.hasShellFile(this.#stepName, name);
+    return isOwn ? `${this.#stepName}\n${name}` : name;
   }
 
   /** Gives the terminal the editor's text of a file. */

@@ -1,6 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { type PlayerView, scriptLimits, type TerminalEntry } from "../../demo_types.ts";
-import { fileToEdit, isUnfinished } from "../../typed_lines.ts";
+import { isUnfinished } from "../../typed_lines.ts";
 import { chineseHelp, chineseRefusal } from "../ui/chinese_demo.ts";
 import { Button, Problem } from "../ui/parts.tsx";
 import { language, t } from "../ui/words.ts";
@@ -11,15 +11,16 @@ const maxRows = 6;
 interface TerminalProps {
   readonly player: PlayerView;
   readonly simulator: Simulator;
-  onEdit(name: string): void;
 }
 
 /** Shows the commands of the run with their output, and takes the next one. */
-export function Terminal({ player: { terminal, prompt }, simulator, onEdit }: TerminalProps) {
+export function Terminal({ player: { terminal, prompt }, simulator }: TerminalProps) {
   const screen = useRef<HTMLPreElement>(null);
   const input = useRef<HTMLTextAreaElement>(null);
   /** How many commands the arrow keys have gone back. */
   const recalled = useRef(0);
+  /** The line that was being typed before they did. */
+  const unsent = useRef("");
   const [text, setText] = useState("");
   const entries = terminal.slice(terminal.findLastIndex(({ line }) => line.trim() === "clear") + 1);
   const isRunning = terminal.some(({ exitCode }) => exitCode === null);
@@ -34,22 +35,23 @@ export function Terminal({ player: { terminal, prompt }, simulator, onEdit }: Te
 
   function onKeyDown(event: KeyboardEvent & { currentTarget: HTMLTextAreaElement }): void {
     const { key, ctrlKey, shiftKey, isComposing, currentTarget: field } = event;
-    const recalledLine = () => terminal[terminal.length - recalled.current]?.line ?? "";
+    const recalledLine = () => terminal[terminal.length - recalled.current]?.line ?? unsent.current;
     if (isComposing) return;
     if (key === "Enter" && !shiftKey && !isUnfinished(field.value)) {
       event.preventDefault();
       if (field.value.length > scriptLimits.lineLength || field.value.trim() === "") return;
-      const line = field.value.replace(/^\s*\$ /, "").trimEnd();
-      // The editor has the files of the home directory, and no others.
-      const file = prompt === "$" && isAtHome(simulator) ? fileToEdit(line) : undefined;
-      if (file === undefined) simulator.type(line);
-      else onEdit(file);
+      const line = (/^\s*\$ /.test(field.value) ? field.value.replace(/^ *\$ /gm, "") : field.value).trimEnd();
+      simulator.type(line);
       setText(field.value = "");
       recalled.current = 0;
     } else if (/^Arrow(Up|Down)$/.test(key) && (!field.value.includes("\n") || field.value === recalledLine())) {
       event.preventDefault();
+      if (recalled.current === 0) unsent.current = field.value;
       recalled.current = Math.max(0, Math.min(terminal.length, recalled.current + (key === "ArrowUp" ? 1 : -1)));
       setText(field.value = recalledLine());
+    } else if (key === "Tab" && !shiftKey && field.value !== "") {
+      // The rest of the line would otherwise reach the page's shortcuts.
+      event.preventDefault();
     } else if (key === "c" && ctrlKey && isRunning && field.selectionStart === field.selectionEnd) {
       interrupt();
     }
@@ -81,10 +83,6 @@ export function Terminal({ player: { terminal, prompt }, simulator, onEdit }: Te
       </div>
     </section>
   );
-}
-
-function isAtHome({ script }: Simulator): boolean {
-  return !script.actions.some((each) => each.kind === "command" && /(^|[;&]) *cd /m.test(each.line));
 }
 
 /** The output of programs stays English, as it is on a real cluster. */

@@ -14,6 +14,7 @@ import { createCronJob, createDeployment, createJob } from "./create/workloads.t
 import { deleteCommand } from "./delete.ts";
 import { describe } from "./describe/describe.ts";
 import { drain } from "./drain.ts";
+import { edit } from "./edit.ts";
 import { eventsCommand } from "./events.ts";
 import { explain } from "./explain.ts";
 import { get } from "./get.ts";
@@ -75,6 +76,7 @@ export const commands: ReadonlyMap<string, KubectlCommand> = new Map(Object.entr
   autoscale,
   label,
   annotate,
+  edit,
   patch,
   replace,
   "set image": setImage,
@@ -117,7 +119,7 @@ export const aliases: ReadonlyMap<string, string> = new Map(Object.entries({
 
 /** The real kubectl has these commands too, so they are refused, and not taken for typing errors. */
 export const missingCommands: readonly string[] = Object.entries({
-  "": "alpha attach certificate completion debug diff edit kustomize options plugin",
+  "": "alpha attach certificate completion debug diff kustomize options plugin",
   auth: "reconcile whoami",
   apply: "edit-last-applied set-last-applied view-last-applied",
   create: "pc pdb poddisruptionbudget priorityclass token",

@@ -6,7 +6,7 @@ import { apiVersionOf, type ResourceInfo } from "../../../../api/resources.ts";
 import { fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { parseManifests } from "../../../../cluster/operations/lifecycle/manifest_text.ts";
 import { maxFileLength, maxFileObjects } from "../limits.ts";
-import { type CommandError, needsInstalledVersion } from "../types.ts";
+import { CommandError } from "../types.ts";
 import { discover } from "./discovery.ts";
 import { kubectlError, requirePathSegment } from "./errors.ts";
 import type { Found } from "./selection.ts";
@@ -68,7 +68,7 @@ export function requireFiles(session: Session): void {
   if (given.all("filename").length === 0) throw kubectlError("must specify one of -f and -k");
 }
 
-function parseFiles(texts: readonly [file: string, content: string][]): FileObject[] {
+export function parseFiles(texts: readonly [file: string, content: string][]): FileObject[] {
   return texts.flatMap(([file, content]) => {
     if (content.length > maxFileLength) throw kubectlError(`${file} has more than ${maxFileLength} characters`);
     try {
@@ -84,7 +84,11 @@ function parseFiles(texts: readonly [file: string, content: string][]): FileObje
 }
 
 function missingFileError(file: string, names: readonly string[]): CommandError {
-  if (/^https?:/.test(file)) return needsInstalledVersion("Reading a URL");
+  if (/^https?:/.test(file)) {
+    return new CommandError(
+      "Reading a URL is not available in this console. Copy its text from another tab, type vi f.yaml, paste it, and use -f f.yaml.",
+    );
+  }
   const list = names.length === 0 ? "There are no files here." : `The files here are ${names.join(", ")}.`;
   return kubectlError(`the path "${file}" does not exist\n${list}`);
 }

@@ -17,11 +17,6 @@ const knownNames = new Set(
   ),
 );
 
-const editAdvice = `The command kubectl edit is not available in this console. Do it in three steps:
-  kubectl get KIND NAME -o yaml | grep -v resourceVersion: > f.yaml
-  change f.yaml under Manifests
-  kubectl replace -f f.yaml`;
-
 /** Lists the commands of a group. The list of all shows only the first one of `create` and of `config`. */
 export function kubectlHelp(group = ""): string {
   const rows = [...commands].filter(([name]) =>
@@ -35,7 +30,6 @@ export function kubectlHelp(group = ""): string {
 export async function runKubectl(words: readonly string[], context: ConsoleContext): Promise<number> {
   const { name, rest } = splitName(words[0] === "help" ? [...words.slice(1), "--help"] : words);
   const fullName = `kubectl ${name}`.trim();
-  if (name === "edit") throw new CommandError(editAdvice);
   if (missingCommands.includes(name)) throw needsInstalledVersion(`The command ${fullName}`);
   const command = commands.get(name);
   if (command === undefined && /^[^-]/.test(rest[0] ?? "")) throw unknownCommand(name, rest);

@@ -32,6 +32,7 @@ const byCommand: Readonly<Record<string, string>> = {
   autoscale: "save-config",
   label: "A all-namespaces field-selector local resource-version",
   annotate: "A all-namespaces field-selector local resource-version",
+  edit: "f filename o output output-patch save-config subresource template windows-line-endings",
   patch: "local subresource",
   replace: "cascade grace-period raw save-config subresource timeout wait",
   "set image": "local",
@@ -61,7 +62,7 @@ const byCommand: Readonly<Record<string, string>> = {
 /** @param flag is spelt with its dashes */
 export function isMissingFlag(command: string, flag: string): boolean {
   if (flag === "--record") {
-    return /^(annotate|autoscale|expose|label|patch|replace|run|scale|set resources)$/.test(command);
+    return /^(annotate|autoscale|edit|expose|label|patch|replace|run|scale|set resources)$/.test(command);
   }
   // kubectl reads an underscore in a name as a dash.
   return flag.includes("_") ||
