@@ -9,24 +9,16 @@ import {
   simulatedShutdownMs,
   simulatedStartMs,
 } from "../../../kubelet/portable.ts";
-import type { Platform } from "../../../platform/mod.ts";
 import { containerNamed } from "./coverage.ts";
 import type { Image } from "./images.ts";
 import { ContainerLog } from "./log.ts";
-import type { Network } from "./network.ts";
 import { sentenceOf } from "./not_modelled.ts";
-import { Processes, type ShellModule } from "./processes.ts";
+import { type ProcessDeps, Processes } from "./processes.ts";
 import type { Server, SocketOwner } from "./sockets.ts";
-import type { VolumeStorage } from "./storage.ts";
 import { tarOf } from "./tar.ts";
 import type { ContainerHandle, ContainerShell, LogLine, Streams, Tar } from "./types.ts";
 
-export interface ContainerDeps {
-  readonly platform: Platform;
-  readonly network: Network;
-  readonly storage: VolumeStorage;
-  /** Returns the shell, if it has been loaded. */
-  shell(): ShellModule | undefined;
+export interface ContainerDeps extends ProcessDeps {
   /** Marks the container's pod if real storage might not let it start. */
   checkVolumes(container: ContainerInstance): void;
   /** Records on a pod that something in it is not modelled. */

@@ -1,10 +1,11 @@
 /** Runs the processes of one container, and is the system that its programs see. */
+import type { Container } from "../../../api/gen/types.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { podNames } from "../../../kubelet/portable.ts";
+import { type ModelLaunch, podNames } from "../../../kubelet/portable.ts";
+import type { Platform } from "../../../platform/mod.ts";
 import { withoutSystemDirectory } from "../shell/paths.ts";
 import type { Host, Process, Streams as ShellStreams } from "../shell/types.ts";
-import type { ContainerInstance } from "./container.ts";
 import type { ContainerFiles } from "./files.ts";
 import type { Image } from "./images.ts";
 import type { Network } from "./network.ts";
@@ -15,7 +16,7 @@ import { clusterDomain } from "./resolver.ts";
 import { rootFilesOf } from "./root_files.ts";
 import { fileSystemOf } from "./shell_files.ts";
 import type { Server } from "./sockets.ts";
-import { resolvePath } from "./storage.ts";
+import { resolvePath, type VolumeStorage } from "./storage.ts";
 import type { ContainerShell, Streams } from "./types.ts";
 
 export type ShellModule = typeof import("./shell.ts");
@@ -23,6 +24,29 @@ export type ShellModule = typeof import("./shell.ts");
 const searchPath = "/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 const firstUnprivilegedPort = 1024;
 const maxTerminationMessageBytes = 4096;
+
+export interface ProcessDeps {
+  readonly platform: Platform;
+  readonly network: Network;
+  readonly storage: VolumeStorage;
+  /** Returns the shell, if it has been loaded. */
+  shell(): ShellModule | undefined;
+}
+
+/** The container as its processes use it. */
+interface ProcessOwner {
+  readonly launch: ModelLaunch;
+  readonly spec: Readonly<Container>;
+  readonly deps: ProcessDeps;
+  readonly ip: string;
+  readonly node: string;
+  readonly servers: Map<number, Server>;
+  readonly isRunning: boolean;
+  readonly ended: AbortSignal;
+  onTerminate: (() => void) | undefined;
+  mark(what: string): void;
+  write(text: string): void;
+}
 
 export class Processes implements System {
   readonly image: Image;
@@ -34,13 +58,13 @@ export class Processes implements System {
   readonly groups: readonly number[];
   readonly rootGroups: System["rootGroups"];
   readonly daemons: System["daemons"] = new Map();
-  readonly #container: ContainerInstance;
+  readonly #container: ProcessOwner;
   readonly #programs: Host["programs"];
   readonly #env: Process["env"];
   readonly cwd: string;
   readonly #messagePath: string;
 
-  constructor(container: ContainerInstance, image: Image) {
+  constructor(container: ProcessOwner, image: Image) {
     const { launch, spec, deps: { network, storage, platform } } = container;
     const { pod } = launch;
     const security = { ...pod.spec?.securityContext, ...spec.securityContext };

@@ -9,7 +9,7 @@ import { maxFileLength, maxFileObjects } from "../limits.ts";
 import { CommandError } from "../types.ts";
 import { discover } from "./discovery.ts";
 import { kubectlError, requirePathSegment } from "./errors.ts";
-import type { Found } from "./selection.ts";
+import type { Found } from "./found.ts";
 import type { Session } from "./session.ts";
 
 export const filenameFlag = { filename: { short: "-f", value: "<file>|<directory>|-" } } as const;

@@ -7,7 +7,10 @@ import { nullIfNotFound } from "../../../../client/errors.ts";
 import { discover, findResource, findResources, kindText } from "./discovery.ts";
 import { kubectlError, requirePathSegment } from "./errors.ts";
 import { filenameFlag, readManifests } from "./files.ts";
+import type { Found } from "./found.ts";
 import type { Session } from "./session.ts";
+
+export type { Found };
 
 export const selectorFlag = { selector: { short: "-l", value: "<selector>" } } as const;
 export const allNamespacesFlag = { allNamespaces: { short: "-A" } } as const;
@@ -32,11 +35,6 @@ export interface Reference {
   readonly namespace?: string;
   /** The manifest that names the object. */
   readonly file?: string;
-}
-
-export interface Found<T extends KubeObject = KubeObject> {
-  readonly info: ResourceInfo;
-  readonly object: T;
 }
 
 /** Returns a name such as `deployment.apps/web`. */

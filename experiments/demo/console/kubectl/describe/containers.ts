@@ -2,7 +2,7 @@ import type { Container, ContainerState, EnvVar, Pod, Probe } from "../../../../
 import { getPath, text } from "../../../../../api/json_value.ts";
 import { parseMilli } from "../../../../../api/quantity.ts";
 import { goText, sortedEntries } from "../output/json.ts";
-import { containerStatus } from "../pods/container.ts";
+import { containerStatus } from "../container_status.ts";
 import { fields, indented, type Lines, notModelled, section, timeText } from "./layout.ts";
 
 /** @param pod is absent for the container of a template */

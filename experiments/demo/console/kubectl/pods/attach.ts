@@ -3,12 +3,13 @@ import type { Pod } from "../../../../../api/gen/types.ts";
 import { isPodTerminal } from "../../../../../api/pods.ts";
 import { pods } from "../../../../../api/resources.ts";
 import { CommandError } from "../../types.ts";
+import { containerStatus } from "../container_status.ts";
 import { deleteObjects } from "../delete.ts";
 import { kubectlError } from "../errors.ts";
 import { type Found, targetOf } from "../selection.ts";
 import type { Session } from "../session.ts";
 import { Writer } from "../writer.ts";
-import { containerStatus, modelOf } from "./container.ts";
+import { modelOf } from "./container.ts";
 import { enterShell } from "./interactive.ts";
 
 /** This is the default of kubectl's `--pod-running-timeout`. */

@@ -1,5 +1,5 @@
 /** Finds the pod and the container that `logs`, `exec` and `port-forward` mean. */
-import type { ContainerStatus, Pod } from "../../../../../api/gen/types.ts";
+import type { Pod } from "../../../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../../../api/json_value.ts";
 import { formatSelector, selectorFromObject } from "../../../../../api/labels.ts";
 import { allContainers, isPodReady, isPodTerminal, podCondition } from "../../../../../api/pods.ts";
@@ -7,6 +7,7 @@ import { pods } from "../../../../../api/resources.ts";
 import { badRequest } from "../../../../../api/status.ts";
 import type { ContainerHandle, Model } from "../../../model/types.ts";
 import { CommandError, needsInstalledVersion } from "../../types.ts";
+import { containerStatus } from "../container_status.ts";
 import { kubectlError } from "../errors.ts";
 import { type Found, referencesOf } from "../selection.ts";
 import type { Session } from "../session.ts";
@@ -69,12 +70,6 @@ export function containerName(
     session.printError(`Defaulted container "${names[0]}" out of: ${names.join(", ")}`);
   }
   return names[0] ?? "";
-}
-
-export function containerStatus({ status }: Pod, name: string): ContainerStatus | undefined {
-  return [...status?.initContainerStatuses ?? [], ...status?.containerStatuses ?? []].find((each) =>
-    each.name === name
-  );
 }
 
 /** @param pod a pod whose kubelet the command needs */

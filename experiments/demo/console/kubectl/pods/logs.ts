@@ -3,10 +3,11 @@ import { allContainers } from "../../../../../api/pods.ts";
 import { badRequest } from "../../../../../api/status.ts";
 import { isNotFound } from "../../../../../client/errors.ts";
 import type { ContainerHandle, LogLine } from "../../../model/types.ts";
+import { containerStatus } from "../container_status.ts";
 import { kubectlError } from "../errors.ts";
 import { selectObjects, selectorFlag } from "../selection.ts";
 import type { KubectlCommand, Session } from "../session.ts";
-import { containerFlag, containerName, containerStatus, modelOf, podOf, readTarget } from "./container.ts";
+import { containerFlag, containerName, modelOf, podOf, readTarget } from "./container.ts";
 
 /** These are kubectl's defaults. */
 const selectorTail = 10;
