@@ -302,3 +302,8 @@ consoleTest("a flag that kubectl does not have is the student's mistake", async 
   match((await shell.run("kubectl run p --image=a --replicas=2")).text, /^error: unknown flag: --replicas\n/);
   match((await shell.run("kubectl run p -image=a")).text, /^error: unknown shorthand flag: 'm' in -mage=a\n/);
 });
+
+consoleTest("a number of replicas that would stall the page gets a warning", async (shell) => {
+  await shell.ok("kubectl create deploy a --image=a");
+  match(await shell.ok("kubectl scale deploy a --replicas=100000 --dry-run=server"), /slow down this page/);
+});

@@ -14,3 +14,5 @@ export const pollMs = 250;
 export const evictionRetryMs = 5_000;
 /** How often a write is repeated when another client has changed the object since it was read. */
 export const maxConflictRetries = 5;
+/** A workload with more replicas gets a warning, because the simulation creates each pod. */
+export const maxQuickReplicas = 1_000;

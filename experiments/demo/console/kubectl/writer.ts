@@ -1,7 +1,8 @@
 /** Sends the changes of a command, and reports them, as `--dry-run` and `--output` ask. */
-import { asRecord, clone, equalJson } from "../../../../api/json_value.ts";
+import { asRecord, clone, equalJson, getPath } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { pathOf } from "../../../../api/resources.ts";
+import { maxQuickReplicas } from "../limits.ts";
 import { kubectlError } from "./errors.ts";
 import { missingComponentOf } from "./not_modelled.ts";
 import { formatOf, outputFlags, type Printer, printerOf, withoutManagedFields } from "./output/printer.ts";
@@ -100,6 +101,9 @@ export class Writer {
     const written = { ...found, object: await session.request<KubeObject>(method, `${path}?${query}`, content) };
     const missing = method === "POST" && session.context.model && missingComponentOf(written);
     if (missing) session.warn(`${nameText(written)}: ${missing}`);
+    if (Number(getPath(written.object, "spec", "replicas")) > maxQuickReplicas) {
+      session.warn(`more than ${maxQuickReplicas} replicas slow down this page. Scale down, or press Start over.`);
+    }
     const template = podTemplateOf(written.object);
     if (
       template !== undefined && (method !== "PATCH" || !equalJson(template.spec, podTemplateOf(found.object)?.spec))
