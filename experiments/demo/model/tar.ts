@@ -22,6 +22,7 @@ export function tarOf(image: Image, files: ContainerFiles, cwd: string): Tar {
     extract(path, { name, bytes, mode }) {
       const given = resolvePath(cwd, path);
       const whole = files.find(given)?.entries === undefined ? given : resolvePath(given, name);
+      if (whole === given && path.endsWith("/")) throw new Error(`${path} is not a directory`);
       if (files.locate(whole, false).inode !== undefined) files.remove(whole);
       files.create(whole, { bytes, mode });
     },

@@ -34,6 +34,9 @@ export function newFileSystem(
   return new MemoryFiles(files, { maxTotalBytes: maxBytes });
 }
 
+/** An empty path names no file, whereas the library would take it for the working directory. */
+const missingPath = "/.missing/file";
+
 const commandStat: FsStat = {
   isFile: true,
   isDirectory: false,
@@ -101,7 +104,7 @@ export function shellFiles(
   /** The target of the redirection that just-bash is about to open. */
   let opening: string | undefined;
   function resolvePath(base: string, path: string): string {
-    const resolved = files.resolvePath(base, path.replace(redirectionMark, ""));
+    const resolved = files.resolvePath(base, path.replace(redirectionMark, "") || missingPath);
     opening = path.endsWith(redirectionMark) ? resolved : undefined;
     return resolved;
   }

@@ -39,6 +39,7 @@ Deno.test("what the shell lacks is reported, even where errors are discarded", a
       "echo $((1<<32))",
       "eval curl",
       "set -C",
+      "echo a | sed 's/a/\\U&/'",
       "echo $((2**62))",
       "echo a | sed 's/\\<a//'",
       "echo a | sed 's/a/b\\/c'",
@@ -97,4 +98,22 @@ Deno.test("jq says that it may have hidden an error, unless a select explains it
 Deno.test("cat is refused before it empties a file that it would read from the keyboard", async () => {
   const { stdout, notModelled } = await typeLines(["echo kept | sh -c 'cat >f'", "cat >f", "cat - >f", "cat f"]);
   assert.deepEqual([stdout, notModelled.length], ["kept\n", 2]);
+});
+
+Deno.test("a command that the real utility rejects destroys nothing", async () => {
+  const start = "mkdir -p d e/d; echo 1 >d/f; echo 2 >e/d/f; echo 3 >f";
+  for (
+    const line of [
+      'rm -rf "$x"',
+      "rm -r .",
+      "rm -rf ..",
+      "rm f/",
+      "mv d e",
+      'mv d/f ""',
+      '[ -d "" ] && rm f',
+      'find "" -delete',
+    ]
+  ) {
+    assert.equal((await typeLines([start, line, "cat d/* e/*/f f*"])).stdout, "1\n2\n3\n", line);
+  }
 });

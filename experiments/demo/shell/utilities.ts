@@ -46,6 +46,8 @@ export async function runUtility(
   if (hasLongOption || readsDate || hasSortKey || needsGnuGrep || isLaxSed || hasOtherEscape) {
     return silent(refuse(process));
   }
+  const changesCase = name === "sed" && args.some((each) => /\\[ULul]/.test(each.replaceAll("\\\\", "")));
+  if (changesCase || await hasRejectedOperand(process, context)) return silent(refuse(process));
   const failure = (text: string) => ({
     ...silent(1),
     stderr: correctedErrors(withSystemErrorTexts(text), host.sh === "ash"),
@@ -81,6 +83,23 @@ function hasFlag(args: readonly string[], letters: string): boolean {
 
 function operandsOf(args: readonly string[]): string[] {
   return args.filter((each) => /^[^-]/.test(each));
+}
+
+/** Whether the real utility would reject an operand, with which the library would remove or overwrite files. */
+async function hasRejectedOperand({ name, args }: Process, { fs, cwd }: ResolvedCommandContext): Promise<boolean> {
+  if (/^(cp|mv|ln|mkdir|find)$/.test(name) && args.includes("")) return true;
+  if (name !== "rm" && name !== "mv") return false;
+  const operands = operandsOf(args);
+  const target = name === "mv" ? operands.pop() : undefined;
+  for (const path of operands) {
+    const whole = fs.resolvePath(cwd, path);
+    const stat = await fs.lstat(whole).catch(() => null);
+    if (whole === "/" || /(^|\/)\.\.?\/*$/.test(path) || path.endsWith("/") && stat?.isDirectory === false) return true;
+    if (target === undefined) continue;
+    const replaced = fs.resolvePath(cwd, `${target}/${whole.replace(/.*\//, "")}`);
+    if ((await fs.readdir(replaced).catch(() => [])).length > 0) return true;
+  }
+  return false;
 }
 
 /** The library drops the slash at the end of a target, and blames the source for a missing directory. */
@@ -154,6 +173,7 @@ function argumentsFor({ name, args }: Process, dialect: Dialect, { env }: Resolv
       each.replace(/^\^?\\.|\[[^\]]+\]|\\./g, (token, at) => at > 0 && intervals[token] || token)
     );
   }
+  if (name === "jq" && (hasFlag(args, "j") || args.includes("--join-output"))) return ["-r", ...args];
   // The library would use the time zone of the visitor's machine.
   return name === "date" && !env.has("TZ") ? ["-u", ...args] : [...args];
 }

@@ -44,6 +44,8 @@ export const deleteCommand: KubectlCommand = {
     if (writer.printer !== null) {
       throw kubectlError(`unexpected -o output mode: ${given.text("output")}. We only support '-o name'`);
     }
+    const selector = given.text("selector") ? "--selector" : given.text("fieldSelector") && "--field-selector";
+    if (selector && given.isSet("all")) throw kubectlError(`cannot set --all and ${selector} at the same time`);
     const gracePeriodSeconds = gracePeriodOf(session);
     const ignoresMissing = given.isSet("ignoreNotFound");
     // A dry run on the client does not check that named objects exist.

@@ -30,6 +30,9 @@ export function kubectlHelp(group = ""): string {
 export async function runKubectl(words: readonly string[], context: ConsoleContext): Promise<number> {
   const { name, rest } = splitName(words[0] === "help" ? [...words.slice(1), "--help"] : words);
   const fullName = `kubectl ${name}`.trim();
+  if (context.process.env["KUBECONFIG"]) {
+    throw new CommandError("Another kubeconfig is not available in this console. Type unset KUBECONFIG.");
+  }
   if (missingCommands.includes(name)) throw needsInstalledVersion(`The command ${fullName}`);
   const command = commands.get(name);
   if (command === undefined && /^[^-]/.test(rest[0] ?? "")) throw unknownCommand(name, rest);

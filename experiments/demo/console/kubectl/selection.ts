@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../../api/resources.ts";
 import { omitUndefined } from "../../../../base/objects.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
+import { needsInstalledVersion } from "../types.ts";
 import { discover, findResource, findResources, kindText } from "./discovery.ts";
 import { kubectlError, requirePathSegment } from "./errors.ts";
 import { filenameFlag, readManifests } from "./files.ts";
@@ -76,7 +77,8 @@ export async function referencesOf(
   const { given, namespace } = session;
   const hasSelector = labelSelector || given.text("fieldSelector") || given.isSet("all");
   if (given.all("filename").length > 0) {
-    if (operands.length > 0 || hasSelector) {
+    if (operands.length === 0 && hasSelector) throw needsInstalledVersion("Selecting among the objects of a file");
+    if (operands.length > 0) {
       throw kubectlError(
         operands[0]?.includes("/")
           ? "resource/name arguments cannot be provided when a path is specified"
