@@ -105,6 +105,12 @@ export class SavedWork {
     this.#replace(`file/${name}`, text);
   }
 
+  /** Saves a text that does not continue the saved one, which therefore stays in the download. */
+  replaceFile(name: string, text: string): void {
+    this.#known.delete(`file/${name}`);
+    this.saveFile(name, text);
+  }
+
   forgetFile(name: string): void {
     this.#remove(`file/${name}`);
   }

@@ -94,6 +94,13 @@ await student.click("Contents");
 await student.click("Free practice");
 await student.sees("Deployment api");
 
+// A link shows its own file, although the editor has another of that name.
+const actions = JSON.stringify([{ kind: "command", line: "echo linked $((6*7)) >mine.yaml", atMs: 1 }]);
+await page.goto(`${given("LINK")}#${new URLSearchParams({ lesson: "0", at: "500", actions })}`);
+await student.sees("echo linked");
+await type("cat mine.yaml");
+await student.sees("linked 42");
+
 // Another export starts its clusters anew, and keeps the files that the shell wrote.
 await page.route("**/demo.json", async (route) => route.fulfill({ body: `${await (await route.fetch()).text()} ` }));
 await page.reload();

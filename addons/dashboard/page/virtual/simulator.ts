@@ -51,6 +51,8 @@ export class Simulator {
   /** Messages of the previous run may arrive until the worker has begun the one that was asked for. */
   #isOpening = false;
   #savedAtMs = 0;
+  /** The names of the drafts that have given way to the files of a run from a link. */
+  readonly #hiddenDrafts = new Set<string>();
 
   private constructor(plan: string, worker: ReturnType<typeof startWorker>) {
     this.plan = plan;
@@ -114,12 +116,15 @@ export class Simulator {
   #open(moment: Moment, { isOwn, isPaused }: { isOwn: boolean; isPaused: boolean }): void {
     this.script = this.work.lastStep = moment.script;
     this.drafts.clear();
+    this.#hiddenDrafts.clear();
     for (const [key, text] of this.work.files()) {
       const name = key.split("\n").at(-1) ?? "";
       if (key === this.#draftKeyOf(name)) this.drafts.set(name, text);
     }
     // No replay brings back the shell's files if their run is damaged, or belongs to another export.
-    for (const [name, text] of isOwn && moment.script.actions.length === 0 ? this.work.shellFiles(this.#stepName) : []) {
+    for (
+      const [name, text] of isOwn && moment.script.actions.length === 0 ? this.work.shellFiles(this.#stepName) : []
+    ) {
       if (text !== undefined && !this.drafts.has(name)) this.edit(name, text);
     }
     this.progress = null;
@@ -134,11 +139,13 @@ export class Simulator {
   }
 
   startOver(scope: "step" | "all"): void {
-    const names = scope === "all" ? [...this.drafts.keys()] : [...this.plane?.story?.tour?.lesson?.files ?? [], ...this.work.shellFiles(this.#stepName).keys()];
+    const names = scope === "all"
+      ? [...this.drafts.keys()]
+      : [...this.plane?.story?.tour?.lesson?.files ?? [], ...this.work.shellFiles(this.#stepName).keys()];
     for (const name of names) {
- this.edit(name, undefined);
- this.work.saveShellFile(this.#stepName, name, undefined);
-}
+      this.edit(name, undefined);
+      this.work.saveShellFile(this.#stepName, name, undefined);
+    }
     if (scope === "all") this.work.forgetAll();
     else this.work.forgetRun(this.script);
     this.openStep(scope === "all" ? this.#firstStep : {});
@@ -166,6 +173,10 @@ export class Simulator {
   #onScript(script: Script, files: ReadonlyMap<string, string>): void {
     // The earlier versions that a replay brings are not the reader's changes.
     if (this.progress === undefined && this.#isOwn) this.#followShell(files);
+    for (const [name, text] of this.#isOwn || script.actions.length === 0 ? [] : files) {
+      const isNew = text !== this.files.get(name) || this.progress !== undefined;
+      if (isNew && text !== this.drafts.get(name) && this.drafts.delete(name)) this.#hiddenDrafts.add(name);
+    }
     this.script = script;
     this.files = files;
     this.#savedAtMs = -Infinity;
@@ -201,10 +212,21 @@ export class Simulator {
     this.error = "";
     if (request.kind === "act") {
       this.#isOwn = true;
+      this.#adoptLinkedFiles();
       this.#clearAddress();
     }
     this.#worker.send(request);
     this.onChange();
+  }
+
+  /** Gives the step its own drafts of a link's files, so that the hidden ones do not replace them after a reload. */
+  #adoptLinkedFiles(): void {
+    for (const [name, text] of this.files) {
+      if (!this.#hiddenDrafts.delete(name)) continue;
+      this.work.saveShellFile(this.#stepName, name, text);
+      this.work.replaceFile(this.#draftKeyOf(name), text);
+      this.drafts.set(name, text);
+    }
   }
 
   /** Runs a button's command, for which it leaves the shell of a container and returns to the home directory. */
@@ -217,12 +239,15 @@ export class Simulator {
   /** Runs a typed command, with the editor's text of each file that it names. */
   type(line: string): void {
     const namesAll = /\bls\b|\*\.|\s(\*|\.\/?)(\s|$)/.test(line);
-    for (const name of this.drafts.keys()) if (namesAll || line.includes(name.replace(/.*\//, ""))) this.writeDraft(name);
+    for (const name of this.drafts.keys()) {
+      if (namesAll || line.includes(name.replace(/.*\//, ""))) this.writeDraft(name);
+    }
     this.send({ kind: "act", action: { kind: "command", line } });
   }
 
   /** @param text undefined discards the draft */
   edit(name: string, text: string | undefined): void {
+    if (text !== undefined && this.#hiddenDrafts.has(name)) this.#adoptLinkedFiles();
     if (text === undefined) {
       this.drafts.delete(name);
       this.work.forgetFile(this.#draftKeyOf(name));
@@ -243,7 +268,8 @@ export class Simulator {
 
   /** The files that a step brings or that its shell writes have drafts of their own, since other steps may use their names. */
   #draftKeyOf(name: string): string {
-    const isOwn = this.#step?.lesson?.files.some(([each]) => each === name) || this.work.hasShellFile(this.#stepName, name);
+    const isOwn = this.#step?.lesson?.files.some(([each]) => each === name) ||
+      this.work.hasShellFile(this.#stepName, name);
     return isOwn ? `${this.#stepName}\n${name}` : name;
   }
 
