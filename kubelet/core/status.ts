@@ -376,7 +376,6 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   const ephemeral = (spec.ephemeralContainers ?? [])
     .map((each) => containerStatus(input, memory, each, { kind: "ephemeral", ending }));
   const sandbox = currentSandbox(observed);
-  const ip = sandbox?.ip ?? pod.status?.podIP ?? "";
   // Report Failed only once nothing runs, because other components assume that a failed pod holds no resources.
   const ownPhase = phaseOf(spec, init, containers, ending, isInitialized);
   const maySucceed = isNothingRunning && memory.failure?.maySucceed === true;
@@ -387,6 +386,9 @@ export function statusOf(input: StepInput, memory: PodWorkerState): PodStatus {
   if (!isNothingRunning && (phase === "Failed" || phase === "Succeeded")) phase = isInitialized ? "Running" : "Pending";
   // A phase never goes back, whatever is observed afterwards.
   if (terminal || (phase === "Pending" && pod.status?.phase === "Running")) phase = pod.status?.phase ?? phase;
+  // A pod may end, and its sandbox stop, before any status with its address has been written.
+  const lastIp = phase === "Failed" || phase === "Succeeded" ? observed.sandboxes.at(-1)?.ip : undefined;
+  const ip = sandbox?.ip ?? pod.status?.podIP ?? lastIp ?? "";
   const generation = observedGenerationOf(input);
   const status: PodStatus = {
     phase,
