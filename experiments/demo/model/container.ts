@@ -194,6 +194,7 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
 
   attach(): ContainerShell | undefined {
     if (this.#waitingShell === undefined || !this.isRunning) return undefined;
+    this.write(`${sentenceOf("the log of an interactive session")}\n`);
     return this.#processes?.openShell(this.#waitingShell, (code) => this.end(code));
   }
 

@@ -48,7 +48,7 @@ export function orFileError<T>(work: () => T): T | FileError {
 export interface Mount {
   readonly inode: Inode;
   readonly isReadOnly: boolean;
-  /** Whether the pod's fsGroup gives its processes access, whatever the modes say. */
+  /** Whether the pod's fsGroup gives its processes access to the files of other users. */
   readonly isGroupOwned?: boolean;
 }
 
@@ -203,7 +203,7 @@ export class ContainerFiles {
 
   #require(right: keyof typeof rights, { uid, mode }: Inode, mount: Mount): void {
     if (right === "write" && mount.isReadOnly) throw new FileError("EROFS");
-    if (this.uid === 0 || mount.isGroupOwned) return;
+    if (this.uid === 0 || mount.isGroupOwned && uid !== this.uid) return;
     // A file of root belongs to the group of root.
     const shift = uid === this.uid ? 6 : uid === 0 && this.#isInRootGroup ? 3 : 0;
     if (((mode >> shift) & rights[right]) === 0) throw new FileError("EACCES");

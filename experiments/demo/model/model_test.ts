@@ -245,6 +245,12 @@ Deno.test("a pod's utilities and its clients' addresses are the real ones, or ar
       ["kubectl delete -f test.yaml -l x=1", /not available/],
       ["KUBECONFIG=/none kubectl get cm", /not available/],
       [`echo '["a","b"]' | jq -j '.[]'`, /^ab$/],
+      ["kubectl run s --image busybox --restart Never -it -- sh\nexit\nkubectl logs s", /session is not modelled/],
+      ["(echo a; cat none; echo b) >f 2>&1; cat f", /^a\ncat.*\nb$/],
+      [
+        "kubectl run q --image nginx --restart Never --command -- /none; sleep 9; kubectl get pod q -o wide",
+        / 10\.244\./,
+      ],
       [asUser("a+=2"), /not modelled/],
       [asUser("cat /proc/1/cmdline"), /not modelled/],
       ["kubectl exec web -- sh -c 'echo >/etc/resolv.conf'", /not modelled/],

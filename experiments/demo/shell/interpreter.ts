@@ -281,7 +281,8 @@ export class Interpreter {
     const write = (fd: 1 | 2, text: string): void => {
       const path = spawn?.outputs[fd];
       if (path !== undefined) {
-        written = written.then(() => this.#files.appendFile(path, text)).catch(() => this.#giveUp("a full disk"));
+        written = written.then(() => this.#files.appendFile(process.host.files.resolvePath(context.cwd, path), text))
+          .catch(() => this.#giveUp("a full disk"));
       } else if (held[fd].length > maxBytes) this.#giveUp(`more than ${maxBytes} bytes in a pipe`);
       else {
         held[fd] += text;
