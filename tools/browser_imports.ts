@@ -12,7 +12,7 @@ export function hostGlobalIn(source: string): string | null {
   const code = source.replace(/"(?:[^"\\\n]|\\.)*"|'(?:[^'\\\n]|\\.)*'|\/\*[^]*?\*\/|(?<![:\\])\/\/.*/g, "");
   // The programs of the demo's shell have a parameter of that name.
   const unshadowed = /\bprocess: Process\b|\(process\) =>/.test(code) ? code.replaceAll("process.", "") : code;
-  return /\b(Deno(?=\??\.\w|\[| as |[,;)])|Buffer(?=\.\w)|process(?=\.(env|argv|cwd|getBuiltinModule)\b))/
+  return /\b(Deno(?=\??\.\w|\[| as |[,;)])|Buffer(?=\.\w)|(?<!context\.)process(?=\.(env|argv|cwd|getBuiltinModule)\b))/
     .exec(unshadowed)?.[1] ?? null;
 }
 
