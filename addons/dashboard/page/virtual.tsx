@@ -90,7 +90,13 @@ function Demo({ simulator }: { simulator: Simulator }) {
               onEdit={setEdited}
             />
           )
-          : <Stage {...shared} hasLinks={false} heading={simulator.script.isCourse ? t("An empty cluster") : undefined} />}
+          : (
+            <Stage
+              {...shared}
+              hasLinks={false}
+              heading={simulator.script.isCourse ? t("An empty cluster") : undefined}
+            />
+          )}
         {busy}
       </main>
       {player.pod && <PodDialog pod={player.pod} onClose={() => simulator.send({ kind: "inspect", pod: null })} />}
