@@ -1,6 +1,6 @@
 /** The entry of an exported demo, whose cluster runs in a worker of this page. */
 import { render } from "preact";
-import { useLayoutEffect, useState } from "preact/hooks";
+import { useEffect, useLayoutEffect, useState } from "preact/hooks";
 import { messageOf } from "./data/api.ts";
 import { useAsyncValue } from "./data/hooks.ts";
 import { LessonStage } from "./lessons/lesson_stage.tsx";
@@ -29,6 +29,13 @@ function Demo({ simulator }: { simulator: Simulator }) {
   useLayoutEffect(() => void (isExercise && setHasTerminal(true)), [isExercise, story?.tour?.index]);
   const editing = player?.editing;
   useLayoutEffect(() => void (editing && setEdited((open) => open ?? editing.name)), [editing?.id]);
+  useEffect(() => {
+    const field = document.activeElement;
+    if (edited !== null || !(field instanceof HTMLTextAreaElement)) return;
+    // A closing dialog gives back the focus, but leaves the selection in its editor, so that keys would be lost.
+    field.blur();
+    field.focus();
+  }, [edited]);
   function closeEditor(): void {
     setEdited(null);
     if (editing === undefined) return;

@@ -200,6 +200,11 @@ export class Simulator {
     this.player = player;
     this.progress = undefined;
     if (!this.#isOwn) return;
+    const { name } = player.editing ?? {};
+    // A file that vi creates belongs to its step, as the shell's other files do.
+    if (name !== undefined && !this.drafts.has(name) && !this.files.has(name)) {
+      this.work.saveShellFile(this.#stepName, name, "");
+    }
     const tour = plane.story?.tour;
     const title = tour?.steps[tour.index]?.title.en;
     if (tour?.lesson !== undefined && tour.state === "done" && title !== undefined) this.work.finish(title);

@@ -49,8 +49,8 @@ export function Terminal({ player: { terminal, prompt }, simulator }: TerminalPr
       if (recalled.current === 0) unsent.current = field.value;
       recalled.current = Math.max(0, Math.min(terminal.length, recalled.current + (key === "ArrowUp" ? 1 : -1)));
       setText(field.value = recalledLine());
-    } else if (key === "Tab" && !shiftKey && field.value !== "") {
-      // The rest of the line would otherwise reach the page's shortcuts.
+    } else if (key === "Tab" && !shiftKey) {
+      // The rest of the line would otherwise reach the page's shortcuts. Shift+Tab still leaves the field.
       event.preventDefault();
     } else if (key === "c" && ctrlKey && isRunning && field.selectionStart === field.selectionEnd) {
       interrupt();
