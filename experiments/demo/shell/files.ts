@@ -104,7 +104,9 @@ export function shellFiles(
   /** The target of the redirection that just-bash is about to open. */
   let opening: string | undefined;
   function resolvePath(base: string, path: string): string {
-    const resolved = files.resolvePath(base, path.replace(redirectionMark, "") || missingPath);
+    // A target that ends with a slash is no file, but the library would drop the slash.
+    const name = path.endsWith(`/${redirectionMark}`) ? "" : path.replace(redirectionMark, "");
+    const resolved = files.resolvePath(base, name || missingPath);
     opening = path.endsWith(redirectionMark) ? resolved : undefined;
     return resolved;
   }

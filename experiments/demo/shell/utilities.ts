@@ -89,6 +89,8 @@ function operandsOf(args: readonly string[]): string[] {
 async function hasRejectedOperand({ name, args }: Process, { fs, cwd }: ResolvedCommandContext): Promise<boolean> {
   if (/^(cp|mv|ln|mkdir|find)$/.test(name) && args.includes("")) return true;
   if (name !== "rm" && name !== "mv") return false;
+  // The library does not check that the directory before a `..` exists.
+  if (args.some((each) => /[^./]\/+\.\.\//.test(each))) return true;
   const operands = operandsOf(args);
   const target = name === "mv" ? operands.pop() : undefined;
   for (const path of operands) {
