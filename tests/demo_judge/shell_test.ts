@@ -63,6 +63,8 @@ function command(random: Prng, depth: number): string {
     () =>
       pick(random, [
         "exit 3",
+        "mkdir -p e; (cd e; echo x) >o; cat o",
+        "echo 1 >q; echo 2 >none/../q; cat q",
         "echo 1 >q; echo 3 >q/; cat q",
         "touch z; rm -f none/../z; ls z",
         "[ a == a ]",

@@ -89,10 +89,16 @@ export function shellFiles(
       throw new Error(`ENOENT: no such directory, open '${path}'`, { cause });
     });
 
+  /** The last path that was resolved, with the directories that its spelling needs, as `a/../b` and `a/` need `a`. */
+  let spelling = { resolved: "", directories: [""] };
+
   function writer(method: "writeFile" | "appendFile"): FileSystem["writeFile"] {
     return async (path, content, options) => {
       const device = devices.get(path);
       if (device === undefined) {
+        for (const each of spelling.resolved === path ? spelling.directories : []) {
+          if (!(await files.stat(each)).isDirectory) throw new Error(`ENOTDIR: not a directory, open '${path}'`);
+        }
         return await requireDirectoryOf(path).then(() => files[method](path, content, options));
       }
       if (content.length === 0) return;
@@ -104,9 +110,11 @@ export function shellFiles(
   /** The target of the redirection that just-bash is about to open. */
   let opening: string | undefined;
   function resolvePath(base: string, path: string): string {
-    // A target that ends with a slash is no file, but the library would drop the slash.
-    const name = path.endsWith(`/${redirectionMark}`) ? "" : path.replace(redirectionMark, "");
+    const name = path.replace(redirectionMark, "");
     const resolved = files.resolvePath(base, name || missingPath);
+    const directories = [...name.matchAll(/(?<=.)\/(?=\.\.\/|\.?$)/g)]
+      .map(({ index }) => files.resolvePath(base, name.slice(0, index)));
+    spelling = { resolved, directories };
     opening = path.endsWith(redirectionMark) ? resolved : undefined;
     return resolved;
   }

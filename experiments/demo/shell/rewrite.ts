@@ -41,8 +41,6 @@ export class Rewriter {
   readonly jobs: BackgroundJob[] = [];
   readonly #isInterpreted: (name: string) => boolean;
   readonly #outputs = new Map<Statement | Command, Outputs>();
-  /** A relative path can be opened again for each command only if the script cannot change its directory. */
-  #keepsDirectory = false;
 
   /** @param isInterpreted tells whether just-bash runs a command itself, as it does a function or `cd` */
   constructor(isInterpreted: (name: string) => boolean) {
@@ -51,9 +49,6 @@ export class Rewriter {
 
   /** @param execsLast makes the last command replace the shell, as `sh -c` does */
   rewrite(script: Script, { outputs = outputDevices, execsLast }: { outputs?: Outputs; execsLast: boolean }): void {
-    this.#keepsDirectory = !nodesOf(script).some((node) =>
-      node.type === "SimpleCommand" && ["cd", "eval", "source", "."].includes(literalOf(node.name) ?? "")
-    );
     for (const statement of script.statements) this.#route(statement, outputs);
     // A job's own jobs leave the tree with it, and are detached when it runs.
     const inJobs = new Set<unknown>();
@@ -80,10 +75,7 @@ export class Rewriter {
         if (command.type === "FunctionDef") continue;
         const piped = pipeStderr?.[index] ? unknownOutputs : { ...inherited, 1: undefined };
         const given = index === commands.length - 1 ? inherited : piped;
-        const outputs = command.redirections.reduce(
-          (each, next) => redirected(each, next, this.#keepsDirectory),
-          given,
-        );
+        const outputs = command.redirections.reduce(redirected, given);
         this.#outputs.set(command, outputs);
         for (const inner of statementsIn(command)) this.#route(inner, outputs);
         // The errors of a substitution would otherwise be held until the script ends.
@@ -133,12 +125,11 @@ function appending(outputs: Outputs): Redirection[] {
   });
 }
 
-function redirected(outputs: Outputs, { fd, operator, target }: Redirection, keepsDirectory: boolean): Outputs {
+function redirected(outputs: Outputs, { fd, operator, target }: Redirection): Outputs {
   if (operator.startsWith("<")) return outputs;
   const text = literalOf(target);
   const source = operator === ">&" ? text : text === "/dev/stdout" ? "1" : text === "/dev/stderr" ? "2" : undefined;
   if (source === "1" || source === "2") return { ...outputs, [fd ?? 1]: outputs[source] };
   if (operator === ">&") return unknownOutputs;
-  const path = text?.startsWith("/") || keepsDirectory ? text : undefined;
-  return operator.startsWith("&") ? { 1: path, 2: path } : { ...outputs, [fd ?? 1]: path };
+  return operator.startsWith("&") ? { 1: text, 2: text } : { ...outputs, [fd ?? 1]: text };
 }

@@ -117,3 +117,18 @@ Deno.test("a command that the real utility rejects destroys nothing", async () =
     assert.equal((await typeLines([start, line, "cat d/* e/*/f f*"])).stdout, "1\n2\n3\n", line);
   }
 });
+
+Deno.test("no spelling of another path overwrites a file", async () => {
+  const lines = [
+    "(cd d; echo x) >q",
+    "g >q",
+    "echo x | tee d/q/",
+    "echo x >d/q/.",
+    "echo x >none/../d/q",
+    "echo x >d/q/",
+  ];
+  for (const line of lines) {
+    const { stdout } = await typeLines(["mkdir d; echo kept >d/q; g() { cd d; echo x; }", line, "cat /work/d/q"]);
+    assert.match(stdout, /kept\n$/, line);
+  }
+});

@@ -32,7 +32,25 @@ const expansionsOf = { dash: posixExpansions, ash: [...posixExpansions, "Substri
 
 /** Returns what a script has that would not run as in the real shell. */
 export function unsupportedSyntax(script: Script, dialect: Dialect): string | undefined {
+  if (redirectsAcrossCd(script)) return "a redirection to a relative path around a cd";
   return nodesOf(script).values().map((node) => unsupported(node, dialect)).find((each) => each !== undefined);
+}
+
+/** The library resolves a target again when it writes, and so would overwrite a file in the other directory. */
+function redirectsAcrossCd(script: Script): boolean {
+  const nodes = nodesOf(script);
+  const names = new Set(["cd", "eval", "source", "."]);
+  const mayCd = (tree: SyntaxNode) =>
+    nodesOf(tree).some((node) => node.type === "SimpleCommand" && names.has(literalOf(node.name) ?? ""));
+  const functions = nodes.filter((node) => node.type === "FunctionDef");
+  if (functions.some(mayCd)) { for (const { name } of functions) names.add(name); }
+  return nodes.some((node) =>
+    "redirections" in node &&
+    node.redirections.some(({ operator, target }) =>
+      operator.includes(">") && !/^(\/|\d$)/.test(literalOf(target) ?? "")
+    ) &&
+    mayCd(node)
+  );
 }
 
 /** Whether a script has a `cat` that copies the shell's own input to a file. */
