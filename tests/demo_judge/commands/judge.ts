@@ -19,6 +19,7 @@ import { createRestClient } from "../../../client/rest.ts";
 import { commands } from "../../../experiments/demo/console/kubectl/commands.ts";
 import { TestConsole } from "../../../experiments/demo/console/testing.ts";
 import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
+import { poll } from "../../../platform/async/poll.ts";
 import { run } from "../../e2e/harness.ts";
 import { Choices } from "./choices.ts";
 import { comparableObjects, comparableResult, type Result } from "./comparable.ts";
@@ -119,6 +120,7 @@ export class CommandJudge implements Disposable {
     }
     await this.#useNamespaces(namespace("real"), namespace("ours"));
     for (const line of linesOf(changingForms)) {
+      if (/\bpatch\b/.test(line)) await this.#awaitRest(namespace("real"));
       this.#compare(line, await this.#run("real", line), await this.#run("ours", line), true);
       const real = await this.#objectsIn(namespace("real"));
       const ours = await this.#objectsIn(namespace("ours"));
@@ -149,6 +151,18 @@ export class CommandJudge implements Disposable {
       }
     }
     await this.#useNamespaces(...names);
+  }
+
+  /** The real kubectl says "patched" of a patch without effect if a controller writes between its two requests. */
+  async #awaitRest(namespace: string): Promise<void> {
+    const { client, platform } = this.#console.subject;
+    let before = "";
+    await poll(platform, { timeoutMs: 30_000, intervalMs: 500 }, async () => {
+      const now = JSON.stringify((await client.list(deployments, { namespace })).items);
+      const isSame = now === before;
+      before = now;
+      return isSame;
+    });
   }
 
   async #useNamespaces(real: string, ours: string): Promise<void> {
