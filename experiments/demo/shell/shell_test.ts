@@ -118,6 +118,11 @@ Deno.test("a command that the real utility rejects destroys nothing", async () =
   }
 });
 
+Deno.test("a file whose name is a digit is not taken for a descriptor", async () => {
+  const { stdout } = await typeLines(["mkdir d; echo kept >d/1", "(cd d; echo x) >1", "(cd d; cat 1) 2>&1"]);
+  assert.equal(stdout, "kept\n");
+});
+
 Deno.test("no spelling of another path overwrites a file", async () => {
   const lines = [
     "(cd d; echo x) >q",

@@ -47,7 +47,7 @@ function redirectsAcrossCd(script: Script): boolean {
   return nodes.some((node) =>
     "redirections" in node &&
     node.redirections.some(({ operator, target }) =>
-      operator.includes(">") && !/^(\/|\d$)/.test(literalOf(target) ?? "")
+      operator.includes(">") && !(operator === ">&" ? /^\d$/ : /^\//).test(literalOf(target) ?? "")
     ) &&
     mayCd(node)
   );
