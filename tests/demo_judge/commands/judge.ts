@@ -155,7 +155,8 @@ export class CommandJudge implements Disposable {
 
   /** The real kubectl says "patched" of a patch without effect if a controller writes between its two requests. */
   async #awaitRest(namespace: string): Promise<void> {
-    const { client, platform } = this.#console.subject;
+    const { transport, platform } = this.#console.subject;
+    const client = createRestClient(transport, { encoding: "json", userAgent: "judge" });
     let before = "";
     await poll(platform, { timeoutMs: 30_000, intervalMs: 500 }, async () => {
       const now = JSON.stringify((await client.list(deployments, { namespace })).items);
