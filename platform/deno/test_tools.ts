@@ -13,6 +13,7 @@ const optional: readonly string[] = ["pwsh", "csi-snapshotter", "redis-server"];
 const hiddenPrograms: readonly string[] = [
   "actionlint",
   "busybox",
+  "bwrap",
   "curl",
   "dig",
   "etcd",

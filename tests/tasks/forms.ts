@@ -65,6 +65,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // It runs the suite `decisions`, of which test:long runs three stories.
   "soak:decisions": { args: ["--help"], prints: /Usage: differential/ },
   "soak:kubeconfig": { args: ["--only", "provideClusterInfo without"], prints: passed, programs: ["kubectl", "node"] },
+  "mutate": { args: ["base/paths.ts:1:1"], prints: /There is no operator to change|needs Linux/, exitCodes: [2] },
   "soak:protobuf": { env: { PROTOBUF_SAMPLES: "1" }, prints: passed },
   // Both of its files are in soak:long, and too slow for CI.
   "soak:leaks": onlyLoaded,

@@ -7,7 +7,7 @@ export interface Selection {
   readonly unknownPath: string | undefined;
 }
 
-function isUnder(file: string, path: string): boolean {
+export function isUnder(file: string, path: string): boolean {
   return `${file}/`.startsWith(path.replace(/^\.\//, "").replace(/\/?$/, "/"));
 }
 

@@ -1,0 +1,72 @@
+import assert from "node:assert/strict";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
+import { isProductCode } from "./mutants.ts";
+import { measure } from "./measure.ts";
+import { skipReason } from "../../containers/testing/own_network.ts";
+
+const project = {
+  "deno.json": "{}",
+  "precious": "",
+  "lib/rules.ts": `// Offsets must be right after text that is not ASCII: 恐龙 🦕.
+export const checked = (a: number) => (a) /* > */ > 1;
+export const unchecked = (a: number) => Math.min(a, 1);
+export const unused = (a: boolean) => !a;
+export const illTyped = (a: string) => a + "s";
+export const checkedElsewhere = (a: boolean[]) => a.some(Boolean);
+export const inBrokenTest = (a: number) => a - 1;
+export function cleanUp(name: string) {
+  if (name.length === 0) Deno.removeSync(name);
+}
+`,
+  "lib/rules_test.ts": `import * as rules from "./rules.ts";
+Deno.test("checks", () => { if (rules.checked(1)) throw new Error("wrong"); });
+Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); } });
+Deno.test("is broken", () => { throw new Error(String(rules.inBrokenTest(1))); });
+Deno.test("is skipped", { ignore: true }, () => void rules.unused(true));
+Deno.test("cleans up", () => rules.cleanUp("precious"));
+`,
+  "other/use_test.ts": `import * as rules from "../lib/rules.ts";
+Deno.test("checks in a step", async (t) => {
+  rules.unchecked(5);
+  await t.step("step", () => { if (rules.checkedElsewhere([])) throw new Error("wrong"); });
+});
+`,
+};
+
+testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that fails because of it"), async () => {
+  const scratch = await Deno.makeTempDir();
+  try {
+    const root = `${scratch}/project`;
+    for (const folder of ["lib", "other"]) await Deno.mkdir(`${root}/${folder}`, { recursive: true });
+    for (const [path, text] of Object.entries(project)) await Deno.writeTextFile(`${root}/${path}`, text);
+    const { targets: [report], tests } = await measure({
+      root,
+      targets: ["lib"],
+      testFiles: ["lib/rules_test.ts", "other/use_test.ts"],
+      seed: 1,
+      count: 10,
+      processes: 1,
+      signal: new AbortController().signal,
+      log() {},
+    }, scratch);
+    assert.deepEqual(report?.outcomes.map(({ position, result, caughtBy }) => [position, result, caughtBy]).sort(), [
+      ["lib/rules.ts:2:51", "caught", "lib/rules_test.ts: checks"],
+      ["lib/rules.ts:3:46", "survived", null],
+      ["lib/rules.ts:4:39", "not reached", null],
+      ["lib/rules.ts:6:53", "caught", "other/use_test.ts: checks in a step"],
+      ["lib/rules.ts:7:46", "not reached", null],
+      ["lib/rules.ts:9:19", "caught", "lib/rules_test.ts: cleans up"],
+    ]);
+    assert.deepEqual(tests, { used: 4, skipped: 1, failing: ["lib/rules_test.ts: is broken"] });
+    // The last mutant has tried to delete one of these files.
+    for (const [path, text] of Object.entries(project)) assert.equal(await Deno.readTextFile(`${root}/${path}`), text);
+  } finally {
+    await Deno.remove(scratch, { recursive: true });
+  }
+});
+
+Deno.test("tests, fixtures and generated files get no mutants", () => {
+  const product = ["store/etcd/contest.ts", "cluster/compat/envtest/etcd.ts", "cluster/entry/envtest_etcd.ts"];
+  const others = ["a/b_test.ts", "a/testing.ts", "a/job_testing.ts", "a/test_run.ts", "a/tests/b.ts", "api/gen/b.ts"];
+  assert.deepEqual([...product, ...others].filter(isProductCode), product);
+});
