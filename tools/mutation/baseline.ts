@@ -36,7 +36,11 @@ function probeMutant(id) {
   const reached = globalThis.${reachedFlags} ??= new Uint8Array(${mutants.length});
   if (reached[id] === 1) return;
   reached[id] = 1;
-  globalThis.Deno?.writeTextFileSync?.("${journalPath}", id + "\\n", { append: true });
+  try {
+    Deno.writeTextFileSync("${journalPath}", id + "\\n", { append: true });
+  } catch {
+    // A browser or a process without permissions cannot report, so its code counts as not reached.
+  }
 }
 `;
   const sources = sourcesWith(mutants, ({ id, expression: [start, end] }) => [
