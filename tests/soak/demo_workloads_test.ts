@@ -30,7 +30,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       await using home = await TestHome.make();
       await startLiveCluster(home);
       const recorded: Record<number, Answers[]> = {};
-      const wrong: number[] = [];
+      const wrong: string[] = [];
       const waiting = sequences.entries();
       await Promise.all(Array.from({ length: sequencesAtOnce }, async () => {
         for (const [index, sequence] of waiting) {
@@ -42,24 +42,21 @@ asRootInOwnNetwork(import.meta.url, () => {
           );
           if (page.at(-1)?.warning !== undefined) console.log(`seed ${seed} warns: ${page.at(-1)?.warning}`);
           if (differences.length === 0) continue;
-          wrong.push(seed);
-          console.log(
-            [`seed ${seed} differs:`, ...rounds.slice(0, live.length).map(({ change }) => change), ...differences].join(
-              "\n",
-            ),
-          );
+          const changes = rounds.slice(0, live.length).map(({ change }) => change);
+          wrong.push([`seed ${seed} differs:`, ...changes, ...differences].join("\n"));
         }
       }));
       const warned = pages.filter((rounds) => rounds.at(-1)?.warning !== undefined).length;
       const asked = pages.flat().flatMap(({ warning, questions }) => warning === undefined ? questions : []);
-      console.log(`${seeds.length} sequences: ${wrong.length} differ, and ${warned} end at a warning`);
-      console.log(
-        `${asked.length} questions, of which the page refused ${asked.filter((each) => each === refused).length}`,
-      );
-      assert.deepEqual(wrong, []);
-      assert.ok(warned < seeds.length / 4, "the page warns of many workloads");
-      assert.ok(asked.filter((each) => each.startsWith("0 ")).length >= asked.length / 8, "few questions succeed");
-      assert.ok(asked.filter((each) => each === refused).length < asked.length / 10, "the page refuses many questions");
+      const refusals = asked.filter((each) => each === refused).length;
+      const successes = asked.filter((each) => each.startsWith("0 ")).length;
+      const counts = `${seeds.length} sequences: ${wrong.length} differ, and ${warned} end at a warning\n` +
+        `${asked.length} questions: ${successes} succeed, and the page refuses ${refusals}`;
+      console.log(counts);
+      assert.ok(wrong.length === 0, [...wrong, counts].join("\n"));
+      assert.ok(warned < seeds.length / 4, `the page warns of many workloads\n${counts}`);
+      assert.ok(successes >= asked.length / 8, `few questions succeed\n${counts}`);
+      assert.ok(refusals < asked.length / 10, `the page refuses many questions\n${counts}`);
       if (Deno.env.get("GOLDEN") === "rewrite") {
         const path = new URL("../demo_judge/workloads/testdata/answers.json", import.meta.url);
         await Deno.writeTextFile(path, `${JSON.stringify(recorded, null, 1)}\n`);

@@ -25,6 +25,11 @@ export const clientsCommand = [
 ].join(" && ");
 
 const labels = { app: "app" };
+/**
+ * A container without a readiness probe is ready until it exits. Without this delay, a race would decide whether the
+ * controllers see that moment and remove the old pod. The delay outlasts a generated liveness probe that fails.
+ */
+const minReadySeconds = 15;
 
 function object(kind: string, name: string, rest: object, apiVersion = "v1"): object {
   return { apiVersion, kind, metadata: { name, labels }, ...rest };
@@ -36,7 +41,7 @@ function workload(draw: Draw, kind: string, spec: PodSpec): object {
   }
   const template = { metadata: { labels }, spec: { ...spec, restartPolicy: kind === "Job" ? "Never" : "Always" } };
   if (kind === "Job") return object(kind, "app", { spec: { template, backoffLimit: 0 } }, "batch/v1");
-  return object(kind, "app", { spec: { template, selector: { matchLabels: labels } } }, "apps/v1");
+  return object(kind, "app", { spec: { template, minReadySeconds, selector: { matchLabels: labels } } }, "apps/v1");
 }
 
 function surroundings(draw: Draw, { port }: Application): object[] {
