@@ -91,7 +91,7 @@ function command(random: Prng, depth: number): string {
 /** Returns a script that copies, moves or rewrites a file, and then shows what has become of all files. */
 function fileScript(random: Prng): string {
   const change = pick(random, [
-    `${pick(random, ["rm -rf", "rm -r", "test -d"])} ${pick(random, ['""', '""', "d/.", "f/"])}`,
+    `${pick(random, ["rm -rf", "rm -r", "test -d", "test -f"])} ${pick(random, ['""', '""', "d/.", "f/"])}`,
     `${pick(random, ["mv f", "cp f", "mv d", "cp -r d/."])} ${pick(random, ["new/", "new/", "g/", "e/", "new/x"])}`,
     `${pick(random, ["echo echo 3 >", "echo echo 3 >>", "echo echo 3 | tee"])} ${pick(random, ["f", "link"])}`,
   ]);

@@ -1,4 +1,4 @@
-import { type Process, type Program, Shell, type Streams } from "../shell/mod.ts";
+import { interruptedCode, type Process, type Program, Shell, type Streams } from "../shell/mod.ts";
 import { type ConsoleCommand, consoleCommands } from "./commands.ts";
 import { Editor } from "./editor.ts";
 import { homeDirectory, HomeFiles } from "./home_files.ts";
@@ -126,7 +126,7 @@ async function printingErrors(streams: Streams, work: () => Promise<number>): Pr
   try {
     return await work();
   } catch (error) {
-    if (streams.signal.aborted) return 130;
+    if (streams.signal.aborted) return interruptedCode;
     if (!(error instanceof CommandError)) throw error;
     if (error.message !== "") streams.stderr(`${error.message}\n`);
     return error.code;

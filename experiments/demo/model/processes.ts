@@ -5,7 +5,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import { type ModelLaunch, podNames } from "../../../kubelet/portable.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { withoutSystemDirectory } from "../shell/paths.ts";
-import type { Host, Process, Streams as ShellStreams } from "../shell/types.ts";
+import { type Host, interruptedCode, type Process, type Streams as ShellStreams } from "../shell/types.ts";
 import type { ContainerFiles } from "./files.ts";
 import type { Image } from "./images.ts";
 import type { Network } from "./network.ts";
@@ -158,7 +158,7 @@ export class Processes implements System {
       if (program !== undefined) return await program(process);
       streams.notModelled(`the command ${name}`);
     } catch (error) {
-      if (streams.signal.aborted) return 130;
+      if (streams.signal.aborted) return interruptedCode;
       streams.notModelled(`the way in which ${name} meets "${errorMessage(error)}"`);
     }
     return 1;

@@ -92,13 +92,17 @@ export function shellFiles(
   /** The last path that was resolved, with the directories that its spelling needs, as `a/../b` and `a/` need `a`. */
   let spelling = { resolved: "", directories: [""] };
 
+  async function requireSpelledDirectories(path: string): Promise<void> {
+    for (const each of spelling.resolved === path ? spelling.directories : []) {
+      if (!(await files.stat(each)).isDirectory) throw new Error(`ENOTDIR: not a directory, open '${path}'`);
+    }
+  }
+
   function writer(method: "writeFile" | "appendFile"): FileSystem["writeFile"] {
     return async (path, content, options) => {
       const device = devices.get(path);
       if (device === undefined) {
-        for (const each of spelling.resolved === path ? spelling.directories : []) {
-          if (!(await files.stat(each)).isDirectory) throw new Error(`ENOTDIR: not a directory, open '${path}'`);
-        }
+        await requireSpelledDirectories(path);
         return await requireDirectoryOf(path).then(() => files[method](path, content, options));
       }
       if (content.length === 0) return;
@@ -128,7 +132,7 @@ export function shellFiles(
       });
     }
     opening = undefined;
-    return isBuiltIn(path) || await files.exists(path);
+    return isBuiltIn(path) || await requireSpelledDirectories(path).then(() => files.exists(path), () => false);
   }
 
   // The optional methods are left out. With some, just-bash would fill /bin, /dev and /proc with files of its own.

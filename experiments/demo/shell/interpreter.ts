@@ -7,9 +7,9 @@ import { decodeBytes, redirectionMark, shellFiles, withSystemErrorTexts } from "
 import { bytesPerCommand, maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
 import { notModelledCode, type Run } from "./programs.ts";
 import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
-import { builtIns, copiesInputToFile, unsupportedSyntax } from "./support.ts";
+import { builtIns, copiesInputToFile, enablesTrace, unsupportedSyntax } from "./support.ts";
 import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
-import type { Dialect, FileSystem, Process } from "./types.ts";
+import { type Dialect, type FileSystem, interruptedCode, type Process } from "./types.ts";
 import { runUtility, silent } from "./utilities.ts";
 
 /** An interactive shell keeps this from one line to the next. */
@@ -41,14 +41,16 @@ export interface InterpreterOptions {
   /** The arguments of a `set` that runs first. */
   readonly settings?: readonly string[];
   readonly execsLast?: boolean;
+  /** The running background jobs, which the lines of an interactive shell share. */
+  readonly jobs?: Set<Promise<unknown>>;
 }
 
 const saveCommand = "__save";
 const statusCommand = "__status";
-const interruptedCode = 130;
 /** A script that passes a limit of just-bash ends with this code. */
 const limitExceededCode = 126;
 const failedOpen = /^bash: (.*): cannot open redirect target$/gm;
+const defaultShellOptions = "braceexpand:hashall:interactive-comments";
 const aliasPrefix = "BASH_ALIAS_";
 
 /** A script may run for days, so its rate is limited instead of its totals. A finite time would set a real timer. */
@@ -67,6 +69,8 @@ export class Interpreter {
   finalState: ShellState | undefined;
   /** Whether the script ended by `exit` or `exec`. */
   hasExited = false;
+  /** Whether an option of `set` was on at the end. That is presumed of a script that ran `set` and ended early. */
+  mayLeaveOptions = false;
   readonly #options: InterpreterOptions;
   readonly #process: Process;
   readonly #stop = new AbortController();
@@ -74,8 +78,10 @@ export class Interpreter {
   readonly #functions: Map<string, FunctionDefinition>;
   readonly #rewriter = new Rewriter((name) => this.#isInterpreted(name));
   readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
-  readonly #jobs = new Set<Promise<unknown>>();
+  readonly #jobs: Set<Promise<unknown>>;
   #mayExit = false;
+  /** Whether the latest command was `exit`, or a program whose exit code happens to be that of a limit. */
+  #hasOwnCode = false;
   /** The reason for which the last redirection has failed. */
   #openError = "";
   /** For how long the commands in a pipe or a function have slept since a command outside them ran. */
@@ -85,6 +91,7 @@ export class Interpreter {
     const { process, state, utilities, programNames } = options;
     const { spawns, jobs } = this.#rewriter;
     this.#options = options;
+    this.#jobs = options.jobs ?? new Set();
     this.#process = { ...process, signal: AbortSignal.any([process.signal, this.#stop.signal]) };
     this.#functions = new Map(state.functions);
     const commands = this.#commands = new Map<
@@ -108,10 +115,11 @@ export class Interpreter {
       this.#startJob(must(jobs[Number(index)], "the rewriter has recorded the job"), context);
       return silent(0);
     });
-    commands.set(internalCommands.wait, () => Promise.all(this.#jobs).then(() => silent(0)));
+    commands.set(internalCommands.wait, (args) => this.#wait(args));
     commands.set(statusCommand, async ([code]) => silent(Number(code)));
     commands.set(saveCommand, async (_args, context) => {
       this.finalState = this.#stateOf(context);
+      this.mayLeaveOptions = context.env.get("SHELLOPTS") !== defaultShellOptions;
       return silent(Number(context.env.get("?") ?? 0));
     });
     this.#files = shellFiles(process.host.files, {
@@ -137,7 +145,7 @@ export class Interpreter {
         // The variables that `read` sets hold bytes.
         execute: (args, context) => execute(args.map((each) => each.replace(/[\x80-\xff]+/g, decodeBytes)), context),
       })),
-      coverage: { hit: (feature) => feature.startsWith("bash:cmd:") && this.#countCommands(1) },
+      coverage: { hit: (feature) => this.#noteFeature(feature) },
       executionLimits,
       // This option would replace the globals of the whole simulator while a script runs.
       defenseInDepth: false,
@@ -161,12 +169,22 @@ export class Interpreter {
     if (process.signal.aborted) return interruptedCode;
     if (this.#stop.signal.aborted) return notModelledCode;
     if (result.stdout !== "") process.stdout(result.stdout);
-    if (result.exitCode === limitExceededCode && this.finalState === undefined) {
+    if (result.exitCode === limitExceededCode && !this.#hasOwnCode && this.finalState === undefined) {
       process.notModelled("a script of this size");
     }
     if (result.stderr !== "") this.#printError(result.stderr);
     this.hasExited = this.#mayExit && this.finalState === undefined;
     return result.exitCode;
+  }
+
+  #noteFeature(feature: string): void {
+    if (feature.startsWith("bash:cmd:")) {
+      this.#hasOwnCode = false;
+      this.#countCommands(1);
+    } else if (feature === "bash:builtin:exit") this.#hasOwnCode = true;
+    else if (feature === "bash:builtin:set") this.mayLeaveOptions = true;
+    // The library's own wait returns at once.
+    else if (feature === "bash:builtin:wait") this.#giveUp("wait inside eval or source");
   }
 
   #printError(text: string): void {
@@ -208,6 +226,7 @@ export class Interpreter {
     }
     const unsupported = unsupportedSyntax(script, dialect);
     if (unsupported !== undefined) this.#giveUp(unsupported);
+    if (enablesTrace(script)) this.#process.notModelled("the exact trace of set -x", { keepsOutcome: true });
     if (!execsLast && this.#process.stdin === "" && copiesInputToFile(script)) {
       this.#giveUp("the keyboard as the input of cat (use cat > FILE <<EOF, or vi FILE outside a pod)");
     }
@@ -247,7 +266,9 @@ export class Interpreter {
     const exported = { ...exportedEnv };
     // Only just-bash exports this before the first `cd`.
     if (exported["OLDPWD"] === exported["PWD"]) delete exported["OLDPWD"];
-    return { variables: Object.fromEntries(env), exported, cwd, functions: new Map(this.#functions) };
+    // The next script starts with the default options.
+    const { SHELLOPTS: _options, ...variables } = Object.fromEntries(env);
+    return { variables, exported, cwd, functions: new Map(this.#functions) };
   }
 
   #startJob(job: BackgroundJob, context: CommandContext): void {
@@ -265,6 +286,17 @@ export class Interpreter {
         this.#jobs.delete(running);
       });
     this.#jobs.add(running);
+  }
+
+  async #wait(args: readonly string[]): Promise<ExecResult> {
+    const { signal } = this.#process;
+    if (args.length > 0) this.#giveUp("wait with an option or an operand");
+    if (signal.aborted) return silent(interruptedCode);
+    // The jobs of earlier lines do not end with this line's signal.
+    const { promise: aborted, resolve } = Promise.withResolvers<Event>();
+    signal.addEventListener("abort", resolve);
+    await Promise.race([Promise.all(this.#jobs), aborted]).finally(() => signal.removeEventListener("abort", resolve));
+    return silent(0);
   }
 
   async #spawn([name, ...args]: readonly string[], context: CommandContext, spawn?: Spawn): Promise<ExecResult> {
@@ -307,6 +339,7 @@ export class Interpreter {
         stderr: (text) => write(2, text),
       });
       await written;
+      this.#hasOwnCode = exitCode === limitExceededCode;
       // Few programs read their input, and a loop over `read` must keep the rest of it.
       return { stdout: held[1], stderr: held[2], exitCode, stdoutKind: "text", internalStdinConsumed: 0 };
     } finally {

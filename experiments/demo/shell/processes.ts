@@ -7,7 +7,7 @@ import { withoutSystemDirectory } from "./paths.ts";
 import { ownUtility, ownUtilityNames, refuse } from "./programs.ts";
 import { builtIns, otherBuiltIns, utilities, workstationUtilities } from "./support.ts";
 import { commandOf, statementOf, wordOf } from "./syntax.ts";
-import type { Dialect, Host, Process, Streams } from "./types.ts";
+import { type Dialect, type Host, interruptedCode, type Process, type Streams } from "./types.ts";
 
 interface Ancestry {
   readonly usage: Usage;
@@ -16,7 +16,7 @@ interface Ancestry {
   readonly shellName: string;
 }
 
-const exitCodes = { usage: 2, notExecutable: 126, notFound: 127, interrupted: 130 } as const;
+const exitCodes = { usage: 2, notExecutable: 126, notFound: 127 } as const;
 
 function newAncestry(): Ancestry {
   return { usage: { second: 0, commandsInSecond: 0, backgroundJobs: 0 }, depth: 0, shellName: "sh" };
@@ -41,7 +41,7 @@ export async function hasProgram(host: Host, path: string, cwd: string): Promise
   return path.includes("/") && await host.files.exists(host.files.resolvePath(cwd, path));
 }
 
-/** Runs a process, and resolves to its exit code, which is 130 if its signal has ended it. */
+/** Runs a process, and resolves to its exit code, which is `interruptedCode` if its signal has ended it. */
 export function runProcess(process: Process): Promise<number> {
   return run(process, newAncestry());
 }
@@ -52,7 +52,7 @@ async function run(process: Process, ancestry: Ancestry): Promise<number> {
     process.signal.throwIfAborted();
     return await start(process, { ...ancestry, depth: ancestry.depth + 1 });
   } catch (error) {
-    if (process.signal.aborted) return exitCodes.interrupted;
+    if (process.signal.aborted) return interruptedCode;
     throw error;
   }
 }
@@ -153,6 +153,7 @@ export class Shell {
   hasExited = false;
   readonly #host: Host;
   readonly #dialect: Dialect;
+  readonly #jobs = new Set<Promise<unknown>>();
   #state: ShellState;
 
   constructor(host: Host, { dialect, env, cwd }: Pick<Process, "env" | "cwd"> & { readonly dialect: Dialect }) {
@@ -178,8 +179,11 @@ export class Shell {
       cwd: state.cwd,
       isInit: false,
     };
-    const interpreter = interpreterOf(process, { ...newAncestry(), depth: 1 }, { dialect, state });
+    const interpreter = interpreterOf(process, { ...newAncestry(), depth: 1 }, { dialect, state, jobs: this.#jobs });
     const code = await interpreter.run(line);
+    if (interpreter.mayLeaveOptions && !interpreter.hasExited) {
+      streams.notModelled("the effect of set's options on commands that are entered later", { keepsOutcome: true });
+    }
     const after = interpreter.finalState ?? state;
     const current = this.#state;
     this.hasExited = interpreter.hasExited;

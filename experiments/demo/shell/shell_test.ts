@@ -137,3 +137,36 @@ Deno.test("no spelling of another path overwrites a file", async () => {
     assert.match(stdout, /kept\n$/, line);
   }
 });
+
+Deno.test("a script's own exit code 126 is not taken for a limit", async () => {
+  for (const script of ["exit 126", "f() { echo a >&2; exit 126; }; f", "touch f; exec ./f", "set -e; touch f; ./f"]) {
+    const { code, notModelled } = await typeLines([`sh -c '${script}'`], { dialect: "ash" });
+    assert.deepEqual([code, notModelled], [126, []], script);
+  }
+});
+
+Deno.test("wait waits for the jobs of earlier lines, and refuses to choose among jobs", async () => {
+  assert.equal((await typeLines(["{ sleep 5; echo a; } &", "wait; echo b"])).stdout, "a\nb\n");
+  for (const line of ["wait %1", "wait -n", "wait 99", "eval wait"]) {
+    const { stdout, notModelled } = await typeLines([`sleep 1 & ${line}; echo after`]);
+    assert.deepEqual([stdout, notModelled.length], ["", 1], line);
+  }
+});
+
+Deno.test("a typed option of the shell says once that it does not last", async () => {
+  for (const line of ["set -e", "set -o pipefail", "eval set -f", "set -u; echo $none"]) {
+    assert.equal((await typeLines([line, "true", "set -- a"])).notModelled.length, 1, line);
+  }
+  for (const line of ["set -e; set +e", "(set -e; true)", "sh -c 'set -e'", "set -- a"]) {
+    assert.deepEqual((await typeLines([line])).notModelled, [], line);
+  }
+});
+
+Deno.test("a script says that its trace is not the real one", async () => {
+  assert.match((await typeLines(["sh -c 'set -ex; sleep 1'"])).notModelled.join(), /set -x/);
+});
+
+Deno.test("a test finds no file by a path that needs a missing directory", async () => {
+  const line = 'for p in f f/ f/. f/../f none/../f d/../f d/ d/.; do [ -f $p -o -e $p ] && echo "$p"; done';
+  assert.equal((await typeLines(["mkdir d; touch f", line])).stdout, "f\nd/../f\nd/\nd/.\n");
+});

@@ -62,6 +62,16 @@ export function copiesInputToFile({ statements }: Script): boolean {
   );
 }
 
+/** Whether a script turns on the trace, which shows its commands as the rewriter has left them. */
+export function enablesTrace(script: Script): boolean {
+  return nodesOf(script).some((node) => setsOption(node, /^(-\w*x|xtrace)/));
+}
+
+function setsOption(node: SyntaxNode, option: RegExp): boolean {
+  return node.type === "SimpleCommand" && literalOf(node.name) === "set" &&
+    node.args.some((each) => option.test(literalOf(each) ?? ""));
+}
+
 function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
   switch (node.type) {
     case "Pipeline":
@@ -83,7 +93,7 @@ function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
         return "a variable that is set before a command and used in its arguments";
       }
       if (dialect === "dash" && ["source", "let"].includes(name)) return `${name} in Debian's sh`;
-      if (name === "set" && node.args.some((each) => /^-\w*C|noclobber/.test(literalOf(each) ?? ""))) return "set -C";
+      if (setsOption(node, /^-\w*C|noclobber/)) return "set -C";
       const hasDoubleEquals = ["[", "test"].includes(name) && node.args.some((each) => literalOf(each) === "==");
       if (dialect === "dash" && hasDoubleEquals) return "== in a test of Debian's sh";
       return name === "exec" && node.args.length === 0 ? "exec without a command" : undefined;

@@ -46,5 +46,8 @@ export interface Process extends Streams {
   readonly isInit: boolean;
 }
 
+/** The exit code of a process that its signal has ended. */
+export const interruptedCode = 130;
+
 /** Runs a process, and resolves to its exit code. */
 export type Program = (process: Process) => Promise<number>;
