@@ -12,6 +12,7 @@ import { poll } from "../../platform/async/mod.ts";
 import { ClusterView } from "../engine/driver/cluster_view.ts";
 import { Timeline } from "../engine/driver/timeline.ts";
 import type { TimelineEvent } from "../engine/recording/rows.ts";
+import type { ObjectName } from "../engine/file/types.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { Narrator } from "./narrator.ts";
 import { nodesAndPodsOf, workloadViews } from "./stage_view.ts";
@@ -95,6 +96,13 @@ export class Story implements AsyncDisposable {
     // A supervisor that does not answer leaves the last faults in place until it does.
     poll(platform, always, () => this.#readControlPlane().catch(() => undefined)).catch(() => {});
     poll(platform, always, () => this.#tick()).catch(() => {});
+  }
+
+  isAutoscaled({ resource, namespace, name }: ObjectName): boolean {
+    return this.#autoscalers.list().some(({ metadata, spec }) =>
+      metadata?.namespace === namespace && spec?.scaleTargetRef.name === name &&
+      `${spec.scaleTargetRef.kind.toLowerCase()}s` === resource
+    );
   }
 
   #onPodAdded(pod: Readonly<Pod>): void {

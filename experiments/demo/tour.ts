@@ -223,16 +223,21 @@ export class Tour implements AsyncDisposable {
     }
   }
 
-  /** Waits until a workload has as many ready pods as it asked for at first. One that is yet to be created has no timeout. */
+  /**
+   * Waits until a workload has as many ready pods as it asked for at first, or as its autoscaler asks for now. One that
+   * is yet to be created has no timeout.
+   */
   async #awaitReader({ object, replicas, timeoutMs }: Step & { kind: "wait" }, signal: AbortSignal): Promise<void> {
-    const { subject: { platform }, story: { view }, checkOf } = this.#deps;
+    const { subject: { platform }, story, checkOf } = this.#deps;
+    const { view } = story;
     const at = this.#at;
     // The view must first see what the step has just applied.
     await platform.timers.sleep(250, signal);
-    const check = { ready: object, replicas: replicas ?? view.replicasOf(object) };
+    const wanted = replicas ?? view.replicasOf(object);
     const isAbsent = view.get(object) === undefined;
-    if (!isAbsent && check.replicas === 0) return;
-    const findMissing = checkOf?.(check);
+    if (!isAbsent && wanted === 0) return;
+    const mayShrink = replicas === undefined && story.isAutoscaled(object);
+    const findMissing = checkOf?.({ ready: object, replicas: mayShrink ? 1 : wanted });
     let missedAtMs = platform.clock.monotonic();
     const isDone = await poll(platform, {
       timeoutMs: isAbsent ? Infinity : timeoutMs + taskHoldMs,

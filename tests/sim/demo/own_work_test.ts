@@ -112,3 +112,13 @@ Deno.test("vi and kubectl edit wait for the page's editor, and the rest of their
   await replay.advance(session.atMs);
   assert.deepEqual(replay.terminal, session.terminal);
 });
+
+Deno.test("a plain wait follows an autoscaler that scales its workload down", async () => {
+  const tour = programFile("tests/sim/demo/testdata/wait_for_autoscaled.yaml");
+  const reader = await Reader.open(await readSitePlan({ file: undefined, tour, workers: 3 }, () => {}), { step: 0 });
+  await reader.wait(5);
+  assert.match(reader.missing, /0 of the 4 ready pods/);
+  await reader.type(`kubectl patch hpa shop -p '{"spec":{"maxReplicas":2}}'`);
+  await reader.wait(60);
+  assert.deepEqual([reader.missing, reader.story.tour?.state], ["", "done"]);
+});
