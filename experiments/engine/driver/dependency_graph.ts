@@ -34,9 +34,7 @@ export class DependencyGraph {
 
   /** Returns the objects and the pods that they call, with all that those need. */
   nearestOf(uids: readonly string[]): Set<string> {
-    const reached = new Set(uids.flatMap((uid) => [uid, ...this.#callsOf(uid).map(([server]) => server)]));
-    for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
-    return reached;
+    return this.#withNeeds(uids.flatMap((uid) => [uid, ...this.#callsOf(uid).map(([server]) => server)]));
   }
 
   /** Returns the objects, all that they need or call in turn, and the replicas of those. */
@@ -58,6 +56,11 @@ export class DependencyGraph {
         usedPorts.getOrInsert(uid, ports);
       }
     }
+    return this.#withNeeds(reached);
+  }
+
+  #withNeeds(uids: Iterable<string>): Set<string> {
+    const reached = new Set(uids);
     for (const uid of reached) for (const needed of this.#needs.get(uid) ?? []) reached.add(needed);
     return reached;
   }

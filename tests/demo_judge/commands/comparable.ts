@@ -16,23 +16,24 @@ export function comparableResult(line: string, { code, stdout, stderr }: Result,
   const sorted = isSeparate
     ? stdout.replace(/^\{\n.*?^\}/gms, (json) => JSON.stringify(sortKeys(JSON.parse(json)), null, 4))
     : stdout;
-  const [out, error] = [sorted, withoutAdvice(stderr)].map((text) => {
-    const stable = (isSeparate ? withoutIdentity(text) : text)
-      .replace(/(?<=^| {2})(\d+[ms])+( \(x\d+ over \w+\))?( {2,}|$)/gm, "AGE  ")
-      .replace(/deleted from \S+ namespace/g, "deleted")
-      .replace(/ +$/gm, "")
-      // kubectl leaves the order of events within one second open.
-      .replace(/(^( {2}|AGE +)(Normal|Warning) .*\n)+/gm, (block) => `${sortedLines(block)}\n`);
-    if (line.startsWith("explain")) {
-      return stable.replace(/^(DESCRIPTION:| {4}[^\t\n]*|\(The descriptions .*|)\n/gm, "");
-    }
-    // These are in the random order of a Go map, and a drain's attempts vary in number.
-    if (/^(label|annotate) .*--list/.test(line)) return sortedLines(stable);
-    return line.startsWith("drain")
-      ? [...new Set(stable.split(/^Warning: |[,;] |[[\]\n]/m))].sort().join("\n")
-      : stable;
-  });
-  return `exit ${code}\n${out}\nstderr:\n${error?.trimEnd()}\n`;
+  const out = comparableText(line, sorted, isSeparate);
+  const error = comparableText(line, withoutAdvice(stderr), isSeparate);
+  return `exit ${code}\n${out}\nstderr:\n${error.trimEnd()}\n`;
+}
+
+function comparableText(line: string, text: string, isSeparate: boolean): string {
+  const stable = (isSeparate ? withoutIdentity(text) : text)
+    .replace(/(?<=^| {2})(\d+[ms])+( \(x\d+ over \w+\))?( {2,}|$)/gm, "AGE  ")
+    .replace(/deleted from \S+ namespace/g, "deleted")
+    .replace(/ +$/gm, "")
+    // kubectl leaves the order of events within one second open.
+    .replace(/(^( {2}|AGE +)(Normal|Warning) .*\n)+/gm, (block) => `${sortedLines(block)}\n`);
+  if (line.startsWith("explain")) {
+    return stable.replace(/^(DESCRIPTION:| {4}[^\t\n]*|\(The descriptions .*|)\n/gm, "");
+  }
+  // These are in the random order of a Go map, and a drain's attempts vary in number.
+  if (/^(label|annotate) .*--list/.test(line)) return sortedLines(stable);
+  return line.startsWith("drain") ? [...new Set(stable.split(/^Warning: |[,;] |[[\]\n]/m))].sort().join("\n") : stable;
 }
 
 function sortedLines(text: string): string {

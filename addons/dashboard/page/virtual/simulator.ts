@@ -186,7 +186,9 @@ export class Simulator {
   /** Saves the files that the shell has changed, and lets their drafts follow. */
   #followShell(files: ReadonlyMap<string, string>): void {
     for (const name of new Set([...this.files.keys(), ...files.keys()])) {
-      const [before, text, draft] = [this.files, files, this.drafts].map((each) => each.get(name));
+      const before = this.files.get(name);
+      const text = files.get(name);
+      const draft = this.drafts.get(name);
       if (text === before || text !== undefined && text === draft) continue;
       // The draft's key depends on the saved file, which is therefore written first and removed last.
       if (text !== undefined) this.work.saveShellFile(this.#stepName, name, text);

@@ -91,7 +91,8 @@ export const setResources: KubectlCommand = {
   async run(session) {
     const { given } = session;
     const read = await readTargets(session, given.operands);
-    const [limits, requests] = ["limits", "requests"].map((flag) => parseResources(given.text(flag)));
+    const limits = parseResources(given.text("limits"));
+    const requests = parseResources(given.text("requests"));
     if (!limits && !requests) {
       throw kubectlError("you must specify an update to requests or limits (in the form of --requests/--limits)");
     }
