@@ -103,6 +103,9 @@ await student.click("Contents");
 await student.click("Free practice");
 await student.sees("Deployment api");
 
+await type("for s in one two three four; do kubectl expose deployment web --name $s --port 8080; done");
+await student.sees(/^Not plotted: .*one/);
+
 // A link shows its own file, although the editor has another of that name.
 const actions = JSON.stringify([{ kind: "command", line: "echo linked $((6*7)) >mine.yaml", atMs: 1 }]);
 await page.goto(`${given("LINK")}#${new URLSearchParams({ lesson: "0", at: "500", actions })}`);

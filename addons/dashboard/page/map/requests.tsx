@@ -10,9 +10,11 @@ const maxPlots = 3;
 
 export function Plots({ traffic }: { traffic: readonly TrafficView[] }) {
   const shown = traffic.length > maxPlots ? [...traffic.slice(0, 1), ...traffic.slice(1 - maxPlots)] : traffic;
+  const omitted = traffic.filter((each) => !shown.includes(each)).map(({ name }) => name);
   return (
     <div class="traffic">
       {shown.map((each) => <Requests key={each.name} traffic={each} isBrief={traffic.length > 1} />)}
+      {omitted.length > 0 && <small>{t("Not plotted: {0}", omitted.join(", "))}</small>}
     </div>
   );
 }

@@ -236,6 +236,7 @@ export const chinese = {
   "What is happening": "正在发生什么",
   "Nothing yet": "暂无事件",
   "Requests to {0}": "发往 {0} 的请求",
+  "Not plotted: {0}": "未绘制图表：{0}",
   "{0} succeeded": "{0} 个成功",
   "{0} failed": "{0} 个失败",
   "now": "现在",
