@@ -141,8 +141,12 @@ export function shellFiles(
     appendFile: writer("appendFile"),
     exists,
     stat: async (path) => isBuiltIn(path) ? commandStat : await files.stat(path),
-    readFile: async (path, options) => devices.has(path) ? "" : await files.readFile(path, options),
-    readFileBuffer: async (path) => devices.has(path) ? new Uint8Array() : await files.readFileBuffer(path),
+    readFile: async (path, options) =>
+      devices.has(path) ? "" : await requireSpelledDirectories(path).then(() => files.readFile(path, options)),
+    readFileBuffer: async (path) =>
+      devices.has(path)
+        ? new Uint8Array()
+        : await requireSpelledDirectories(path).then(() => files.readFileBuffer(path)),
     cp: (from, to, options) => requireDirectoryOf(to).then(() => files.cp(from, to, options)),
     mv: (from, to) => requireDirectoryOf(to).then(() => files.mv(from, to)),
     chmod: files.chmod.bind(files),

@@ -170,3 +170,10 @@ Deno.test("a test finds no file by a path that needs a missing directory", async
   const line = 'for p in f f/ f/. f/../f none/../f d/../f d/ d/.; do [ -f $p -o -e $p ] && echo "$p"; done';
   assert.equal((await typeLines(["mkdir d; touch f", line])).stdout, "f\nd/../f\nd/\nd/.\n");
 });
+
+Deno.test("a file cannot be read as a directory", async () => {
+  for (const line of ["cat f/", "cat <f/", "head f/."]) {
+    const { code, stdout } = await typeLines(["echo a >f", line]);
+    assert.deepEqual([code, stdout], [1, ""], line);
+  }
+});
