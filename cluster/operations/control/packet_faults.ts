@@ -55,7 +55,7 @@ const simulatedPods = "100.64.0.0/10";
  * elsewhere on the host, for example by a VPN. The proxies break the connections that they relay, so the kernel drops
  * packets for a relayed address only when a cut names it on one of two sides.
  */
-function kernelPathOf({ cut, lossRate, ...ends }: PacketFault, relayedRanges: readonly string[]): PacketPath[] {
+export function kernelPathOf({ cut, lossRate, ...ends }: PacketFault, relayedRanges: readonly string[]): PacketPath[] {
   const keepsRelayed = (cut || lossRate >= 1) && ends.from !== null && ends.to !== null;
   const leftOut = [simulatedPods, ...keepsRelayed ? [] : relayedRanges].flatMap((cidr) => parseIpv4Range(cidr) ?? []);
   function isForKernel(cidr: string): boolean {

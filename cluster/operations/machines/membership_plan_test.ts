@@ -1,34 +1,10 @@
 import assert from "node:assert/strict";
-import {
-  type MachineRoster,
-  recoveredRoster,
-  type RosterMachine,
-  withMachine,
-  withRetiredMembers,
-} from "../../model/roster.ts";
+import { type MachineRoster, recoveredRoster, withMachine, withRetiredMembers } from "../../model/roster.ts";
 import type { ClusterSpec } from "../../model/spec.ts";
+import { machine, rosterOf } from "../../testing.ts";
 import { withRoster } from "./follower.ts";
 import { planMembership, removableMachines, removalBlocker } from "./membership_plan.ts";
 import { decryptKeys, encryptKeys } from "./shared_keys.ts";
-
-function machine(name: string, numbers: number[], fields: Partial<RosterMachine> = {}): RosterMachine {
-  const members = numbers.map((number, i) => ({ number, port: 2390 + 2 * i }));
-  return {
-    id: name,
-    name,
-    address: name,
-    apiPort: 6443,
-    controlPlanes: [],
-    members,
-    state: "ready",
-    version: "1",
-    ...fields,
-  };
-}
-
-function rosterOf(...machines: RosterMachine[]): MachineRoster {
-  return { format: 1, epoch: 1, serial: 1, nextMember: 9, machines };
-}
 
 function viewOf(voters: number[], learners: number[] = [], down: number[] = []) {
   const names = (numbers: number[]) => new Set(numbers.map((number) => `store-${number}`));

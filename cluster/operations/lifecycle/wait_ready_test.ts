@@ -1,0 +1,65 @@
+import assert from "node:assert/strict";
+import type { Node } from "../../../api/gen/types.ts";
+import { nodes, serviceAccounts } from "../../../api/resources.ts";
+import type { ComponentStatus } from "../../host/supervisor/mod.ts";
+import { processesOf } from "../../model/mod.ts";
+import { componentOf, FakeCluster, nodeOf, operationTest } from "../testing.ts";
+import { type BringUpOptions, isLastingProblem, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
+
+async function supervise(cluster: FakeCluster) {
+  const events: Parameters<BringUpOptions["onProgress"]>[0][] = [];
+  const options: BringUpOptions = { waitMs: 1_000, retain: false, onProgress: (event) => events.push(event) };
+  function setScheduler(fields: Partial<ComponentStatus>): void {
+    cluster.setComponents(
+      ...processesOf(cluster.spec).map(({ name, kind }) =>
+        componentOf(name, { kind, ...kind === "scheduler" && fields })
+      ),
+    );
+  }
+  setScheduler({});
+  await cluster.startSupervisor();
+  return {
+    events,
+    setScheduler,
+    args: [cluster.spec, 0, options, { ...cluster.platform, client: cluster.api.client }] as const,
+  };
+}
+
+operationTest(
+  "a start waits for this machine's own nodes and the default ServiceAccount",
+  { hollowNodes: 1 },
+  async (cluster) => {
+    const { args, events } = await supervise(cluster);
+    const addReady = (node: Node) =>
+      cluster.api.client.create(nodes, { ...node, status: { conditions: [{ type: "Ready", status: "True" }] } });
+    await addReady(nodeOf("hollow-1"));
+    await addReady(nodeOf("w", "w"));
+    await assert.rejects(waitReady(...args), {
+      message: "Only 1 of 2 nodes were Ready after 1 s",
+      hint: /logs kubelet-worker-1; more time: --wait 120s/,
+    });
+    await addReady(nodeOf("worker-1"));
+    await assert.rejects(waitReady(...args), /ServiceAccount default/);
+    await cluster.api.client.create(serviceAccounts, { metadata: { name: "default", namespace: "default" } });
+    await waitReadyOrAlarmed(...args);
+    assert.partialDeepStrictEqual(events.at(-1), { name: "nodes", detail: "2 of 2 Ready" });
+  },
+);
+
+operationTest(
+  "a component counts as crashing from its sixth restart, and only its log is shown",
+  {},
+  async (cluster) => {
+    const { args, events, setScheduler } = await supervise(cluster);
+    setScheduler({ ready: false, state: "waiting", restarts: 5 });
+    await assert.rejects(waitReady(...args), { code: 3, hint: /120s; --retain/ });
+    assert.deepEqual(events.filter(({ kind }) => kind !== "ready").slice(0, 2), [{
+      kind: "notReady",
+      name: "scheduler-0",
+      detail: "waiting",
+    }, { kind: "log", line: "--- scheduler-0 (waiting, 5 restarts)" }]);
+    assert.ok(!events.some(isLastingProblem));
+    setScheduler({ ready: false, restarts: 6 });
+    await assert.rejects(waitReady(...args), { code: 1, message: "scheduler-0 keeps crashing" });
+  },
+);
