@@ -35,7 +35,9 @@ export function rosterOf(...machines: RosterMachine[]): MachineRoster {
 
 /** Defines a test that Deno denies sockets, programs, signals, FFI, and writes outside the temporary directory. */
 export function confinedTest(name: string, body: () => Promise<void>): void {
-  const permissions = { read: true, env: true, sys: true, write: [tmpdir()], net: false, run: false, ffi: false };
+  // Under `deno task mutate`, a test records what it reaches in this journal.
+  const write = [tmpdir(), "/run/mutation/journal"];
+  const permissions = { read: true, env: true, sys: true, write, net: false, run: false, ffi: false };
   // The first answer is kept for the whole process, and a confined test may not read /proc.
   void hostSystem.hasProcfs;
   Deno.test(name, { permissions }, body);
