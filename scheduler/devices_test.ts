@@ -174,3 +174,48 @@ Deno.test("of generated pools, claims get each device once, and just from those 
     assert.deepEqual(allocated.sort(), usable.sort(), `seed ${seed}`);
   }
 });
+
+Deno.test("a claim's mode, tolerations, alternatives and constraints decide which devices it gets", async () => {
+  const onBus = (name: string, bus: number): Device => ({ name, attributes: { bus: { int: bus } } });
+  const tainted = (name: string, effect: string, ...keys: string[]): Device => ({
+    name,
+    taints: keys.map((key) => ({ key, effect })),
+  });
+  const pairWith = (constraint: object) => ({ ...asking({ count: 2 }), constraints: [constraint] });
+  const alternatives = [3, 2, 1].map((count) => ({ name: `n${count}`, deviceClassName: "gpu", count }));
+  const tolerations = ["x", "z"].map((key) => ({ key, operator: "Exists" }));
+  const many = (length: number) => Array.from({ length }, (_, i): Device => ({ name: `d${i}` }));
+  const all = asking({ allocationMode: "All" });
+  const cases: [Device[], DeviceClaim, string | undefined][] = [
+    [[onBus("a", 1), onBus("b", 2), onBus("c", 2)], pairWith({ matchAttribute: `${driver}/bus` }), "b,c"],
+    [
+      [onBus("a", 1), onBus("b", 1), { name: "c" }, onBus("d", 2)],
+      pairWith({ distinctAttribute: `${driver}/bus` }),
+      "a,d",
+    ],
+    [[onBus("a", 1), onBus("b", 2)], pairWith({ matchAttribute: `${driver}/bus`, requests: ["r"] }), undefined],
+    [many(2), { requests: [{ name: "r", firstAvailable: alternatives }] }, "d0,d1"],
+    [[tainted("a", "NoExecute", "x", "y"), tainted("b", "NoSchedule", "x")], asking({ tolerations }), "b"],
+    [[tainted("a", "NoSchedule", "x"), tainted("b", "None", "x")], asking(), "b"],
+    [[{ name: "a" }, tainted("b", "NoSchedule", "x")], all, undefined],
+    [[], all, undefined],
+    [many(32), all, many(32).map(({ name }) => name).join()],
+    [many(33), all, undefined],
+  ];
+  for (const [devices, claim, expected] of cases) {
+    await using it = await withDevices({ n1: devices });
+    await it.ask("a", claim);
+    await it.settle();
+    assert.equal(await it.devicesOf("a"), expected, JSON.stringify([devices, claim]));
+  }
+});
+
+Deno.test("administrative access gets devices that are in use, but each only once in a claim", async () => {
+  await using it = await withDevices({ n1: [{ name: "d1" }, { name: "d2" }] });
+  await it.ask("user", asking({ count: 2 }));
+  await it.settle();
+  const exactly = { deviceClassName: "gpu", adminAccess: true };
+  await it.ask("admin", { requests: [{ name: "one", exactly }, { name: "two", exactly }] });
+  await it.settle();
+  assert.deepEqual([await it.devicesOf("user"), await it.devicesOf("admin")], ["d1,d2", "d1,d2"]);
+});

@@ -11,9 +11,14 @@ async function extended(settings: Partial<ProfileSettings>, deps: Partial<Schedu
   for (const name of ["n1", "n2", "n3"]) await it.addNode(name);
   const timings: SchedulingTiming[] = [];
   const profiles = [{ schedulerName: "default-scheduler", ...settings }];
-  const scheduler = it.start("a", { profiles, onScheduled: (each) => timings.push(each) }, deps);
+  const pauses: [cause: string, ms: number][] = [];
+  const scheduler = it.start("a", { profiles, onScheduled: (each) => timings.push(each) }, {
+    ...deps,
+    reportPause: (cause, ms) => void pauses.push([cause, ms]),
+  });
   return {
     ...it,
+    pauses,
     timings,
     async schedule(...pod: Parameters<typeof it.addPod>) {
       await it.addPod(...pod);
@@ -146,6 +151,7 @@ Deno.test("a pod's timing has the time of its extenders, and has none if no exte
     undefined,
     0,
   ]]);
+  assert.deepEqual(it.pauses.filter(([, ms]) => ms > 0), [["extender", 20], ["extender", 2]]);
 });
 
 Deno.test("an extender that fails holds its pods back, unless it is ignorable", async () => {

@@ -31,3 +31,26 @@ Deno.test("a new term drops a nomination of an earlier one that the pod's status
   assert.equal(view.snapshot.nominations.of(uid), undefined);
   assert.notEqual(queue.get(uid), undefined);
 });
+
+Deno.test("a nomination displaces those of lower priority on its node, and no others", () => {
+  const { view } = setUp();
+  const nominations = [["lower", 1, "n"], ["elsewhere", 1, "m"], ["equal", 2, "n"], ["last", 2, "n"]] as const;
+  for (const [uid, priority, node] of nominations) {
+    view.nominate({ pod: podInfo(pod(uid, { uid, spec: { priority } })), node, victims: [] }, 0);
+  }
+  assert.deepEqual(nominations.map(([uid]) => view.snapshot.nominations.of(uid)?.node), [undefined, "m", "n", "n"]);
+});
+
+Deno.test("a pod's nominatedNodeName is followed, unless this scheduler has chosen victims for it", () => {
+  const { view, waiting, uid } = setUp();
+  const nominatedTo = (nominatedNodeName: string): Pod => ({ ...waiting, status: { nominatedNodeName } });
+  const nominatedNode = () => view.snapshot.nominations.of(uid)?.node;
+  view.setPod(undefined, nominatedTo("n"), 0);
+  view.forgetEarlierTerms([nominatedTo("n")], 0);
+  assert.equal(nominatedNode(), "n");
+  view.setPod(nominatedTo("n"), waiting, 0);
+  assert.equal(nominatedNode(), undefined);
+  view.nominate({ pod: podInfo(waiting), node: "n", victims: ["victim"] }, 0);
+  view.setPod(waiting, nominatedTo("m"), 0);
+  assert.equal(nominatedNode(), "n");
+});
