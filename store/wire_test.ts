@@ -159,3 +159,10 @@ Deno.test("MessageReader.push() reassembles a message of several frames", () => 
   assert.deepEqual(whole[2], message);
   assert.deepEqual(reader.push(pack([1])), pack([1]));
 });
+
+Deno.test("MessageReader.push() accepts fragments up to the size limit of a message, and no byte more", () => {
+  const reader = new MessageReader();
+  const fragment = new Uint8Array(2 + storeLimits.fragmentBytesMax).fill(0xc1, 0, 1);
+  for (let i = 0; i < storeLimits.messageBytesMax / storeLimits.fragmentBytesMax; i++) reader.push(fragment);
+  assert.throws(() => reader.push(fragment.subarray(0, 3)), /A message is over/);
+});

@@ -92,7 +92,7 @@ export async function leaveQueue(store: Store, key: Uint8Array, revision: number
  * @throws StoreError, or the signal's reason
  */
 export async function watchUntil(
-  { store, timers }: GatewayContext,
+  { store, timers }: Pick<GatewayContext, "store" | "timers">,
   request: WatchRequest & { readonly startRevision: number },
   signal: AbortSignal,
   isDone: (event: StoreEvent) => boolean,
