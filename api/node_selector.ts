@@ -109,3 +109,13 @@ export function preferredWeight(affinity: CompiledAffinity, node: Readonly<Node>
   for (const { weight, term } of affinity.preferred) if (matchesTerm(term, node)) sum += weight;
   return sum;
 }
+
+/** Returns the labels of its platform that every kubelet sets. Older manifests select by the beta ones. */
+export function platformLabels(operatingSystem = "linux", architecture = "amd64"): Record<string, string> {
+  return {
+    "beta.kubernetes.io/arch": architecture,
+    "beta.kubernetes.io/os": operatingSystem,
+    "kubernetes.io/arch": architecture,
+    "kubernetes.io/os": operatingSystem,
+  };
+}

@@ -1,6 +1,7 @@
 import { addressesPerFamily } from "../../api/simulated.ts";
 import { transitionTime } from "../../api/conditions.ts";
 import type { ContainerImage, Node, NodeCondition, NodeStatus, NodeSystemInfo, Taint } from "../../api/gen/types.ts";
+import { platformLabels } from "../../api/node_selector.ts";
 import { formatTime } from "../../api/time.ts";
 import { bootIdOf } from "./boot_id.ts";
 import type { Pressure } from "./eviction/thresholds.ts";
@@ -46,14 +47,7 @@ export function nodeObject(node: NodeDescription, now: number): Node {
 
 export function nodeLabels(node: NodeDescription): Record<string, string> {
   const { architecture, operatingSystem } = node.info;
-  return {
-    "beta.kubernetes.io/arch": architecture,
-    "beta.kubernetes.io/os": operatingSystem,
-    "kubernetes.io/arch": architecture,
-    "kubernetes.io/hostname": node.name,
-    "kubernetes.io/os": operatingSystem,
-    ...node.labels,
-  };
+  return { ...platformLabels(operatingSystem, architecture), "kubernetes.io/hostname": node.name, ...node.labels };
 }
 
 /** The parts of a node's status that change while it runs. */

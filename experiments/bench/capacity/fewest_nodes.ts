@@ -128,7 +128,7 @@ function largestFirst(pods: readonly ClusterPod[], groups: readonly NodeGroup[])
   const keyed = pods.map((each) => {
     const { nodeSelector = {}, affinity } = each.pod.spec ?? {};
     const isConstrained = claimKeysOf(each.pod).length > 0 ||
-      Object.keys(nodeSelector).some((key) => key !== "kubernetes.io/os") ||
+      Object.keys(nodeSelector).some((key) => !key.endsWith("kubernetes.io/os")) ||
       affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution !== undefined;
     return { each, rank: Number(isConstrained), size: sizeOf(requestsOf(each.pod)) };
   });

@@ -87,9 +87,7 @@ async function nodesFromFlags(
   if (nodesFile === undefined) {
     // The search adds the nodes that it needs.
     const count = nodes ?? (fewestNodes && nodeShape !== undefined ? zones ?? 1 : 0);
-    const labels = { "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" };
-    return generatedNodes(count, nodeShape, zones)
-      .map((node) => ({ ...node, metadata: { ...node.metadata, labels: { ...labels, ...node.metadata?.labels } } }));
+    return generatedNodes(count, nodeShape, zones);
   }
   const read = await readInputFile(nodesFile);
   if (read.format === "table") return readNodeTable(read.text, { file: read.file }).nodes;

@@ -1,6 +1,7 @@
 /** Builds the Pods and Nodes of generated workloads and traces from their resources. */
 import type { Node, Pod, PodSpec, Toleration } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
+import { platformLabels } from "../../../api/node_selector.ts";
 import { controllerOf, staysWithNode } from "../../../api/pods.ts";
 import { type PodRequest, requestOf } from "../../../scheduler/core/requests.ts";
 import { defaultNode } from "./workload.ts";
@@ -67,7 +68,7 @@ export function nodeWith(name: string, amounts: Amounts, labels: Labels = {}): N
   const capacity = { pods: "110", ...quantitiesOf(amounts) };
   return {
     ...defaultNode,
-    metadata: { name, labels: { [hostLabel]: name, ...labels } },
+    metadata: { name, labels: { ...platformLabels(), [hostLabel]: name, ...labels } },
     status: { ...defaultNode.status, capacity, allocatable: capacity },
   };
 }

@@ -1,4 +1,5 @@
 import type { Node } from "../../../api/gen/types.ts";
+import { platformLabels } from "../../../api/node_selector.ts";
 import { optionsOfWorker, overriddenCapacity, zoneLabelsAt } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/portable.ts";
@@ -19,7 +20,7 @@ export function nodesOf(request: UpRequest): Node[] {
         pods: "110",
         ...overriddenCapacity(options),
       });
-      const builtIn = { "kubernetes.io/hostname": name, "kubernetes.io/os": "linux", "kubernetes.io/arch": "amd64" };
+      const builtIn = { "kubernetes.io/hostname": name, ...platformLabels() };
       return {
         apiVersion: "v1",
         kind: "Node",

@@ -130,7 +130,7 @@ function replaceNames(
   { known = new Map(), onlyKnown = false }: { readonly known?: Replacements; readonly onlyKnown?: boolean } = {},
 ): Assumption[] {
   const assumptions: Assumption[] = [];
-  for (const key of [hostLabel, zoneLabel, "kubernetes.io/arch"]) {
+  for (const key of [hostLabel, zoneLabel, "kubernetes.io/arch", "beta.kubernetes.io/arch"]) {
     const own = [...new Set(workers.flatMap(({ metadata }) => metadata?.labels?.[key] ?? []))];
     const replacements = known.getOrInsert(key, new Map());
     for (const selection of own.length === 0 ? [] : selections) {
