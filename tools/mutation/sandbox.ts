@@ -41,7 +41,9 @@ export async function createSandbox(root: string, scratch: string, signal: Abort
     ...["--unshare-all", "--unshare-user", "--uid", nobody, "--gid", nobody, "--cap-drop", "ALL"],
     ...["--die-with-parent", "--new-session", "--ro-bind", "/", "/", "--dev", "/dev", "--proc", "/proc"],
     ...["--ro-bind", "/proc/sys", "/proc/sys", "--tmpfs", "/run", "--tmpfs", "/tmp", "--dir", "/run/home"],
-    // These three may be in /tmp.
+    // A read-only mount does not stop connections to the Unix sockets of services.
+    ...["--tmpfs", "/var/lib", "--tmpfs", "/var/tmp"],
+    // These three may be in a directory that is now hidden.
     ...[repositoryRoot(), root, Deno.execPath()].flatMap((path) => ["--ro-bind", path, path]),
     ...["--tmpfs", `${root}/.cache`, "--bind", cache, denoDir, "--chdir", root],
     ...["npm", "dl"].flatMap((name) => ["--ro-bind-try", `${denoDir}/${name}`, `${denoDir}/${name}`]),
@@ -56,6 +58,7 @@ export async function createSandbox(root: string, scratch: string, signal: Abort
     for (const [name, text] of Object.entries({ "entry.js": entry, journal: "", output: "" })) {
       await Deno.writeTextFile(`${writable}/${name}`, text);
     }
+    const timeout = new AbortController();
     const child = new Deno.Command("bwrap", {
       args: [
         ...[...isolation, "--bind", writable, runDirectory],
@@ -64,6 +67,8 @@ export async function createSandbox(root: string, scratch: string, signal: Abort
       ],
       env,
       clearEnv: true,
+      // The end of bwrap kills all processes of its namespace.
+      signal: timeout.signal,
       stdin: "null",
       stderr: "piped",
     }).spawn();
@@ -73,7 +78,7 @@ export async function createSandbox(root: string, scratch: string, signal: Abort
       const text = Deno.readTextFileSync(`${writable}/output`);
       if (text !== output) changedAt = performance.now();
       output = text;
-      if (signal.aborted || performance.now() - changedAt > silenceMsMax(output)) child.kill("SIGKILL");
+      if (signal.aborted || performance.now() - changedAt > silenceMsMax(output)) timeout.abort();
     }, pollMs);
     const { success } = await child.status;
     clearInterval(timer);

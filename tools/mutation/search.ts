@@ -2,9 +2,10 @@
  * Looks for a test that catches each mutant. Most are caught by a few cheap tests near them. The rest are planted
  * together and bisected at each failure, so that they cost about one run of all tests instead of one run each.
  */
+import { must } from "../../base/assert.ts";
 import { mapLimit } from "../../platform/async/semaphore.ts";
 import type { Test } from "./baseline.ts";
-import { type Mutant, sourcesWith } from "./mutants.ts";
+import { type Mutant, type Sources, sourcesWith } from "./mutants.ts";
 import type { Sandbox } from "./sandbox.ts";
 import { runTestProcess } from "./test_process.ts";
 
@@ -40,7 +41,7 @@ export interface SearchOptions {
   readonly log: (line: string) => void;
 }
 
-/** A test catches a mutant if it fails or hangs twice with it, at least once with it alone, and passes without it. */
+/** A test catches a mutant if it fails or hangs with it alone, passes without it, and then fails with it again. */
 export async function findCatchingTests(
   sandbox: Sandbox,
   { tests, drawn, processes, log }: SearchOptions,
@@ -48,43 +49,53 @@ export async function findCatchingTests(
   const caught = new Map<Mutant, Test>();
 
   /** @param chosen in the order in which they run */
-  async function firstFailure(chosen: readonly Test[], mutants: readonly Mutant[]): Promise<Test | undefined> {
+  async function firstFailure(chosen: readonly Test[], sources: Sources): Promise<Test | undefined> {
     if (chosen.length === 0) return undefined;
     const nextAfter = (passed: ReadonlySet<string>) => chosen.find(({ key }) => !passed.has(key));
     const { passed } = await runTestProcess(sandbox, {
       files: [...new Set(chosen.map(({ file }) => file))],
       keys: chosen.map(({ key }) => key),
       drawnIds: [],
-      sources: sourcesWith(mutants),
+      sources,
       timeoutMs: (passed) => loadingMsMax + slowdownMax * (nextAfter(passed)?.tookMs ?? 0),
     });
     return nextAfter(passed);
   }
 
-  /** @param isKnownToFail saves the run with all suspects, unless there is only one. @returns whether the test fails */
-  async function bisect(test: Test, suspects: readonly Mutant[], isKnownToFail: boolean): Promise<boolean> {
-    const [first] = suspects;
-    if (first === undefined) return false;
-    if ((!isKnownToFail || suspects.length === 1) && await firstFailure([test], suspects) === undefined) return false;
-    if (suspects.length === 1) {
-      caught.set(first, test);
-      log(`${first.position} is caught by ${test.file}`);
-    } else {
-      const half = Math.floor(suspects.length / 2);
-      const firstHalfFails = await bisect(test, suspects.slice(0, half), false);
-      await bisect(test, suspects.slice(half), !firstHalfFails);
+  async function fails(test: Test, sources: Sources): Promise<boolean> {
+    return await firstFailure([test], sources) !== undefined;
+  }
+
+  /** Checks that a failure with the mutant alone was its doing. */
+  async function confirm(test: Test, mutant: Mutant): Promise<void> {
+    // The control mounts the text that the mutant was made from, in case the working tree has changed since.
+    const unchanged = new Map([[mutant.file, mutant.source]]);
+    if (await fails(test, unchanged) || !await fails(test, sourcesWith([mutant]))) {
+      return log(`${mutant.position}: the failure of ${test.file} does not depend on it`);
     }
-    return true;
+    caught.set(mutant, test);
+    log(`${mutant.position} is caught by ${test.file}`);
+  }
+
+  /** @param suspects the mutants with which the test has just failed */
+  async function bisect(test: Test, suspects: readonly Mutant[]): Promise<void> {
+    if (suspects.length === 1) return await confirm(test, must(suspects[0], "there is one suspect"));
+    const middle = Math.floor(suspects.length / 2);
+    for (const half of [suspects.slice(0, middle), suspects.slice(middle)]) {
+      if (half.length > 0 && await fails(test, sourcesWith(half))) await bisect(test, half);
+    }
   }
 
   async function search(chosen: readonly Test[], mutants: readonly Mutant[]): Promise<void> {
     const suspectsOf = ({ reaches }: Test) => mutants.filter((mutant) => !caught.has(mutant) && reaches.has(mutant.id));
     for (let pending = chosen;;) {
       pending = pending.filter((test) => suspectsOf(test).length > 0);
-      const failed = await firstFailure(pending, [...new Set(pending.flatMap(suspectsOf))]);
+      const planted = [...new Set(pending.flatMap(suspectsOf))];
+      const failed = await firstFailure(pending, sourcesWith(planted));
       if (failed === undefined) return;
-      if (await firstFailure([failed], []) === undefined) await bisect(failed, suspectsOf(failed), true);
-      else log(`${failed.file}: "${failed.name}" fails by itself without a mutant, so it is left out`);
+      const suspects = suspectsOf(failed);
+      if (planted.length === 1 || await fails(failed, sourcesWith(suspects))) await bisect(failed, suspects);
+      else log(`${failed.file}: "${failed.name}" has failed, but not again by itself`);
       pending = pending.slice(pending.indexOf(failed) + 1);
     }
   }
