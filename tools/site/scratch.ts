@@ -1,4 +1,5 @@
 /** Runs this checkout's CLI apart from the user's clusters and kubeconfig. */
+import { commandEnvVar } from "../../cluster/system/own_name.ts";
 import { repositoryRoot } from "../files.ts";
 
 export async function scratchDirectory(
@@ -9,7 +10,13 @@ export async function scratchDirectory(
 }
 
 export function environmentIn(scratch: string): Record<string, string> {
-  return { SAUROPOD_HOME: `${scratch}/home`, KUBECONFIG: `${scratch}/kubeconfig`, NO_COLOR: "1" };
+  return {
+    SAUROPOD_HOME: `${scratch}/home`,
+    KUBECONFIG: `${scratch}/kubeconfig`,
+    NO_COLOR: "1",
+    // Reports quote commands, and their readers have the installed package.
+    [commandEnvVar]: "sauropod",
+  };
 }
 
 /** Returns the command's standard output. @throws {Error} if it exits with another code */
