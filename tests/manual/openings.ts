@@ -93,6 +93,7 @@ export const lists: readonly string[] = [
   "experiment-faults.md",
   "experiment-reports.md",
   "experiment-traffic.md",
+  "faq.md",
   "features.md",
   "glossary.md",
   "performance.md",
