@@ -103,6 +103,20 @@ function patternScript(random: Prng): string {
   return `echo 'aab a+ b1' | grep -o${pick(random, ["", "", "E", "F"])} '${pattern}'`;
 }
 
+/** The job runs until the script's end, so a `wait` that takes it for its own changes the order of the output. */
+function jobScript(random: Prng): string {
+  const job = "{ for i in $(seq 200); do test -f go && break; sleep 0.01; done; echo job; touch ended; } &";
+  const inSubshell = (text: string) => pick(random, [`( ${text} )`, `( ( ${text} ) )`, `true | { ${text}\n}`]);
+  const start = pick(random, [
+    `${job} ${inSubshell("wait")}`,
+    `${job} ${inSubshell("echo own & wait")}`,
+    `${job} x=$(wait)`,
+    `${inSubshell(job)}; wait`,
+    `${inSubshell(job)}; ${inSubshell("wait")}`,
+  ]);
+  return `${start}; echo first; touch go; until test -f ended; do sleep 0.01; done`;
+}
+
 function commandScript(random: Prng): string {
   return ["fn() { echo in; return 4; }", ...Array.from({ length: 3 }, () => command(random, 2))].join("\n");
 }
@@ -120,7 +134,7 @@ for (const [dialect, name, ...args] of shells) {
     let compared = 0;
     for (let seed = 1; seed <= seeds; seed++) {
       const random = prng(seed);
-      const script = pick(random, [commandScript, commandScript, fileScript, patternScript])(random);
+      const script = pick(random, [commandScript, commandScript, fileScript, patternScript, jobScript])(random);
       const own = await typeLines([script], { dialect });
       if (own.notModelled.length > 0) continue;
       compared++;

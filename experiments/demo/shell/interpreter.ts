@@ -51,6 +51,8 @@ const statusCommand = "__status";
 const limitExceededCode = 126;
 const failedOpen = /^bash: (.*): cannot open redirect target$/gm;
 const defaultShellOptions = "braceexpand:hashall:interactive-comments";
+/** This is `$BASHPID` outside subshells. */
+const mainShellId = "1";
 const aliasPrefix = "BASH_ALIAS_";
 
 /** A script may run for days, so its rate is limited instead of its totals. A finite time would set a real timer. */
@@ -78,7 +80,8 @@ export class Interpreter {
   readonly #functions: Map<string, FunctionDefinition>;
   readonly #rewriter = new Rewriter((name) => this.#isInterpreted(name));
   readonly #commands: ReadonlyMap<string, (args: string[], context: CommandContext) => Promise<ExecResult>>;
-  readonly #jobs: Set<Promise<unknown>>;
+  /** The running jobs, by the ID of the shell or subshell that has started them. */
+  readonly #jobs = new Map<string, Set<Promise<unknown>>>();
   #mayExit = false;
   /** Whether the latest command was `exit`, or a program whose exit code happens to be that of a limit. */
   #hasOwnCode = false;
@@ -91,7 +94,7 @@ export class Interpreter {
     const { process, state, utilities, programNames } = options;
     const { spawns, jobs } = this.#rewriter;
     this.#options = options;
-    this.#jobs = options.jobs ?? new Set();
+    this.#jobs.set(mainShellId, options.jobs ?? new Set());
     this.#process = { ...process, signal: AbortSignal.any([process.signal, this.#stop.signal]) };
     this.#functions = new Map(state.functions);
     const commands = this.#commands = new Map<
@@ -111,8 +114,12 @@ export class Interpreter {
       internalCommands.spawn,
       ([index, ...argv], context) => this.#spawn(argv, context, spawns[Number(index)]),
     );
-    commands.set(internalCommands.background, async ([index], context) => {
-      this.#startJob(must(jobs[Number(index)], "the rewriter has recorded the job"), context);
+    commands.set(internalCommands.background, async ([index, shellId = ""], context) => {
+      this.#startJob(
+        must(jobs[Number(index)], "the rewriter has recorded the job"),
+        this.#jobs.getOrInsert(shellId, new Set()),
+        context,
+      );
       return silent(0);
     });
     commands.set(internalCommands.wait, (args) => this.#wait(args));
@@ -271,7 +278,7 @@ export class Interpreter {
     return { variables, exported, cwd, functions: new Map(this.#functions) };
   }
 
-  #startJob(job: BackgroundJob, context: CommandContext): void {
+  #startJob(job: BackgroundJob, siblings: Set<Promise<unknown>>, context: CommandContext): void {
     const { dialect, utilities, programNames, run, usage } = this.#options;
     if (usage.backgroundJobs >= maxBackgroundJobs) {
       return this.#giveUp(`a script with more than ${maxBackgroundJobs} background jobs`);
@@ -283,19 +290,20 @@ export class Interpreter {
     const running = new Interpreter({ process, state, dialect, utilities, programNames, run, usage }).run(job)
       .finally(() => {
         usage.backgroundJobs--;
-        this.#jobs.delete(running);
+        siblings.delete(running);
       });
-    this.#jobs.add(running);
+    siblings.add(running);
   }
 
-  async #wait(args: readonly string[]): Promise<ExecResult> {
+  async #wait([shellId = "", ...args]: readonly string[]): Promise<ExecResult> {
     const { signal } = this.#process;
     if (args.length > 0) this.#giveUp("wait with an option or an operand");
     if (signal.aborted) return silent(interruptedCode);
     // The jobs of earlier lines do not end with this line's signal.
     const { promise: aborted, resolve } = Promise.withResolvers<Event>();
     signal.addEventListener("abort", resolve);
-    await Promise.race([Promise.all(this.#jobs), aborted]).finally(() => signal.removeEventListener("abort", resolve));
+    const ended = Promise.all(this.#jobs.get(shellId) ?? []);
+    await Promise.race([ended, aborted]).finally(() => signal.removeEventListener("abort", resolve));
     return silent(0);
   }
 

@@ -15,10 +15,14 @@ import {
   statementOf,
   statementsIn,
   substitutedStatements,
+  variableOf,
   wordOf,
 } from "./syntax.ts";
 
-/** The commands that a rewritten script calls. The first argument of `spawn` and `background` is an index. */
+/**
+ * The commands that a rewritten script calls. The first argument of `spawn` and `background` is an index. `background`
+ * and `wait` get the ID of their shell or subshell, because each waits only for its own jobs.
+ */
 export const internalCommands = { spawn: "__spawn", background: "__background", wait: "__wait" } as const;
 
 /** The files to which standard output and standard error go. One is absent if that is a pipe, or not known yet. */
@@ -92,13 +96,18 @@ export class Rewriter {
   #detach(statement: Statement): void {
     const script: Script = { type: "Script", statements: [{ ...statement, background: false }] };
     const index = this.jobs.push({ script, outputs: this.#outputs.get(statement) ?? unknownOutputs }) - 1;
-    Object.assign(statement, statementOf(commandOf(internalCommands.background, wordOf(String(index)))));
+    Object.assign(
+      statement,
+      statementOf(commandOf(internalCommands.background, wordOf(String(index)), variableOf("BASHPID"))),
+    );
   }
 
   #spawning(command: SimpleCommand, isLast: boolean): Command {
     if (command.name === null) return command;
     const name = literalOf(command.name);
-    if (name === "wait") return { ...command, name: wordOf(internalCommands.wait) };
+    if (name === "wait") {
+      return { ...command, name: wordOf(internalCommands.wait), args: [variableOf("BASHPID"), ...command.args] };
+    }
     const isExec = name === "exec";
     if (name !== undefined && !isExec && this.#isInterpreted(name)) return command;
     const outputs = this.#outputs.get(command) ?? unknownOutputs;

@@ -72,9 +72,21 @@ function setsOption(node: SyntaxNode, option: RegExp): boolean {
     node.args.some((each) => option.test(literalOf(each) ?? ""));
 }
 
+const jobsWithoutOwner = "wait or a background job inside a pipe or a function";
+
+function usesJobs(tree: SyntaxNode): boolean {
+  return nodesOf(tree).some((node) =>
+    node.type === "Statement" ? node.background : node.type === "SimpleCommand" && literalOf(node.name) === "wait"
+  );
+}
+
 function unsupported(node: SyntaxNode, dialect: Dialect): string | undefined {
   switch (node.type) {
+    // The library gives the commands of a pipe no subshell ID, and a function may be called in a pipe.
+    case "FunctionDef":
+      return usesJobs(node) ? jobsWithoutOwner : undefined;
     case "Pipeline":
+      if (node.commands.length > 1 && usesJobs(node)) return jobsWithoutOwner;
       return node.timed ? "the keyword time" : undefined;
     case "ParameterExpansion":
       if (["$", "!", "PPID", "UID"].includes(node.parameter)) return `the variable $${node.parameter}`;

@@ -32,6 +32,13 @@ export function wordOf(value: string): Word {
   return { type: "Word", parts: [{ type: "SingleQuoted", value }] };
 }
 
+export function variableOf(parameter: string): Word {
+  return {
+    type: "Word",
+    parts: [{ type: "DoubleQuoted", parts: [{ type: "ParameterExpansion", parameter, operation: null }] }],
+  };
+}
+
 export function commandOf(name: string, ...args: Word[]): SimpleCommand {
   return { type: "SimpleCommand", assignments: [], name: wordOf(name), args, redirections: [] };
 }
