@@ -120,11 +120,15 @@ export function seenText(finding: Finding): string {
   return `Seen in the ${losses[0]}${more}${effect && `: ${effect}`}.`;
 }
 
+function stillFailsRequests({ damage, patch }: Finding): boolean {
+  return damage === "failed requests" && Boolean(patch?.after.outage?.failed);
+}
+
 export function patchText(finding: Finding, out: string | null): string {
-  const { patch, isPatchRejected, whyPatchUnsafe, damage } = finding;
+  const { patch, isPatchRejected, whyPatchUnsafe } = finding;
   if (whyPatchUnsafe !== undefined) return `The usual patch is not offered, because ${whyPatchUnsafe}.`;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
-  const others = damage === "failed requests" && patch.after.outage?.failed ? ", for other reasons" : "";
+  const others = stillFailsRequests(finding) ? ", for other reasons" : "";
   const effect = effectText(finding, patch.after) + others;
   const limit = patch.isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
@@ -145,9 +149,12 @@ function filesText({ files }: Patch, out: string): string {
 }
 
 /** Returns the remedy of a finding that gets only one line. */
-export function shortRemedyText({ patch, remedy, whyPatchUnsafe }: Finding, out: string | null): string {
+export function shortRemedyText(finding: Finding, out: string | null): string {
+  const { patch, remedy, whyPatchUnsafe } = finding;
   if (patch === null) return `It has no patch${whyPatchUnsafe ? `, because ${whyPatchUnsafe}` : ""}. ${remedy}`;
-  return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + nextErrorsText(patch);
+  const rest = stillFailsRequests(finding) ? ` With it, ${effectText(finding, patch.after)}, for other reasons.` : "";
+  return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + rest +
+    nextErrorsText(patch);
 }
 
 export function repeatText({ experiment: { name, isVirtual, whyNotShown } }: Finding, out: string): string {
