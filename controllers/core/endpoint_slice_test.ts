@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { EndpointSlice, Pod, Service } from "../../api/gen/types.ts";
+import { applyMergePatch } from "../../api/patch/merge_patch.ts";
 import { prng } from "../../base/prng.ts";
 import { endpointsPerSlice } from "../limits.ts";
 import { reconcileEndpointSlices } from "./endpoint_slice.ts";
@@ -41,7 +42,7 @@ class Slices {
         this.all.push({ ...object, metadata: { ...object.metadata, name: `s${++this.#names}` } });
       } else if (action.kind === "patch") {
         this.all = this.all.map((each) =>
-          each !== action.object ? each : { ...each, ...action.patch, metadata: each.metadata ?? {} }
+          each !== action.object ? each : Object.assign({ addressType: "" }, applyMergePatch(each, action.patch))
         );
       } else if (action.kind === "delete") this.all = this.all.filter((each) => !action.objects.includes(each));
     }
@@ -149,4 +150,13 @@ Deno.test("reconcileEndpointSlices() updates a terminating Service's existing sl
   slices.reconcile(service(), [pod(1)]);
   slices.reconcile(going, [pod(2)]);
   assert.deepEqual(slices.names, ["p2"]);
+});
+
+Deno.test("reconcileEndpointSlices() removes a label that the Service has lost, and then rests", () => {
+  const slices = new Slices();
+  slices.reconcile(service(), [pod(1)]);
+  const relabelled = { ...service(), metadata: { ...service().metadata, labels: { tier: "y" } } };
+  for (let round = 0; round < 2; round++) slices.reconcile(relabelled, [pod(1)]);
+  const labels = slices.all[0]?.metadata?.labels;
+  assert.deepEqual([labels?.["team"], labels?.["tier"], slices.writes], [undefined, "y", 2]);
 });

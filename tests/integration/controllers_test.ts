@@ -297,6 +297,22 @@ Deno.test("a new namespace gets its default ServiceAccount and root CA ConfigMap
   assert.equal((await world.list(configMaps, "team")).length, 0);
 });
 
+Deno.test("a namespace that cannot be emptied counts the finalizers of its objects", async () => {
+  await using world = await World.begin();
+  const { client } = world;
+  await client.create<Namespace>(namespaces, { metadata: { name: "team" } });
+  for (const [name, ...finalizers] of [["one", "example.com/a"], ["two", "example.com/a", "example.com/b"]] as const) {
+    await client.create<ConfigMap>(configMaps, { metadata: { name, namespace: "team", finalizers } });
+  }
+  await client.delete(namespaces, "team");
+  await world.pass(1_000);
+  const conditions = (await client.get<Namespace>(namespaces, "team")).status?.conditions ?? [];
+  assert.deepEqual(conditions.filter(({ status }) => status === "True").map(({ message }) => message?.split(": ")[1]), [
+    "configmaps. has 2 resource instances",
+    "example.com/a in 2 resource instances, example.com/b in 1 resource instances",
+  ]);
+});
+
 Deno.test("another controller-manager takes over when the leader is cut off, and finishes the rollout", async () => {
   await using world = await World.begin();
   const { client, managers } = world;
