@@ -19,7 +19,7 @@ import {
   topologyOf,
   workersOf,
 } from "../../model/mod.ts";
-import { findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
+import { findDamagedPkiFiles, findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 import { lostVolumesProblem } from "./volume_problems.ts";
 import { exists } from "../../system/mod.ts";
@@ -69,7 +69,8 @@ export async function hostProblems(
   ];
   if (status === null) found.push(supervisorProblem(spec));
   else {
-    found.push(stepProblem(status.clockStep), await certificateProblem(spec, platform));
+    found.push(stepProblem(status.clockStep));
+    found.push(await certificateProblem(spec, platform).catch((error) => damagedPkiProblem(spec, error, platform)));
     for (const { cause, cure } of await storeAlarmProblems(spec, platform)) found.push({ check: "store", cause, cure });
     if (hasOtherMachines(spec) || spec.joined !== undefined) {
       const allReady = status.components.every(({ ready }) => ready);
@@ -185,6 +186,17 @@ async function certificateProblem(spec: ClusterSpec, { clock }: Platform): Promi
     check: "certificates",
     cause: `${clusterPaths.pki}/${file} is not valid at ${new Date(clock.now()).toISOString()}, this machine's time`,
     cure: `check the clock; ${fallbackHint}`,
+  };
+}
+
+/** Names the files behind a failure to read the certificates. @throws `error` if none is damaged */
+async function damagedPkiProblem({ name }: ClusterSpec, error: unknown, { disk }: Platform): Promise<HostProblem> {
+  const damaged = await findDamagedPkiFiles(name, disk);
+  if (damaged.length === 0) throw error;
+  return {
+    check: "certificates",
+    cause: `These files are unreadable or damaged: ${damaged.join(", ")}`,
+    cure: `check their owner and mode, put copies back, or deno task cluster backup restore --name ${name} FILE`,
   };
 }
 

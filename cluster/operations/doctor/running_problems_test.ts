@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { leases, nodes } from "../../../api/resources.ts";
+import { hostPlatform } from "../../system/mod.ts";
 import { stubProperties } from "../../testing.ts";
 import { componentOf, FakeCluster, nodeOf, operationTest, threeMachines } from "../testing.ts";
 import { type HostProblem, hostProblems } from "./host_problems.ts";
@@ -94,3 +95,9 @@ operationTest(
     assert.match(await causesOf(cluster, "address"), /nothing answers at c \(c\) \|/);
   },
 );
+
+operationTest("certificates that cannot be parsed are named as a problem", {}, async ({ spec, status, platform }) => {
+  const disk = { ...platform.disk, list: hostPlatform.disk.list, readFile: hostPlatform.disk.readFile };
+  const problems = await hostProblems(spec, status, { ...platform, disk });
+  assert.match(problems.find(({ check }) => check === "certificates")?.cause ?? "", /damaged: pki\/admin.crt/);
+});
