@@ -25,6 +25,7 @@ import { createSimAuthority, createWorld } from "../../platform/sim/mod.ts";
 import { type Member, startMember } from "../../store/mod.ts";
 import { clusterPaths, dataDirectory } from "../directory/mod.ts";
 import { noFaults } from "../host/faults/mod.ts";
+import { memberOptions } from "../host/store/mod.ts";
 import { storeClientConfig, watermarkConfigOf } from "../host/store_client/mod.ts";
 import { decodeRequest } from "../host/supervisor/control.ts";
 import { type ComponentStatus, type ControlRequest, ownVersions } from "../host/supervisor/mod.ts";
@@ -205,6 +206,7 @@ export class FakeCluster implements Disposable {
       ...owner && { tls: this.#identity(id, spec), localAddresses: localMemberAddresses(spec) },
       dataDirectory: `${this.directory}/data/${id}`,
       watermark: await watermarkConfigOf(this.platform.disk, this.directory, spec, id),
+      ...memberOptions(spec.storeOptions ?? {}),
       timers: timersOf("network").store,
       segmentBytes: 64 * 1024,
       isAllRemote: true,

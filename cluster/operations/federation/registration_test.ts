@@ -5,10 +5,12 @@ import { conflict } from "../../../api/status.ts";
 import { createFakeApi } from "../../../client/testing.ts";
 import { type Cluster, clusters, credentialsNamespace } from "../../../federation/mod.ts";
 import { requireHub } from "../../directory/mod.ts";
+import { writeIdentities } from "../../host/pki/mod.ts";
 import { FakeCluster, operationTest } from "../testing.ts";
 import { createAccount } from "./account.ts";
 import { unregisterMember } from "./departure.ts";
 import { managedMembersOf } from "./hub_state.ts";
+import { federationKubeconfig } from "./kubeconfig.ts";
 import { readCredentials } from "./members.ts";
 import { registerMember, requireFreeNames, waitForMembers } from "./membership.ts";
 
@@ -126,3 +128,21 @@ operationTest("a member that another finalizer holds has not left, and cannot jo
   await assert.rejects(join("edge", "east"), /is leaving/);
   assert.deepEqual(cluster.api.objects(clusters)[0]?.metadata?.finalizers, ["other"]);
 });
+
+operationTest(
+  "a federation's kubeconfig has the hub and the members that have credentials, or one member",
+  hub,
+  async (cluster) => {
+    const { join } = await federate(cluster);
+    for (const name of ["east", "west"]) await join(name, name);
+    await cluster.api.client.delete(secrets, "west", credentialsNamespace);
+    await writeIdentities(cluster.spec);
+    const notes: string[] = [];
+    const serversOf = async (member?: string) =>
+      (await federationKubeconfig(cluster.spec, { member, onNote: (line) => notes.push(line) }, cluster.platform))
+        .match(/https:\S+/g);
+    assert.deepEqual(await serversOf("east"), ["https://east:6443"]);
+    assert.deepEqual(await serversOf(), ["https://127.0.0.1:1", "https://east:6443"]);
+    assert.match(notes.join(), /^west is left out/);
+  },
+);

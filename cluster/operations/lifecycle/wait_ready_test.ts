@@ -3,6 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import { nodes, serviceAccounts } from "../../../api/resources.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 import { processesOf } from "../../model/mod.ts";
+import { withStore } from "../reshape/mod.ts";
 import { componentOf, FakeCluster, nodeOf, operationTest } from "../testing.ts";
 import { type BringUpOptions, isLastingProblem, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
@@ -61,5 +62,27 @@ operationTest(
     assert.ok(!events.some(isLastingProblem));
     setScheduler({ ready: false, restarts: 6 });
     await assert.rejects(waitReady(...args), { code: 1, message: "scheduler-0 keeps crashing" });
+  },
+);
+
+operationTest(
+  "a start with a full store ends with a lasting problem, and one with a corrupt store fails",
+  {},
+  async (cluster) => {
+    const { args, events } = await supervise(cluster);
+    const raise = (kind: "NoSpace" | "Corrupt") =>
+      withStore(cluster.context, (store) => store.alarm({ action: "activate", memberId: "store-0", kind }));
+    await cluster.startStore();
+    // A member that has room would clear the alarm, so it restarts with a quota below its data.
+    const put = { kind: "put", key: Uint8Array.of(1), value: new Uint8Array(100) } as const;
+    await withStore(cluster.context, (store) => store.txn({ compare: [], success: [put], failure: [] }));
+    await cluster.stopMembers(0);
+    cluster.spec = { ...cluster.spec, storeOptions: { quotaBytes: 10 } };
+    await cluster.startStore();
+    await raise("NoSpace");
+    await waitReadyOrAlarmed(...args);
+    assert.partialDeepStrictEqual(events.filter(isLastingProblem), [{ name: "store:" }]);
+    await raise("Corrupt");
+    await assert.rejects(waitReadyOrAlarmed(...args), { message: /Corrupt alarm/, hint: /then recover/ });
   },
 );

@@ -128,3 +128,8 @@ Deno.test("the CA keys shared with joining control planes decrypt only with the 
   assert.deepEqual(await decryptKeys(encrypted, "ab".repeat(32)), keys);
   await assert.rejects(decryptKeys(encrypted, "ac".repeat(32)), /--certificate-key is not the one/);
 });
+
+Deno.test("with two voting machines, a retired member's successor is promoted before that one is removed", () => {
+  const roster = withRetiredMembers(rosterOf(machine("a", [0, 2]), machine("b", [1])), [0]);
+  assert.deepEqual(planMembership(roster, viewOf([0, 1], [2]), 0), [{ action: "promote", id: "store-2" }]);
+});
