@@ -10,7 +10,7 @@ import {
   type WorldOptions,
 } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { instancesOfKind, maxControlPlanes } from "../model/mod.ts";
+import { instancesOfKind, maxControlPlanes, maxWorkers } from "../model/mod.ts";
 import { scaleControlPlanes, scaleWorkers } from "../operations/reshape/mod.ts";
 import { autoAdvancingClient } from "./drive_client.ts";
 import { SimulationDriver } from "./driver.ts";
@@ -118,12 +118,12 @@ export interface SimCluster extends AsyncDisposable {
   traceHash(): string;
 }
 
-function checkCounts({ controlPlanes = 3, workers = 3 }: SimCounts): void {
+function checkCounts({ controlPlanes = 3, workers = 3 }: SimCounts, workersMax: number): void {
   if (!Number.isInteger(controlPlanes) || controlPlanes % 2 === 0 || controlPlanes > maxControlPlanes) {
     throw new RangeError(`Invalid controlPlanes ${controlPlanes}: must be an odd number up to ${maxControlPlanes}`);
   }
-  if (!Number.isInteger(workers) || workers < 1 || workers > maxSimWorkers) {
-    throw new RangeError(`Invalid workers ${workers}: must be a whole number from 1 to ${maxSimWorkers}`);
+  if (!Number.isInteger(workers) || workers < 1 || workers > workersMax) {
+    throw new RangeError(`Invalid workers ${workers}: must be a whole number from 1 to ${workersMax}`);
   }
 }
 
@@ -132,7 +132,7 @@ export async function readSimOptions(options: SimOptions): Promise<SimMachineSet
   const { seed, capacity = defaultCapacity } = options;
   if (!Number.isSafeInteger(seed)) throw new RangeError(`Invalid seed ${seed}: must be a whole number`);
   const counts = { controlPlanes: Number(options.controlPlanes ?? 3), workers: Number(options.workers ?? 3) };
-  checkCounts(counts);
+  checkCounts(counts, maxWorkers);
   const table = Object.fromEntries(simulatedOptions.map((name) => [name, clusterOptions[name]]));
   const values = readProgramOptions("Cluster.sim", options, table, {
     seed: shape.number,
@@ -241,7 +241,7 @@ export class Simulation implements SimCluster {
   }
 
   async scale({ controlPlanes, workers }: SimCounts): Promise<void> {
-    checkCounts(omitUndefined({ controlPlanes, workers }));
+    checkCounts(omitUndefined({ controlPlanes, workers }), maxSimWorkers);
     await this.#driver.drive(
       async () => {
         if (controlPlanes !== undefined) await this.#changes.reshape((it) => scaleControlPlanes(it, controlPlanes));
