@@ -87,10 +87,10 @@ export async function runBaseline(
   const jobs = await mapLimit(planJobs(testFiles, false), processes, async ({ name, files }) => {
     const results = await runTestProcess(sandbox, { files, keys: null, drawnIds, sources, timeoutMs: () => testMsMax });
     const started = startedTestsOf(name, results, new Set(drawnIds));
-    const failures = started.filter(({ key }) => !results.passed.has(key)).map((test) => `${test.file}: ${test.name}`);
+    const failures = [...results.failed];
     const endedEarly = !/^1\.\.\d+$/m.test(results.output) || results.output.includes("(uncaught error)");
     if (endedEarly) failures.push(`${name} ended early`);
-    log(`${name}: ${results.passed.size} of ${started.length} tests pass without a mutant`);
+    log(`${name}: without a mutant, ${results.passed.size} tests pass and ${failures.length} fail`);
     if (!results.success) log(results.output.replace(/^\s*(ok|#|1\.\.).*\n/gm, "").trimEnd());
     return { ...results, failures, tests: started.filter(({ key }) => results.passed.has(key)) };
   });

@@ -23,6 +23,7 @@ Deno.test("checks", () => { if (rules.checked(1)) throw new Error("wrong"); });
 Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); } });
 Deno.test("is broken", () => { throw new Error(String(rules.inBrokenTest(1))); });
 Deno.test("is skipped", { ignore: true }, () => void rules.unused(true));
+Deno.test("cannot write the journal", { permissions: "none" }, () => {});
 Deno.test("cleans up", () => rules.cleanUp("precious"));
 `,
   "other/use_test.ts": `import * as rules from "../lib/rules.ts";
@@ -57,7 +58,11 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
       ["lib/rules.ts:7:46", "not reached", null],
       ["lib/rules.ts:9:19", "caught", "lib/rules_test.ts: cleans up"],
     ]);
-    assert.deepEqual(tests, { used: 4, skipped: 1, failing: ["lib/rules_test.ts: is broken"] });
+    assert.deepEqual(tests, {
+      used: 4,
+      skipped: 1,
+      failing: ["lib/rules_test.ts: is broken", "lib/rules_test.ts: cannot write the journal"],
+    });
     // The last mutant has tried to delete one of these files.
     for (const [path, text] of Object.entries(project)) assert.equal(await Deno.readTextFile(`${root}/${path}`), text);
   } finally {

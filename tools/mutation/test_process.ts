@@ -3,6 +3,7 @@ import type { JournalEntry, LoadPlan } from "./load_tests.ts";
 import type { Sources } from "./mutants.ts";
 import { runDirectory, type Sandbox } from "./sandbox.ts";
 
+/** `confinedTest` in cluster/testing.ts names this path too, so that its tests may write it. */
 export const journalPath = `${runDirectory}/journal`;
 
 export interface TestProcess extends Omit<LoadPlan, "journalPath"> {
@@ -15,6 +16,8 @@ export interface TestResults {
   readonly success: boolean;
   /** The keys of the tests that passed. */
   readonly passed: ReadonlySet<string>;
+  /** `FILE: NAME` for each test that failed. */
+  readonly failed: readonly string[];
   readonly skippedCount: number;
   readonly journal: readonly JournalEntry[];
   readonly output: string;
@@ -46,6 +49,7 @@ await loadTests(${JSON.stringify(plan)});`,
   return {
     success,
     passed: passedIn(output),
+    failed: [...output.matchAll(/^not ok \d+ - (\S+?)\\?#\d+ (.*)/gm)].map(([, file, name]) => `${file}: ${name}`),
     skippedCount: output.match(/^ok .*# SKIP$/gm)?.length ?? 0,
     journal: journal.split("\n").slice(0, -1).map((line): JournalEntry => JSON.parse(line)),
     output,
