@@ -152,7 +152,9 @@ function filesText({ files }: Patch, out: string): string {
 export function shortRemedyText(finding: Finding, out: string | null): string {
   const { patch, remedy, whyPatchUnsafe } = finding;
   if (patch === null) return `It has no patch${whyPatchUnsafe ? `, because ${whyPatchUnsafe}` : ""}. ${remedy}`;
-  const rest = stillFailsRequests(finding) ? ` With it, ${effectText(finding, patch.after)}, for other reasons.` : "";
+  const rest = stillFailsRequests(finding)
+    ? ` With the patch, ${effectText(finding, patch.after)}, for other reasons.`
+    : "";
   return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + rest +
     nextErrorsText(patch);
 }

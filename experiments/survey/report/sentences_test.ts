@@ -62,7 +62,7 @@ Deno.test("a finding says what its patch changes, or why it has none", () => {
     [
       { patch, damage: "failed requests" },
       "With the patch below, the finding is gone: 3 requests failed within 20.0 s, for other reasons.",
-      "It has a patch too. With it, 3 requests failed within 20.0 s, for other reasons.",
+      "It has a patch too. With the patch, 3 requests failed within 20.0 s, for other reasons.",
     ],
   ];
   for (const [fields, full, short] of cases) {
