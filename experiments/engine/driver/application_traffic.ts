@@ -271,7 +271,9 @@ function ruleOf(
   const plain = path.replace(/\?.*/, "");
   const [longest] = paths.filter(({ path = "/", pathType }) =>
     pathType === "Exact" ? plain === path : `${plain}/`.startsWith(path.replace(/\/*$/, "/"))
-  ).toSorted((a, b) => (b.path?.length ?? 0) - (a.path?.length ?? 0));
+  ).toSorted((a, b) =>
+    Number(b.pathType === "Exact") - Number(a.pathType === "Exact") || (b.path?.length ?? 0) - (a.path?.length ?? 0)
+  );
   return { host, path, backend: longest?.backend ?? spec?.defaultBackend };
 }
 
