@@ -11,12 +11,17 @@ export interface SampleReport {
   readonly exitCode?: number;
 }
 
-/** All of these run in virtual time, so the site can be built on a machine that cannot run containers. */
+/** None of these starts a container, so the site can be built on a machine that cannot run any. */
 export const sampleReports: readonly SampleReport[] = [
   {
     name: "experiment",
     title: "An experiment: a zone is lost",
     command: "chaos run examples/experiments/zone.yaml --virtual",
+  },
+  {
+    name: "scenario",
+    title: "A scenario: the store's leader is killed",
+    command: "chaos run leader-kill --repeat 3 --virtual",
   },
   {
     name: "survey",
@@ -29,6 +34,11 @@ export const sampleReports: readonly SampleReport[] = [
     title: "A benchmark: spread or pack?",
     command:
       "bench examples/jobs.csv --nodes 12 --node-shape cpu=64,memory=256Gi,gpu=8 --virtual --inflate 1 --policy spread,pack",
+  },
+  {
+    name: "latency",
+    title: "A live benchmark: how long does scheduling take?",
+    command: "bench --pods 300 --nodes 100 --rate 50",
   },
   {
     name: "backfill",
@@ -56,6 +66,6 @@ export function reportsPage(): string {
     `## ${title}\n\n[Open the report](/reports/${name}/report.html)\n\n~~~console\n$ sauropod ${command} --out ${name}\n~~~`
   );
   const opening =
-    "Each report was made by its command, in a simulation, when this site was built. To repeat one, run `sauropod examples` first.";
+    "Each report was made by its command when this site was built, and all but the live benchmark in a simulation. To repeat one, run `sauropod examples` first.";
   return ["# Sample reports", opening, ...sections].join("\n\n");
 }
