@@ -70,10 +70,10 @@ function matchesResource(rule: ResourceRule, info: Extract<RequestInfo, { kind: 
   return namespace === "" ? rule.clusterScope === true : has(rule.namespaces, namespace);
 }
 
-/** Matches a path against a pattern such as `*`, `/healthz` or `/healthz/*`. */
+/** Matches a path against a pattern such as `*`, `/healthz` or `/healthz/*`. Each covers the paths below it. */
 function matchesPath(pattern: string, path: string): boolean {
   if (pattern === "*" || pattern === path) return true;
-  return pattern.endsWith("/*") && path.startsWith(pattern.slice(0, -1));
+  return path.startsWith(pattern.replace(/\/?\*?$/, "/"));
 }
 
 /** Returns the name of the request's flow within its schema. */
