@@ -118,3 +118,15 @@ Deno.test("bytes fields and long strings survive a protobuf round trip", () => {
   const type = "io.k8s.api.core.v1.Secret";
   assert.deepEqual(decodeProtobuf(encodeProtobuf(secret, type), type), secret);
 });
+
+Deno.test("each form of a CRD schema's union fields survives protobuf encoding", () => {
+  const type = "io.k8s.apiextensions-apiserver.pkg.apis.apiextensions.v1.JSONSchemaProps";
+  const text = { type: "string" };
+  const schemas = [
+    { items: text, additionalProperties: true, additionalItems: text },
+    { items: [text, text], additionalProperties: false, dependencies: { a: ["b"], c: text } },
+  ];
+  for (const schema of schemas) {
+    assert.partialDeepStrictEqual(decodeProtobuf(encodeProtobuf(schema, type), type), schema);
+  }
+});

@@ -105,7 +105,7 @@ Deno.test("Pod Security namespace labels must be valid levels and versions, and 
   assert.equal(stricter.code, 200);
   assert.match(
     stricter.headers.get("warning") ?? "",
-    /existing pods in namespace \\"ns\\" violate the new PodSecurity enforce level \\"baseline:latest\\"", 299 - "p: host namespaces/,
+    /^299 - "existing pods in namespace \\"ns\\" violate the new PodSecurity enforce level \\"baseline:latest\\"", 299 - "p: host namespaces/,
   );
 });
 
