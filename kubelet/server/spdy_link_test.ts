@@ -1,23 +1,9 @@
 import assert from "node:assert/strict";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
-import { SpdyConnection, type SpdyTransport } from "../../platform/spdy/mod.ts";
+import { SpdyConnection } from "../../platform/spdy/mod.ts";
 import { openSpdyLink } from "./spdy_link.ts";
 import { channels } from "./stream_link.ts";
-
-function connectedCarriers(): [SpdyTransport, SpdyTransport] {
-  const pipe = () => {
-    const { readable, writable } = new TransformStream<Uint8Array, Uint8Array>({}, {}, { highWaterMark: 100 });
-    return { reader: readable.getReader(), writer: writable.getWriter() };
-  };
-  const there = pipe();
-  const back = pipe();
-  const end = (from: typeof there, to: typeof there): SpdyTransport => ({
-    read: async () => (await from.reader.read()).value ?? null,
-    write: (bytes) => to.writer.write(bytes),
-    close: () => void to.writer.close().catch(() => {}),
-  });
-  return [end(back, there), end(there, back)];
-}
+import { connectedCarriers } from "./testing.ts";
 
 Deno.test("openSpdyLink() serves a client that asks for a terminal, but opens stderr instead of resize", async () => {
   const [ours, theirs] = connectedCarriers();
