@@ -55,3 +55,13 @@ Deno.test("loginsOf() and credentialsFor() never throw on random pull Secret con
     credentialsFor(image, loginsOf({ type: "kubernetes.io/dockerconfigjson", data }));
   }));
 });
+
+Deno.test("credentialsFor() matches a host label exactly when the equivalent regular expression does", () => {
+  fc.assert(
+    fc.property(fc.stringMatching(/^[ab*]{1,4}$/), fc.stringMatching(/^[ab]{1,4}$/), (glob, label) => {
+      const matches = new RegExp(`^${glob.replaceAll("*", ".*")}$`).test(label);
+      assert.equal(usersFor(`${label}.io/i`, `${glob}.io`).length, matches ? 1 : 0);
+    }),
+    { seed: 1, numRuns: 300 },
+  );
+});

@@ -5,7 +5,7 @@ import { connectedPair } from "../../../platform/http2/testing.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import type { CriMethod } from "./client.ts";
 import { pairsOf, podUidLabel, sandboxConfigAnnotation, stdinAnnotation } from "./labels.ts";
-import { criCallMs, relistMs } from "./limits.ts";
+import { criCallMs, eventsRetryMs, relistMs } from "./limits.ts";
 import { containerStates, criCodec, type CriInput, type CriMessage, type CriName, sandboxStates } from "./messages.ts";
 import { createCriRuntime } from "./runtime.ts";
 
@@ -61,7 +61,7 @@ function setUp() {
         onStream: (stream, fields, ended) => grpcHandler(methods, platform)(stream, fields, ended, null),
       }).client,
   }, { ...platform, log });
-  return { ...platform, world, runtime, serve, containers, sandboxes, warnings };
+  return { ...platform, world, runtime, methods, serve, containers, sandboxes, warnings };
 }
 
 function test(name: string, body: (fixture: ReturnType<typeof setUp>) => Promise<void>): void {
@@ -229,4 +229,24 @@ test("CRI statistics have only the counters that the runtime reports", async ({ 
     "eth0",
     "eth1",
   ]]);
+});
+
+test("the CRI runtime subscribes to events again after the stream fails", async ({ runtime, methods, timers }) => {
+  let subscriptions = 0;
+  methods.set("/runtime.v1.RuntimeService/GetContainerEvents", {
+    kind: "unary",
+    async handle() {
+      subscriptions++;
+      return fail(subscriptions === 1 ? grpcCode.unavailable : grpcCode.unimplemented);
+    },
+  });
+  await runtime.start();
+  await timers.sleep(3 * eventsRetryMs);
+  assert.equal(subscriptions, 2);
+});
+
+test("a CRI exec asks for stderr only without a terminal", async ({ runtime, serve }) => {
+  serve("Exec", ({ stderr }) => fail(grpcCode.internal, `stderr ${stderr}`));
+  await assert.rejects(runtime.exec("c", { command: [], stdin: false, tty: true }), /stderr false/);
+  await assert.rejects(runtime.exec("c", { command: [], stdin: false, tty: false }), /stderr true/);
 });
