@@ -108,3 +108,21 @@ Deno.test("manifests without nodes get as many of --node-shape as they need", as
   });
   assert.deepEqual(counts, [13, 13]);
 });
+
+Deno.test("the lower bound names the resource of the set of taints that needs the most nodes", async () => {
+  const taint = { key: "cache", effect: "NoSchedule" };
+  const tainted = ["t1", "t2", "t3"].map((name) => node(name, { pool: "cache", spec: { taints: [taint] } }));
+  const cache = {
+    containers: [{ name: "c", image: "app", resources: { requests: { memory: "30Gi" } } }],
+    nodeSelector: { "example.com/pool": "cache" },
+    tolerations: [taint],
+  };
+  for (const [webs, caches, resource] of [[3, 1, "cpu"], [1, 3, "memory"]] as const) {
+    const workloads = [
+      workload("Deployment", "web", webs, requesting(7)),
+      workload("Deployment", "cache", caches, cache),
+    ];
+    const { fewestNodes } = await fewest([node("a"), node("b"), node("c"), ...tainted, ...workloads]);
+    assert.deepEqual([fewestNodes?.lowerBound.nodes, fewestNodes?.lowerBound.resource], [4, resource]);
+  }
+});

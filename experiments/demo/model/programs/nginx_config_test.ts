@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { NginxError, parseNginx } from "./nginx_config.ts";
+import { utf8 } from "../../../../base/bytes.ts";
+import { ContainerFiles } from "../files.ts";
+import { VolumeStorage } from "../storage.ts";
+import { NginxError, parseNginx, readNginxConfig } from "./nginx_config.ts";
 
 Deno.test("quoted words of an nginx configuration are read as written, and a cut block is an error", () => {
   const directives = fc.array(fc.array(fc.string(), { minLength: 1 }));
@@ -13,4 +16,28 @@ Deno.test("quoted words of an nginx configuration are read as written, and a cut
     }),
     { seed: 1 },
   );
+});
+
+function readServer(body: string, others: Readonly<Record<string, string>> = {}): string[] | undefined {
+  const clock = { now: () => 0 };
+  const root = { inode: new VolumeStorage(clock).root, isReadOnly: false, isGroupOwned: false };
+  const files = new ContainerFiles(root, new Map(), { uid: 0, groups: [] }, clock);
+  for (const [name, text] of Object.entries({ main: `events {} http { server { ${body} } }`, ...others })) {
+    files.write(`/${name}`, utf8(text));
+  }
+  return readNginxConfig(files, "/main", "")[1]?.block?.[0]?.block?.map(({ name }) => name);
+}
+
+Deno.test("the blocks and includes of an nginx configuration nest eight deep", () => {
+  const chain = Object.fromEntries([1, 2, 3, 4, 5, 6, 7].map((n) => [n, n === 1 ? "root /a;" : `include ${n - 1};`]));
+  assert.deepEqual(readServer("include 6;", chain), ["root"]);
+  assert.throws(() => readServer("include 7;", chain), /nested so deeply/);
+  assert.throws(() => readServer("include loop;", { loop: "include loop;" }), /nested so deeply/);
+});
+
+Deno.test("nginx refuses duplicates, also from an included file, and a missing file", () => {
+  assert.deepEqual(readServer("location /a {} location = /a {} listen 1; listen 2;")?.length, 4);
+  assert.throws(() => readServer("location /a {} location /a {}"), /duplicate location "\/a"/);
+  assert.throws(() => readServer("root /a; include more;", { more: "root /b;" }), /"root" directive is duplicate/);
+  assert.throws(() => readServer("include gone;"), /open\(\) "\/gone" failed/);
 });
