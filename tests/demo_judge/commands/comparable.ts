@@ -1,6 +1,24 @@
 /** Removes from results what differs from run to run, and the differences that docs/demo-terminal.md names. */
 import { asRecord, getPath, sortKeys } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import {
+  configMaps,
+  cronJobs,
+  deployments,
+  horizontalPodAutoscalers,
+  ingresses,
+  jobs,
+  pods,
+  resourceQuotas,
+  roleBindings,
+  roles,
+  secrets,
+  serviceAccounts,
+  services,
+} from "../../../api/resources.ts";
+import { createRestClient } from "../../../client/rest.ts";
+import type { TestConsole } from "../../../experiments/demo/console/testing.ts";
+import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
 
 export interface Result {
   readonly code: number;
@@ -8,6 +26,24 @@ export interface Result {
   readonly stderr: string;
 }
 
+/** The console may answer a mistake with this, in place of kubectl's own error. */
+export const refusal = /not modelled|unable to match a printer|is not available in this console/;
+
+const comparedKinds = [
+  pods,
+  deployments,
+  services,
+  configMaps,
+  roleBindings,
+  roles,
+  secrets,
+  jobs,
+  cronJobs,
+  serviceAccounts,
+  resourceQuotas,
+  ingresses,
+  horizontalPodAutoscalers,
+];
 const uids = /[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 /** @param isSeparate whether each program had its own copy of the objects */
@@ -77,7 +113,7 @@ function withoutIdentity(text: string): string {
 }
 
 /** Returns what the commands have written into the objects. */
-export function comparableObjects(objects: readonly KubeObject[]): string {
+function comparableObjects(objects: readonly KubeObject[]): string {
   const written = objects.filter(({ metadata }) => (metadata?.ownerReferences?.[0]?.kind ?? "CronJob") === "CronJob")
     .map((object) => {
       const { status: _status, ...rest } = asRecord(object);
@@ -86,4 +122,19 @@ export function comparableObjects(objects: readonly KubeObject[]): string {
       return { ...rest, spec, metadata: { name: object.metadata?.name, labels: object.metadata?.labels, annotations } };
     });
   return withoutIdentity(JSON.stringify(sortKeys(written), null, 1));
+}
+
+export async function comparableObjectsIn({ transport }: Subject, namespace: string): Promise<string> {
+  const client = createRestClient(transport, { encoding: "json", userAgent: "judge" });
+  const lists = await Promise.all(comparedKinds.map((info) => client.list(info, { namespace })));
+  return comparableObjects(lists.flatMap(({ items }) => items));
+}
+
+export async function resultIn({ terminal }: TestConsole, line: string): Promise<Result> {
+  const texts = { stdout: "", stderr: "" };
+  const code = await terminal.run(`kubectl ${line}`, {
+    signal: new AbortController().signal,
+    write: (text, stream) => texts[stream] += text,
+  });
+  return { code, ...texts };
 }

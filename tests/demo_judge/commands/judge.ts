@@ -1,19 +1,5 @@
 /** Runs the same lines in the demo's console and with the real kubectl, against one cluster. */
-import {
-  configMaps,
-  cronJobs,
-  deployments,
-  horizontalPodAutoscalers,
-  ingresses,
-  jobs,
-  pods,
-  resourceQuotas,
-  roleBindings,
-  roles,
-  secrets,
-  serviceAccounts,
-  services,
-} from "../../../api/resources.ts";
+import { deployments } from "../../../api/resources.ts";
 import { unifiedDiff } from "../../../api/unified_diff.ts";
 import { createRestClient } from "../../../client/rest.ts";
 import { commands } from "../../../experiments/demo/console/kubectl/commands.ts";
@@ -22,26 +8,11 @@ import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
 import { poll } from "../../../platform/async/poll.ts";
 import { run } from "../../e2e/harness.ts";
 import { Choices } from "./choices.ts";
-import { comparableObjects, comparableResult, type Result } from "./comparable.ts";
+import { comparableObjectsIn, comparableResult, refusal, type Result, resultIn } from "./comparable.ts";
 import { changes, files, readings } from "./fixed.ts";
 import { changingForms, describedKinds, generateLine, readingForms } from "./grammar.ts";
 import { generateFiles } from "./objects.ts";
 
-const comparedKinds = [
-  pods,
-  deployments,
-  services,
-  configMaps,
-  roleBindings,
-  roles,
-  secrets,
-  jobs,
-  cronJobs,
-  serviceAccounts,
-  resourceQuotas,
-  ingresses,
-  horizontalPodAutoscalers,
-];
 const linesPerForm = 3;
 /** A reading is repeated if it differs, because a controller may have written between the two programs. */
 const readingAttempts = 3;
@@ -122,8 +93,8 @@ export class CommandJudge implements Disposable {
     for (const line of linesOf(changingForms)) {
       if (/\bpatch\b/.test(line)) await this.#awaitRest(namespace("real"));
       this.#compare(line, await this.#run("real", line), await this.#run("ours", line), true);
-      const real = await this.#objectsIn(namespace("real"));
-      const ours = await this.#objectsIn(namespace("ours"));
+      const real = await comparableObjectsIn(this.#console.subject, namespace("real"));
+      const ours = await comparableObjectsIn(this.#console.subject, namespace("ours"));
       if (real === ours) continue;
       this.#note(`the objects after ${line}`, real, ours);
       // New objects keep one difference from showing in all later lines.
@@ -171,12 +142,6 @@ export class CommandJudge implements Disposable {
     await this.#console.ok(`kubectl config set-context --current --namespace=${ours}`);
   }
 
-  async #objectsIn(namespace: string): Promise<string> {
-    const client = createRestClient(this.#console.subject.transport, { encoding: "json", userAgent: "judge" });
-    const lists = await Promise.all(comparedKinds.map((info) => client.list(info, { namespace })));
-    return comparableObjects(lists.flatMap(({ items }) => items));
-  }
-
   async #compareReading(line: string): Promise<void> {
     for (let attempt = 1;; attempt++) {
       const [real, ours] = await Promise.all([this.#run("real", line), this.#run("ours", line)]);
@@ -192,7 +157,7 @@ export class CommandJudge implements Disposable {
     if (real.code === 0) this.counts.successful++;
     if (expected === actual) return;
     // The console checks the output format first, whereas kubectl may report another mistake of the same line.
-    const isRefused = /not modelled|unable to match a printer|is not available in this console/.test(ours.stderr);
+    const isRefused = refusal.test(ours.stderr);
     // A refusal would suggest that the installed version has such a flag.
     const isUnknownFlag = /unknown (shorthand )?flag/.test(real.stderr);
     if (isRefused && !isUnknownFlag && real.code !== 0 && ours.code === real.code) this.counts.refused++;
@@ -213,12 +178,7 @@ export class CommandJudge implements Disposable {
   async #run(side: Side, line: string): Promise<Result> {
     const { program, ...options } = this.#kubectl;
     if (side === "real") return await run("sh", ["-c", `"$0" ${line}`, program], options);
-    const texts = { stdout: "", stderr: "" };
-    const code = await this.#console.terminal.run(`kubectl ${line}`, {
-      signal: new AbortController().signal,
-      write: (text, stream) => texts[stream] += text,
-    });
-    return { code, ...texts };
+    return await resultIn(this.#console, line);
   }
 
   async #ok(line: string): Promise<void> {
