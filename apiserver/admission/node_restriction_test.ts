@@ -11,9 +11,10 @@ import {
 import { nodeRestriction } from "./node_restriction.ts";
 import { pluginWith } from "./testing.ts";
 
-const volumes = [{ projected: { sources: [{ serviceAccountToken: { audience: "projected" } }] } }, {
-  csi: { driver: "d" },
-}];
+const volumes = [
+  { projected: { sources: [{ serviceAccountToken: { audience: "projected" } }] } },
+  { csi: { driver: "d" } },
+];
 const own = { metadata: { name: "own", uid: "u" }, spec: { nodeName: "own", volumes } };
 const other = { metadata: { name: "other", uid: "u" }, spec: { nodeName: "other" } };
 const { outcome } = pluginWith(nodeRestriction, {
@@ -54,11 +55,11 @@ Deno.test("a kubelet may keep but not set the restricted fields of its Node", as
     ...["node-restriction.kubernetes.io/a", "k8s.io/a"].map(labelled),
   ];
   for (const object of restricted) {
-    await check([[{ info: nodes, object }, /not allowed/], [{ info: nodes, object, old: {} }, /not allowed/], [{
-      info: nodes,
-      object,
-      old: object,
-    }, allowed]]);
+    await check([
+      [{ info: nodes, object }, /not allowed/],
+      [{ info: nodes, object, old: {} }, /not allowed/],
+      [{ info: nodes, object, old: object }, allowed],
+    ]);
   }
   await check(
     ["a", "kubernetes.io/os", "node.kubernetes.io/a"].map((key) => [{ info: nodes, object: labelled(key) }, allowed]),
@@ -73,13 +74,19 @@ Deno.test("a mirror pod has its Node as its only owner", async () => {
       spec: { nodeName: "own", containers: [] },
     },
   });
-  await check([[owned(node), allowed], [owned(node, node), /single owner/], [
-    owned({ ...node, uid: "a" }),
-    /UID mismatch/,
-  ]]);
-  const changes = [{ apiVersion: "v2" }, { kind: "Pod" }, { name: "a" }, { controller: false }, {
-    blockOwnerDeletion: true,
-  }];
+  await check([
+    [owned(node), allowed],
+    [owned(), /an owner reference/],
+    [owned(node, node), /single owner/],
+    [owned({ ...node, uid: "a" }), /UID mismatch/],
+  ]);
+  const changes = [
+    { apiVersion: "v2" },
+    { kind: "Pod" },
+    { name: "a" },
+    { controller: false },
+    { blockOwnerDeletion: true },
+  ];
   await check(changes.map((change) => [owned({ ...node, ...change }), /owner reference/]));
 });
 

@@ -15,11 +15,10 @@ const claim = (storage: string, storageClassName = "") => ({
 });
 
 Deno.test("only a new claim or Ingress without a class gets the newest default class", async () => {
-  const kinds = [[defaultStorageClass, persistentVolumeClaims, "storage"], [
-    defaultIngressClass,
-    ingresses,
-    "ingress",
-  ]] as const;
+  const kinds = [
+    [defaultStorageClass, persistentVolumeClaims, "storage"],
+    [defaultIngressClass, ingresses, "ingress"],
+  ] as const;
   for (const [plugin, info, kind] of kinds) {
     const classOf = (name: string, creationTimestamp: string, mark = "true") => ({
       metadata: { name, creationTimestamp, annotations: { [`${kind}class.kubernetes.io/is-default-class`]: mark } },

@@ -2,10 +2,17 @@ import assert from "node:assert/strict";
 import { sameJson, statusPatch } from "./status_patch.ts";
 
 Deno.test("sameJson() equates absent and empty values, and nothing else", () => {
-  const classes = [[undefined, null, {}], [0], [""], [[1], [1]], [[1, 2]], [[1, 3]], [{ 0: 1 }], [{ a: 1 }, {
-    a: 1,
-    b: {},
-  }], [{ a: 1, b: 1 }]];
+  const classes = [
+    [undefined, null, {}],
+    [0],
+    [""],
+    [[1], [1]],
+    [[1, 2]],
+    [[1, 3]],
+    [{ 0: 1 }],
+    [{ a: 1 }, { a: 1, b: {} }],
+    [{ a: 1, b: 1 }],
+  ];
   for (const left of classes) {
     for (const right of classes) {
       for (const a of left) for (const b of right) assert.equal(sameJson(a, b), left === right, JSON.stringify([a, b]));

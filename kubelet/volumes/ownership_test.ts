@@ -15,13 +15,13 @@ Deno.test("OnRootMismatch skips a volume only if its root has both the group and
     await applyPodFsGroup(disk, "/v", podOf("p", { securityContext: { fsGroup: 7, fsGroupChangePolicy } }));
     return (await disk.inspect("/v/inner"))?.mode;
   }
-  const cases = [["OnRootMismatch", 7, 0o2770, 0o700], ["OnRootMismatch", 8, 0o2770, 0o2770], [
-    "OnRootMismatch",
-    7,
-    0o770,
-    0o2770,
-  ], ["Always", 7, 0o2770, 0o2770]] as const;
-  for (const [policy, gid, mode, expected] of cases) {
+  const cases = [
+    { policy: "OnRootMismatch", gid: 7, mode: 0o2770, expected: 0o700 },
+    { policy: "OnRootMismatch", gid: 8, mode: 0o2770, expected: 0o2770 },
+    { policy: "OnRootMismatch", gid: 7, mode: 0o770, expected: 0o2770 },
+    { policy: "Always", gid: 7, mode: 0o2770, expected: 0o2770 },
+  ];
+  for (const { policy, gid, mode, expected } of cases) {
     assert.equal(await world.complete(modeAfter(policy, gid, mode), 60_000), expected);
   }
 });

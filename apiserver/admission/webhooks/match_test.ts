@@ -8,9 +8,13 @@ const creation = writeOf({ object: {} });
 
 Deno.test("a webhook's rule matches only if each of its parts does", () => {
   const matching = [{}, { apiGroups: ["*"] }, { scope: "Namespaced" }, { resources: ["*"] }, { resources: ["pods/*"] }];
-  const others = [{ operations: ["DELETE"] }, { apiGroups: ["apps"] }, { apiVersions: ["v2"] }, { scope: "Cluster" }, {
-    resources: ["*/status", "nodes"],
-  }];
+  const others = [
+    { operations: ["DELETE"] },
+    { apiGroups: ["apps"] },
+    { apiVersions: ["v2"] },
+    { scope: "Cluster" },
+    { resources: ["*/status", "nodes"] },
+  ];
   assert.deepEqual(
     [...matching, ...others].filter((it) => isMatched({ rules: [{}, { ...rule, ...it }] }, creation, () => ({}))),
     matching,

@@ -38,12 +38,11 @@ function* withOneWrongType(value: unknown): Generator<unknown> {
 }
 
 Deno.test("a table of faults and an addition to it are refused if any one value has another type", () => {
-  for (
-    const [decode, valid] of [[asFaultTable, { version: 1, ...lists }], [asFaultChange, {
-      kind: "add",
-      ...lists,
-    }]] as const
-  ) {
+  const cases = [
+    [asFaultTable, { version: 1, ...lists }],
+    [asFaultChange, { kind: "add", ...lists }],
+  ] as const;
+  for (const [decode, valid] of cases) {
     assert.partialDeepStrictEqual(decode(valid), valid);
     for (const wrong of withOneWrongType(valid)) assert.equal(decode(wrong), null, JSON.stringify(wrong));
   }

@@ -25,12 +25,12 @@ operationTest(
     }
     await assert.rejects(restore(`${directory}/saved`), /out of the cluster's directory/);
     await cluster.write(clusterPaths.lifecycleLock, "");
-    for (
-      const [text, message] of [["damaged", /no readable cluster.json/], [specText("a", joinedWorker), /has joined/], [
-        specText("a"),
-        /is not the one/,
-      ]] as const
-    ) {
+    const cases = [
+      ["damaged", /no readable cluster.json/],
+      [specText("a", joinedWorker), /has joined/],
+      [specText("a"), /is not the one/],
+    ] as const;
+    for (const [text, message] of cases) {
       await cluster.write(clusterPaths.spec, text);
       await assert.rejects(restore(), message);
     }

@@ -53,13 +53,11 @@ function containerRoot(cluster: string): string {
   }/data/kubelet-w/pods/p/containers/c/0/upper,workdir=/w`;
 }
 
-for (
-  const [graceMs, first] of [[1_000, ["SIGTERM 11", "SIGTERM 20", "SIGKILL 10"]], [0, [
-    "SIGKILL 10",
-    "SIGKILL 11",
-    "SIGKILL 20",
-  ]]] as const
-) {
+const firstSignals = [
+  [1_000, ["SIGTERM 11", "SIGTERM 20", "SIGKILL 10"]],
+  [0, ["SIGKILL 10", "SIGKILL 11", "SIGKILL 20"]],
+] as const;
+for (const [graceMs, first] of firstSignals) {
   confinedTest(
     `a grace period of ${graceMs} ms applies to each container's first process, and no other cluster's is hit`,
     async () => {

@@ -46,13 +46,12 @@ operationTest(
 );
 
 operationTest("a step of the clock is reported for 20 seconds", {}, async (cluster) => {
-  for (
-    const [byMs, agoMs, expected] of [[-7_200_000, 5_000, /set back by 2 hours.*wait 15 s/], [
-      90_000,
-      19_999,
-      /set forward.* 90 seconds.*wait 1 s/,
-    ], [90_000, 20_000, /^$/]] as const
-  ) {
+  const cases = [
+    [-7_200_000, 5_000, /set back by 2 hours.*wait 15 s/],
+    [90_000, 19_999, /set forward.* 90 seconds.*wait 1 s/],
+    [90_000, 20_000, /^$/],
+  ] as const;
+  for (const [byMs, agoMs, expected] of cases) {
     cluster.status = { ...cluster.status, clockStep: { byMs, agoMs } };
     assert.match(await causesOf(cluster, "clock"), expected);
   }
@@ -63,13 +62,14 @@ operationTest(
   { ...threeMachines, runtime: "container" },
   async (cluster) => {
     const { api: { client }, platform: { clock } } = cluster;
-    for (
-      const [name, hours, status] of [["ahead", 3, "True"], ["behind", -2, "True"], ["right", 0, "True"], [
-        "off",
-        -2,
-        "Unknown",
-      ], ["hollow-1", -2, "True"]] as const
-    ) {
+    const skews = [
+      ["ahead", 3, "True"],
+      ["behind", -2, "True"],
+      ["right", 0, "True"],
+      ["off", -2, "Unknown"],
+      ["hollow-1", -2, "True"],
+    ] as const;
+    for (const [name, hours, status] of skews) {
       await client.create(nodes, { ...nodeOf(name), status: { conditions: [{ type: "Ready", status }] } });
       await client.create(leases, {
         metadata: { name, namespace: "kube-node-lease" },

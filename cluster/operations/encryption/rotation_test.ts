@@ -44,13 +44,11 @@ async function storeSecret(cluster: FakeCluster): Promise<void> {
   cluster.setComponents(componentOf("scheduler-0"), componentOf("apiserver-0"));
 }
 
-for (
-  const [kind, fields, dropsOldKeys] of [["without a roster", {}, true], [
-    "with a roster",
-    onMachines(machine("a", [0])),
-    false,
-  ]] as const
-) {
+const rotations = [
+  ["without a roster", {}, true],
+  ["with a roster", onMachines(machine("a", [0])), false],
+] as const;
+for (const [kind, fields, dropsOldKeys] of rotations) {
   operationTest(`a key rotation ${kind} encrypts every value again, and drops the old key only on request`, {
     ...encrypting,
     ...fields,

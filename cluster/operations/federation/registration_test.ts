@@ -95,9 +95,11 @@ operationTest("a join that the hub refuses leaves neither credentials nor an acc
 
 operationTest("the wait for members says why one is not Ready", hub, async (cluster) => {
   await (await federate(cluster)).join("edge", "east");
-  const steps = [[{ nodeSummary: null }, /not listed its nodes/], [{
-    conditions: [{ type: "Ready", status: "False", message: "offline" }],
-  }, /offline$/], [null, /not probed/]] as const;
+  const steps = [
+    [{ nodeSummary: null }, /not listed its nodes/],
+    [{ conditions: [{ type: "Ready", status: "False", message: "offline" }] }, /offline$/],
+    [null, /not probed/],
+  ] as const;
   for (const [status, message] of steps) {
     await cluster.api.client.patch(clusters, { name: "edge" }, "merge", { status });
     await assert.rejects(waitForMembers(cluster.spec, ["edge"], 0, cluster.platform), message);

@@ -26,8 +26,7 @@ operationTest(
   async (cluster) => {
     const { context, api } = cluster;
     for (const node of [nodeOf("worker-1"), nodeOf("b", "b"), nodeOf("c", "c"), nodeOf("successor", "c")]) {
-      await api
-        .client.create(nodes, node);
+      await api.client.create(nodes, node);
     }
     await cluster.startStore();
     await cluster.stopMachine("c");

@@ -59,11 +59,14 @@ operationTest(
   "the local roster replaces the published one only if it is newer or of another cluster",
   threeMachines,
   async (cluster) => {
-    const steps = [["c", 1, 0, [1, 1]], ["c", 1, 5, [1, 5]], ["c", 2, 0, [2, 0]], ["c", 1, 9, [2, 0]], ["other", 1, 1, [
-      1,
-      1,
-    ]]] as const;
-    for (const [clusterId, epoch, serial, expected] of steps) {
+    const steps = [
+      { clusterId: "c", epoch: 1, serial: 0, expected: [1, 1] },
+      { clusterId: "c", epoch: 1, serial: 5, expected: [1, 5] },
+      { clusterId: "c", epoch: 2, serial: 0, expected: [2, 0] },
+      { clusterId: "c", epoch: 1, serial: 9, expected: [2, 0] },
+      { clusterId: "other", epoch: 1, serial: 1, expected: [1, 1] },
+    ];
+    for (const { clusterId, epoch, serial, expected } of steps) {
       await ensureRosterPublished(
         cluster.api.client,
         specOf({ clusterId, roster: { ...rosterOf(machine("a", [0])), epoch, serial } }),

@@ -176,12 +176,12 @@ test("the CRI runtime adopts the sandboxes and logs of an earlier kubelet", asyn
 });
 
 test("the CRI runtime classifies errors, and waits beyond a long grace period", async ({ runtime, serve, timers }) => {
-  for (
-    const [code, kind] of [[grpcCode.notFound, "notFound"], [grpcCode.unimplemented, "unsupported"], [
-      grpcCode.internal,
-      "start",
-    ]] as const
-  ) {
+  const cases = [
+    [grpcCode.notFound, "notFound"],
+    [grpcCode.unimplemented, "unsupported"],
+    [grpcCode.internal, "start"],
+  ] as const;
+  for (const [code, kind] of cases) {
     serve("StartContainer", () => fail(code));
     await assert.rejects(runtime.startContainer("c"), { kind });
   }

@@ -170,6 +170,7 @@ test("an inline CSI volume is published with the pod's identity, and republished
     JSON.stringify(getPath(it.requests, "Publish", "volume_context")),
     /ephemeral","value":"true".*serviceAccount.tokens.*vault/,
   );
+  // A persistent volume with the inline one's name gets another directory, and keeps it.
   assert.match(await it.mount("a"), /other~v\/mount$/);
   assert.match(await it.mount("a"), /other~v\/mount$/);
 });
