@@ -200,10 +200,9 @@ function trafficResult(
 }
 
 function clientResult({ lost: _, ...client }: ClientRecording, lostWrites: readonly RequestRow[]): ClientResult {
-  const endOf = ({ dueMs, latencyMs }: RequestRow) => Math.round(dueMs + latencyMs);
-  const first = lostWrites[0];
-  const last = lostWrites.at(-1);
-  return { ...client, ...first && last && { lostBetweenMs: [endOf(first), endOf(last)] } };
+  // The writes of a concurrent client are not acknowledged in the order in which they were due.
+  const ends = lostWrites.map(({ dueMs, latencyMs }) => Math.round(dueMs + latencyMs)).sort((a, b) => a - b);
+  return { ...client, ...ends.length > 0 && { lostBetweenMs: [ends[0] ?? 0, ends.at(-1) ?? 0] } };
 }
 
 function lostEvents({ name, client, lost }: TrafficResult): TimelineEvent[] {

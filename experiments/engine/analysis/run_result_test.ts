@@ -1,0 +1,75 @@
+import { deepStrictEqual as equal } from "node:assert/strict";
+import type { ClientRecording, RunRecording, TrafficRecording } from "../recording/rows.ts";
+import { resultOf } from "./run_result.ts";
+import { recordingOf } from "./testing.ts";
+
+const client: ClientRecording = {
+  node: "n",
+  exitCode: 0,
+  hasOperations: true,
+  acknowledged: 9,
+  lost: 0,
+  failure: null,
+  timesItself: true,
+};
+const row = (dueMs: number, latencyMs = 0, error = "") => ({ dueMs, latencyMs, error, pod: "" });
+const runWith = (fields: Partial<RunRecording>) =>
+  resultOf({ run: 1, variant: "", seed: 1 }, { ...recordingOf(0), traffic: [], timeline: [], ...fields });
+const withTraffic = (fields: Partial<TrafficRecording>) =>
+  runWith({ traffic: [{ name: "c", kind: "pod", rate: 2, requests: [], isFailing: false, ...fields }] });
+
+Deno.test("lost writes span from the first acknowledgement to the last, in whatever order they were sent", () => {
+  const { traffic, timeline } = withTraffic({ client, lostWrites: [row(100, 900), row(200, 10), row(300, 10)] });
+  equal(traffic[0]?.client?.lostBetweenMs, [210, 1_000]);
+  equal(timeline.map(({ event }) => event), ["first lost write", "last lost write"]);
+  equal(withTraffic({ client }).timeline, []);
+});
+
+Deno.test("only a successful write ends a gap, and the start and the end of the run bound one", () => {
+  const gapOf = (...requests: TrafficRecording["requests"]) => withTraffic({ requests }).traffic[0]?.gapMs;
+  equal([gapOf(), gapOf(row(1_000, 5)), gapOf(row(8_000, 5))], [10_000, 8_995, 8_005]);
+  equal(gapOf(row(1_000), row(3_000, 0, "timeout"), { ...row(5_000), isRead: true }, row(9_000)), 8_000);
+});
+
+Deno.test("of two outages, only the last is marked as cut short by the end of the run", () => {
+  const requests = Array.from({ length: 100 }, (_, i) => row(100 * i, 0, i < 3 || i > 97 ? "timeout" : ""));
+  const { timeline, traffic: [result] } = withTraffic({ requests, isFailing: true });
+  equal(timeline.map(({ atMs, event, cause }) => `${atMs} ${event}: ${cause}`), [
+    "0 first failure: timeout",
+    "200 failures end: timeout",
+    "9800 failures resume: timeout",
+    "9900 last failure: timeout; the run ended before they did",
+  ]);
+  equal([result?.outageMs, result?.outageSumMs, result?.hasRecovered], [9_900, 300, false]);
+  equal(result?.buckets.failed, [3, 0, 0, 0, 0, 0, 0, 0, 0, 2]);
+});
+
+Deno.test("a run has measured nothing without traffic, a check, a reaction or a Job that it awaited", () => {
+  const event = { atMs: 0, object: "", cause: "" };
+  const step = { atMs: 0, line: 1, kind: "wait" } as const;
+  const cases: [Partial<RunRecording>, boolean][] = [
+    [{}, true],
+    [{ timeline: [{ ...event, event: "fault" }] }, true],
+    [{ timeline: [{ ...event, event: "fault" }, { ...event, event: "NotReady" }] }, false],
+    [{ checks: ["passed"] }, false],
+    [{ problems: ["a step failed"] }, false],
+    [{ steps: [{ ...step, text: "wait pod/a" }] }, true],
+    [{ steps: [{ ...step, text: "wait pod/a" }, { ...step, text: "wait job/a" }] }, false],
+  ];
+  for (const [fields, isEmpty] of cases) {
+    equal(/nothing was measured/.test(runWith(fields).problems.join()), isEmpty, JSON.stringify(fields));
+  }
+});
+
+Deno.test("a client without operations is a check, and a failed one is a problem", () => {
+  const cases = [
+    [true, null, 0, []],
+    [false, null, 1, []],
+    [false, "it crashed", 0, ["c: it crashed"]],
+    [true, "it crashed", 0, ["c: lost is unknown, because it crashed"]],
+  ] as const;
+  for (const [hasOperations, failure, ...expected] of cases) {
+    const { checks, problems } = withTraffic({ client: { ...client, hasOperations, failure } });
+    equal([checks.length, problems], expected);
+  }
+});
