@@ -5,7 +5,7 @@ import { isMirrorPod, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
 import { isReady } from "../../cluster/model/mod.ts";
 import { isLostNodeTaint } from "../engine/analysis/causes.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
+import { type ClusterView, statusesOf } from "../engine/driver/cluster_view.ts";
 
 export function workloadOf(pod: Readonly<Pod> | undefined): string | undefined {
   const { name, ownerReferences, labels } = pod?.metadata ?? {};
@@ -17,8 +17,8 @@ export function stuckWorkloads(view: ClusterView): Map<string, string> {
   const stuck = new Map<string, string>();
   for (const pod of view.pods.list()) {
     if (pod.metadata?.namespace === "kube-system") continue;
-    const reasons = pod.status?.containerStatuses?.map(({ state }) => state?.waiting?.reason ?? "");
-    const reason = reasons?.find((each) => /Err|BackOff|Invalid/.test(each));
+    const reasons = statusesOf(pod).map(({ state }) => state?.waiting?.reason ?? "");
+    const reason = reasons.find((each) => /Err|BackOff|Invalid/.test(each));
     if (reason !== undefined) stuck.set(workloadOf(pod) ?? "", reason);
   }
   return stuck;

@@ -279,7 +279,7 @@ export class ClusterView implements Disposable {
   }
 }
 
-function statusesOf({ status }: Readonly<Pod>): ContainerStatus[] {
+export function statusesOf({ status }: Readonly<Pod>): ContainerStatus[] {
   return [...status?.containerStatuses ?? [], ...status?.initContainerStatuses ?? []];
 }
 
