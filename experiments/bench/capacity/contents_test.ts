@@ -15,11 +15,11 @@ Deno.test("an operator's pod belongs to its node if it names that, and is its ow
 
 Deno.test("a toleration beyond the template is an assumption, unless a generation or a DaemonSet explains it", async () => {
   const spec = requesting(1, { tolerations: [{ key: "spot", operator: "Exists" }] });
-  const cases = [["StatefulSet", {}, true], ["StatefulSet", { generation: 1 }, false], [
-    "DaemonSet",
-    {},
-    false,
-  ]] as const;
+  const cases = [
+    ["StatefulSet", {}, true],
+    ["StatefulSet", { generation: 1 }, false],
+    ["DaemonSet", {}, false],
+  ] as const;
   for (const [kind, fields, isAssumed] of cases) {
     const pods = podsOf(kind, "a", ["n0"], spec).map((pod) => ({ ...pod, metadata: { ...pod.metadata, ...fields } }));
     const { report } = await benchOn([...zonedNodes(1), workload(kind, "a", 1, requesting(1)), ...pods], {

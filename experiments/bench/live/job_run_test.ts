@@ -66,10 +66,10 @@ Deno.test("a live gang's pods run from its last binding on, and are removed when
   const run = await startGang(cluster, [50, 70]);
   await run.bindAfter(10);
   await run.bindAfter(20);
-  equal(cluster.api.objects<Pod>(pods).map(({ status }) => [status?.phase, status?.containerStatuses?.[0]?.ready]), [[
-    "Running",
-    true,
-  ], ["Running", true]]);
+  equal(cluster.api.objects<Pod>(pods).map(({ status }) => [status?.phase, status?.containerStatuses?.[0]?.ready]), [
+    ["Running", true],
+    ["Running", true],
+  ]);
   const { log, notes, warnings, violations } = await run.finish();
   equal([log.arrivedMs, log.boundMs, log.endedMs, log.endMs], [[0, 0], [10, 30], [80, 100], 100]);
   equal([notes, warnings, violations, cluster.api.objects(pods)], [[], [], [], []]);
@@ -86,12 +86,9 @@ Deno.test("a preempted pod takes its gang with it, and the gang starts again", a
   await run.bindAfter(0);
   const { log } = await run.finish();
   equal([log.arrivedMs, log.endedMs, [...log.preempted]], [[0, 0, 30, 30], [30, 30, 90, 90], [0, 1]]);
-  equal([log.stagesMs.admission, log.stagesMs.create, log.stagesMs.binding], [[0, 0, 0, 0], [0, 0, 0, 0], [
-    0,
-    0,
-    10,
-    10,
-  ]]);
+  equal(log.stagesMs.admission, [0, 0, 0, 0]);
+  equal(log.stagesMs.create, [0, 0, 0, 0]);
+  equal(log.stagesMs.binding, [0, 0, 10, 10]);
   equal(cluster.api.objects(pods), []);
 });
 

@@ -9,12 +9,14 @@ const pod = (spec: object = {}): Pod => ({ kind: "Pod", spec: { containers: [], 
 Deno.test("pods that name no PriorityClass share one for each priority and preemption policy", async () => {
   const api = createFakeApi(new VirtualTime());
   const factory = new ObjectFactory(api.client);
-  for (
-    const spec of [{}, { priority: 5 }, { priority: 5 }, { priority: 5, preemptionPolicy: "Never" }, {
-      priority: 7,
-      priorityClassName: "own",
-    }]
-  ) await factory.create(pod(spec), "a");
+  const specs = [
+    {},
+    { priority: 5 },
+    { priority: 5 },
+    { priority: 5, preemptionPolicy: "Never" },
+    { priority: 7, priorityClassName: "own" },
+  ];
+  for (const spec of specs) await factory.create(pod(spec), "a");
   const classes = api.objects<PriorityClass>(priorityClasses);
   equal(classes.map(({ value, preemptionPolicy }) => [value, preemptionPolicy]), [[5, undefined], [5, "Never"]]);
   const [plain, never] = classes.map(({ metadata }) => metadata?.name);

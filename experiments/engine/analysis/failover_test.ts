@@ -62,16 +62,12 @@ Deno.test("trouble begins with an error, or a latency over 50 ms and over three 
 
 Deno.test("a probe belongs to the fault before it, and a settled fault without a successful one is unanswered", () => {
   const probes = [{ dueAt: 2_000, doneAt: null }, { dueAt: 3_000, doneAt: 3_040 }];
-  const records = [fault, { ...fault, target: "b", at: 3_000 }, {
-    ...fault,
-    target: "c",
-    at: 9_000,
-    hasSettled: false,
-  }];
+  const unsettled = { ...fault, target: "c", at: 9_000, hasSettled: false };
+  const records = [fault, { ...fault, target: "b", at: 3_000 }, unsettled];
   const { faults, unanswered, latencyMs } = failoverOf({ ...history, probes }, records);
-  equal([faults.map(({ firstProbeMs }) => firstProbeMs), unanswered, latencyMs.during.probes.max], [[null, 40, null], [
-    "a",
-  ], 40]);
+  equal(faults.map(({ firstProbeMs }) => firstProbeMs), [null, 40, null]);
+  equal(unanswered, ["a"]);
+  equal(latencyMs.during.probes.max, 40);
 });
 
 Deno.test("latencies count as during a fault for one second from its start", () => {

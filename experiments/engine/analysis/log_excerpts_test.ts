@@ -15,10 +15,7 @@ Deno.test("a pod's lines that differ in their digits count as repeats until they
 Deno.test("a long log keeps the first lines of each period for a pod, and the last lines for a command", () => {
   const lines = [...burst, { atMs: 5_000, text: "late" }];
   const excerpts = excerptsOf(1, [logOf("pod", lines), logOf("command", lines), logOf("operations", lines)]);
-  equal(excerpts.map(({ lines, omitted }) => [lines[0]?.atMs, lines.at(-1)?.atMs, omitted]), [[0, 5_000, 16], [
-    11,
-    5_000,
-    16,
-  ], [undefined, undefined, 0]]);
+  const extents = excerpts.map(({ lines, omitted }) => [lines[0]?.atMs, lines.at(-1)?.atMs, omitted]);
+  equal(extents, [[0, 5_000, 16], [11, 5_000, 16], [undefined, undefined, 0]]);
   equal(excerptsOf(1, Array.from({ length: 20 }, () => logOf("pod", burst)))[0]?.lines.length, 100);
 });
