@@ -111,6 +111,8 @@ function jobScript(random: Prng): string {
     `${job} ${inSubshell("wait")}`,
     `${job} ${inSubshell("echo own & wait")}`,
     `${job} x=$(wait)`,
+    `sh -c '{ sleep 0.01; echo late; } &' | cat; ${job} true`,
+    `echo "$(sh -c '{ sleep 0.01; echo late; } &')"; ${job} true`,
     `${inSubshell(job)}; wait`,
     `${inSubshell(job)}; ${inSubshell("wait")}`,
   ]);

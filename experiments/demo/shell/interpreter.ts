@@ -283,7 +283,9 @@ export class Interpreter {
     if (usage.backgroundJobs >= maxBackgroundJobs) {
       return this.#giveUp(`a script with more than ${maxBackgroundJobs} background jobs`);
     }
-    if (job.outputs[1] === undefined) return this.#giveUp("a background job inside a pipe or a function");
+    if (job.outputs[1] === undefined || this.#process.isOutputHeld) {
+      return this.#giveUp("a background job inside a pipe or a function");
+    }
     usage.backgroundJobs++;
     const process = { ...this.#process, stdin: "", isInit: false };
     const state = this.#stateOf(context);
@@ -343,6 +345,7 @@ export class Interpreter {
         cwd: context.cwd,
         stdin: decodeBytes(String(context.stdin)),
         isInit: process.isInit && spawn?.replacesShell === true,
+        isOutputHeld: process.isOutputHeld || spawn?.outputs[1] === undefined || spawn.outputs[2] === undefined,
         stdout: (text) => write(1, text),
         stderr: (text) => write(2, text),
       });

@@ -44,6 +44,8 @@ export interface Process extends Streams {
   readonly cwd: string;
   /** Whether this is the first process of a container, or has replaced it through `exec`. */
   readonly isInit: boolean;
+  /** Whether a shell collects the output only until the process or an ancestor ends, as it does for a pipe. */
+  readonly isOutputHeld?: boolean;
 }
 
 /** The exit code of a process that its signal has ended. */
