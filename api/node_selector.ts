@@ -119,3 +119,11 @@ export function platformLabels(operatingSystem = "linux", architecture = "amd64"
     "kubernetes.io/os": operatingSystem,
   };
 }
+
+/** Returns the beta labels that the node lifecycle controller copies from a node's own. */
+export function betaPlatformLabels(labels: Readonly<Record<string, string>> = {}): Record<string, string> {
+  const stable = Object.entries(labels).filter(([name]) =>
+    name === "kubernetes.io/os" || name === "kubernetes.io/arch"
+  );
+  return Object.fromEntries(stable.map(([name, value]) => [`beta.${name}`, value]));
+}

@@ -1,4 +1,5 @@
 import type { Node } from "../../api/gen/types.ts";
+import { betaPlatformLabels } from "../../api/node_selector.ts";
 import { nodes } from "../../api/resources.ts";
 import { type Decision, makeDecision } from "./action.ts";
 
@@ -23,9 +24,7 @@ export function nextTtlSeconds(before: number, nodeCount: number): number {
 /** Sets a node's TTL annotation and the deprecated beta `os` and `arch` labels that old manifests select on. */
 export function reconcileNodeMetadata(node: Readonly<Node>, ttlSeconds: number): Decision {
   const { labels: before = {}, annotations = {} } = node.metadata ?? {};
-  const labels = ["kubernetes.io/os", "kubernetes.io/arch"]
-    .filter((name) => before[name] !== undefined && before[name] !== before[`beta.${name}`])
-    .map((name) => [`beta.${name}`, before[name]]);
+  const labels = Object.entries(betaPlatformLabels(before)).filter(([name, value]) => before[name] !== value);
   if (labels.length === 0 && annotations[ttlAnnotation] === String(ttlSeconds)) return makeDecision([]);
   const metadata = {
     annotations: { [ttlAnnotation]: String(ttlSeconds) },

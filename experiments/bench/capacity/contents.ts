@@ -2,6 +2,7 @@
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { betaPlatformLabels } from "../../../api/node_selector.ts";
 import { isPodTerminal, podCondition } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import * as resources from "../../../api/resources.ts";
@@ -150,7 +151,7 @@ function wholeNode(node: Node, assumptions: Assumption[]): Node {
   }
   return {
     ...node,
-    metadata: { ...node.metadata, labels: { [hostLabel]: name, ...labels } },
+    metadata: { ...node.metadata, labels: { [hostLabel]: name, ...labels, ...betaPlatformLabels(labels) } },
     status: { ...node.status, allocatable: allocatable === undefined ? {} : { pods: "110", ...allocatable } },
   };
 }

@@ -3,6 +3,7 @@ import type { Container, Job, Node, Pod, PodSpec, PriorityClass, Service } from 
 import { asRecord, clone, getPath, items } from "../../../api/json_value.ts";
 import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { betaPlatformLabels } from "../../../api/node_selector.ts";
 import { controllerOf, isMirrorPod, isPodActive, mirrorAnnotation } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
@@ -64,7 +65,11 @@ export function nodeFrom({ metadata: { name, labels, annotations } = {}, spec, s
   const { images, nodeInfo } = status ?? {};
   const nodeWith = (allocatable: Record<string, string>): Node => ({
     ...defaultNode,
-    metadata: { name, labels: { [hostLabel]: name, ...labels }, ...annotations && { annotations } },
+    metadata: {
+      name,
+      labels: { [hostLabel]: name, ...labels, ...betaPlatformLabels(labels) },
+      ...annotations && { annotations },
+    },
     spec: omitUndefined({ taints, unschedulable, providerID }),
     status: { ...defaultNode.status, ...omitUndefined({ images, nodeInfo }), capacity: allocatable, allocatable },
   });

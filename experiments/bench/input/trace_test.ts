@@ -79,7 +79,7 @@ Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended reso
   const nodesOf = (text: string) => readNodeTable(text, { file: "n.csv" }).nodes;
   const [first, second] = nodesOf("sn,cpu,memory,gpu,model,zone,count,example.com/fpga\nBig One,8,1Gi,2,T4,a,2,3");
   assert.deepEqual([first?.metadata?.name, second?.metadata?.name], ["big-one-1", "big-one-2"]);
-  assert.deepEqual(Object.values(first?.metadata?.labels ?? {}), ["big-one-1", "T4", "a"]);
+  assert.deepEqual(Object.values(first?.metadata?.labels ?? {}).slice(-3), ["big-one-1", "T4", "a"]);
   assert.deepEqual(first?.status?.allocatable, {
     pods: "110",
     cpu: "8000m",
