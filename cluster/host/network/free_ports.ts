@@ -54,7 +54,7 @@ function listenOrExplain(port: number): Deno.Listener | null {
 
 function cannotListen(port: number, reason: string, cause?: unknown): Error {
   return failedError(`Cannot listen on 127.0.0.1:${port}: ${reason}`, {
-    hint: "choose another with --port, or leave it out to take a free one",
+    hint: "choose another with --port or --registry, whichever names it; without --port, the API takes a free one",
     cause,
   });
 }
