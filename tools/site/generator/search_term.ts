@@ -2,7 +2,7 @@ import { stemmer } from "stemmer";
 
 const stopWords = new Set(
   ("a an and are as at be by can could do does for from how i if in into is it its me much my of on or should so that " +
-    "the there this to was we what when where which who why will with would you your").split(" "),
+    "s t the there this to was we what when where which who why will with would you your").split(" "),
 );
 
 /** Readers use other words than the manual. The words of a group are all indexed and searched as its first. */
