@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { createDisk, openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
-import { until } from "../../platform/deno/test_wait.ts";
+import { until, untilWatchesAreReleased } from "../../platform/deno/test_wait.ts";
 import { openLauncher } from "../launch/testing.ts";
 import { inOwnNetwork } from "../testing/own_network.ts";
 import { recordNetworkChanges } from "./changes.ts";
@@ -16,6 +16,7 @@ function ip(command: string): void {
 inOwnNetwork(import.meta.url, () => {
   Deno.test("recordNetworkChanges() reports each kind of damage to a pod network, but not a repeated setUp()", async () => {
     await using stack = new AsyncDisposableStack();
+    stack.defer(untilWatchesAreReleased);
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
     const socket = stack.adopt(await openNetfilter(), (each) => each.close());
     const network = createPodNetwork(config, { launcher: openLauncher(directory), disk: createDisk() });
@@ -45,7 +46,8 @@ inOwnNetwork(import.meta.url, () => {
 
   Deno.test("a netlink monitor of settings reports each change of ip_forward", async () => {
     let count = 0;
-    using stack = new DisposableStack();
+    await using stack = new AsyncDisposableStack();
+    stack.defer(untilWatchesAreReleased);
     await Deno.writeTextFile("/proc/sys/net/ipv4/ip_forward", "0");
     stack.adopt((await openNetlinkMonitor("settings")).watch(() => count++), (watch) => watch.close());
     for (const value of ["1", "0"]) {

@@ -21,6 +21,8 @@ type Libc = Deno.DynamicLibrary<typeof symbols>["symbols"];
 
 /** A Linux file descriptor that delivers the kernel's notifications. Deno's event loop cannot wait for one. */
 export class EventDescriptor {
+  /** These are closed, but the thread of their `poll` has not returned yet. A test that ended now would leak them. */
+  static readonly closing: Set<EventDescriptor> = new Set();
   readonly fd: number;
   readonly libc: Libc;
   readonly #library = Deno.dlopen("libc.so.6", symbols);
@@ -60,6 +62,7 @@ export class EventDescriptor {
   close(): void {
     if (this.#isClosed) return;
     this.#isClosed = true;
+    EventDescriptor.closing.add(this);
     if (this.#isWaiting) this.libc.eventfd_write(this.#interrupt, 1n);
     else this.#release();
   }
@@ -67,5 +70,6 @@ export class EventDescriptor {
   #release(): void {
     for (const fd of [this.fd, this.#interrupt]) if (fd >= 0) this.libc.close(fd);
     this.#library.close();
+    EventDescriptor.closing.delete(this);
   }
 }

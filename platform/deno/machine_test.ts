@@ -8,7 +8,7 @@ import { createFrames } from "./frames.ts";
 import { FramePacker, FrameReader } from "../framing.ts";
 import { createProcesses } from "./processes.ts";
 import { createStreams } from "./streams.ts";
-import { until } from "./test_wait.ts";
+import { until, untilWatchesAreReleased } from "./test_wait.ts";
 
 async function inDirectory(use: (directory: string) => Promise<void>): Promise<void> {
   const directory = await Deno.makeTempDir({ prefix: "platform-" });
@@ -41,6 +41,7 @@ Deno.test("Disk.watch() reports writes, renames and removals in a directory, unt
     }
     watch.close();
     throws(() => disk.watch?.(`${directory}/none`, () => {}), { name: "DiskError", kind: "notFound" });
+    await untilWatchesAreReleased();
   }));
 
 Deno.test("length-prefixed messages are decoded as they were encoded, however the byte stream is split", () => {

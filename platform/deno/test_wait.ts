@@ -1,5 +1,6 @@
 import { pollUntil } from "../async/mod.ts";
 import { createClock, createTimers } from "./clock.ts";
+import { EventDescriptor } from "./event_descriptor.ts";
 
 export interface UntilOptions {
   /** Completes "Timed out waiting for ...". Default: the source of the check. */
@@ -16,4 +17,9 @@ export function until<T>(
   { description = String(check), timeoutMs = 30_000, intervalMs = 2 }: UntilOptions = {},
 ): Promise<T> {
   return pollUntil({ clock: createClock(), timers: createTimers() }, { description, timeoutMs, intervalMs }, check);
+}
+
+/** Waits for the threads of closed watches of files and networks, which a busy machine may run late. */
+export async function untilWatchesAreReleased(): Promise<void> {
+  await until(() => EventDescriptor.closing.size === 0);
 }

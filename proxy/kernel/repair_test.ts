@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { inOwnNetwork } from "../../containers/testing/own_network.ts";
 import { createDenoPlatform, createMetrics, openNetfilter, openNetlinkMonitor } from "../../platform/deno/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
-import { until } from "../../platform/deno/test_wait.ts";
+import { until, untilWatchesAreReleased } from "../../platform/deno/test_wait.ts";
 import type { Policies } from "../core/policies.ts";
 import { NftablesWriter, type WriterEvents } from "./writer.ts";
 
@@ -49,6 +49,7 @@ inOwnNetwork(import.meta.url, () => {
     }`;
     testWith(["nft"], name, async () => {
       await using stack = new AsyncDisposableStack();
+      stack.defer(untilWatchesAreReleased);
       const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
       const platform = createDenoPlatform({ component: "test", logLevel: "error" });
       let rewrites = 0;

@@ -7,7 +7,7 @@ import { createAuthority, createSigningKey } from "../../cluster/host/authority/
 import { type KubeletConfig, openHostRuntime, startKubelet } from "../../kubelet/mod.ts";
 import { createProcessRuntime } from "../../kubelet/runtime/process/driver.ts";
 import { callHttps, createDenoPlatform, http2 } from "../../platform/deno/mod.ts";
-import { until as untilTrue } from "../../platform/deno/test_wait.ts";
+import { until as untilTrue, untilWatchesAreReleased } from "../../platform/deno/test_wait.ts";
 import type { Component, PeerIdentity, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { createLocalStore } from "../../store/mod.ts";
 
@@ -92,6 +92,7 @@ export async function withWorld(body: (world: World) => Promise<void>): Promise<
     await server.stop();
     store.close();
     await Deno.remove(directory, { recursive: true });
+    await untilWatchesAreReleased();
   }
 }
 
