@@ -33,7 +33,7 @@ Deno.test("the generated docs/reference.md is up to date with `deno task gen`", 
 });
 
 Deno.test("every relative link in the docs points to an existing file and heading", () => {
-  const broken = pages.flatMap((page) =>
+  const broken = [...pages, join(root, "tools/site/search_keywords.md")].flatMap((page) =>
     [...Deno.readTextFileSync(page).matchAll(/\]\((?!https?:)([^)#\s]*)(?:#([^)]*))?\)/g)]
       .filter(([, file = "", anchor]) => {
         const target = file === "" ? page : join(dirname(page), file);

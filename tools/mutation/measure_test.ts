@@ -72,6 +72,15 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
 
 Deno.test("tests, fixtures and generated files get no mutants", () => {
   const product = ["store/etcd/contest.ts", "cluster/compat/envtest/etcd.ts", "cluster/entry/envtest_etcd.ts"];
-  const others = ["a/b_test.ts", "a/testing.ts", "a/job_testing.ts", "a/test_run.ts", "a/tests/b.ts", "api/gen/b.ts"];
+  const others = [
+    "a/b_test.ts",
+    "a/testing.ts",
+    "a/contract.ts",
+    "a/raft/_harness.ts",
+    "a/job_testing.ts",
+    "a/test_run.ts",
+    "a/tests/b.ts",
+    "api/gen/b.ts",
+  ];
   assert.deepEqual([...product, ...others].filter(isProductCode), product);
 });

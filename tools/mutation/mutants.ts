@@ -29,9 +29,9 @@ interface LintOutput {
 
 const lintTimeoutMs = 600_000;
 
-/** Returns false for tests, their fixtures and generated code. */
+/** Returns false for tests, their fixtures, the shared contract tests, Raft's test harness and generated code. */
 export function isProductCode(file: string): boolean {
-  return !/(_test|[/_]testing)\.ts$|(^|\/)(test_|(tests|testing|gen)\/)/.test(file);
+  return !/(_test|[/_]testing|\/contract|raft\/_\w+)\.ts$|(^|\/)(test_|(tests|testing|gen)\/)/.test(file);
 }
 
 export function lineOf(source: string, offset: number): number {
