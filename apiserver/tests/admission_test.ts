@@ -265,6 +265,15 @@ Deno.test("OwnerReferencesPermissionEnforcement requires delete on the object an
   assert.match((await block()).body.message, /cannot set an ownerRef on a resource you can't delete/);
   await grant("delete", "configmaps", ["delete"]);
   assert.equal((await block()).code, 200);
+
+  // Only a reference that starts to block needs the permission on its owner.
+  await server.post(`${core}/configmaps`, owned("c", false, "Pod"));
+  const patch = async (object: unknown) => (await server.patch(`${core}/configmaps/c`, object, { as })).code;
+  const blocking = owned("c", true, "Pod");
+  assert.equal(await patch(blocking), 403);
+  await server.patch(`${core}/configmaps/c`, blocking);
+  const ownerReferences = blocking.metadata.ownerReferences.map((each) => ({ ...each, controller: true }));
+  assert.equal(await patch({ metadata: { ownerReferences } }), 200);
 });
 
 Deno.test("a resize with other containers cannot remove the finalizers of a deleted pod", async () => {

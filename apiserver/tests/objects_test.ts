@@ -256,6 +256,8 @@ Deno.test("DELETE with uid or resourceVersion preconditions that do not hold is 
   assert.equal(uid.code, 409);
   assert.match(uid.body.message, /the UID in the precondition \(x\) does not match the UID in record/);
   const version = await server.delete(`${configMaps}/a`, { preconditions: { resourceVersion: "1" } });
+  assert.match(uid.body.message, /might have been deleted and then recreated$/);
+  assert.match(version.body.message, /might have been modified$/);
   assert.equal(version.code, 409);
   const { uid: right } = made.body.metadata;
   assert.equal((await server.delete(`${configMaps}/a`, { preconditions: { uid: right } })).code, 200);

@@ -371,3 +371,27 @@ Deno.test("a DaemonSet that may surge replaces a terminating pod at once, but a 
   }
   assert.deepEqual([...world.pods.values()].map(({ status }) => status?.phase), ["Failed"]);
 });
+
+Deno.test("of a node's two daemon pods, a scheduled one is kept before an older one, in either listing order", () => {
+  const cases: [string[], string][] = [[[], "new"], [["old", "new"], "new"], [["old"], "new"], [["new"], "old"]];
+  for (const [scheduled, deleted] of cases) {
+    for (const order of [["old", "new"], ["new", "old"]]) {
+      const world = new DaemonSetSimulator(daemonSet(), [node("n1")]);
+      world.settle();
+      const pod = podOf(world, "n1");
+      const { nodeName: _, ...spec } = pod.spec ?? assert.fail("the pod has no spec");
+      world.pods.clear();
+      for (const name of order) {
+        const metadata = {
+          ...pod.metadata,
+          name,
+          uid: name,
+          creationTimestamp: formatTime(name === "old" ? 1000 : 2000),
+        };
+        world.pods.set(name, { ...pod, metadata, ...!scheduled.includes(name) && { spec } });
+      }
+      const removed = world.reconcile().actions.flatMap((action) => action.kind === "delete" ? action.objects : []);
+      assert.deepEqual(removed.map(({ metadata }) => metadata?.name), [deleted], `scheduled: ${scheduled}`);
+    }
+  }
+});

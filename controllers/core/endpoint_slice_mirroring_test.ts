@@ -60,3 +60,11 @@ Deno.test("reconcileMirroring() deletes its slices when the Service has a select
     assert.deepEqual(reconcileMirroring({ ...view, slices }).actions.map(({ kind }) => kind), ["delete"]);
   }
 });
+
+Deno.test("a mirrored EndpointSlice copies labels and annotations, except kubectl's last applied configuration", () => {
+  const object = endpoints(["10.0.0.1"], { tier: "db" });
+  const annotations = { team: "a", "kubectl.kubernetes.io/last-applied-configuration": "{}" };
+  const [slice] = made({ ...object, metadata: { ...object.metadata, annotations } });
+  assert.deepEqual(slice?.metadata?.annotations, { team: "a" });
+  assert.equal(slice?.metadata?.labels?.["tier"], "db");
+});

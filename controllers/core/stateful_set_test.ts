@@ -430,3 +430,15 @@ Deno.test("a StatefulSet without `rollingUpdate` recreates a pod that its update
   world.settle();
   deepEqual(world.show(), ["web-0: v2", "web-1: v2", "web-2: v2"]);
 });
+
+Deno.test("a Parallel rolling update deletes the highest pod once, even if it has ended, and waits for it", () => {
+  for (const phase of ["Running", "Failed", "Succeeded"] as const) {
+    const world = new StatefulSetSimulator(statefulSet({ podManagementPolicy: "Parallel" }));
+    world.settle();
+    world.setImage("v2");
+    world.setPhase("web-2", phase);
+    const actions = [...world.reconcile().actions, ...world.reconcile().actions];
+    const deleted = actions.flatMap((action) => action.kind === "delete" ? action.objects : []);
+    deepEqual(deleted.map(({ metadata }) => metadata?.name), ["web-2"], phase);
+  }
+});

@@ -4,6 +4,7 @@ import { snapshotGroup, type VolumeSnapshot, type VolumeSnapshotContent } from "
 import { snapshotContentSource } from "./data_source.ts";
 import { dataSourceOf, finalizers } from "./objects.ts";
 import { resolveSecretReference } from "./parameters.ts";
+import { buildPersistentVolume, buildVolumeRequest, type ProvisionView } from "./provision.ts";
 import { needsSource, nextContentStep, reconcileSnapshot } from "./snapshot.ts";
 import { allowedTopologies } from "./topology.ts";
 
@@ -97,4 +98,47 @@ Deno.test("a snapshot keeps its source claim until it is ready, and not for a co
   assert.equal(needsSource(cut, content({}, { readyToUse: false })), true);
   assert.equal(needsSource(cut, content()), false);
   assert.equal(needsSource(cut, undefined), false);
+});
+
+function volumeRequest(more: Partial<ProvisionView>) {
+  return buildVolumeRequest({
+    claim,
+    storageClass: { provisioner: "d" },
+    attributesClass: undefined,
+    origin: undefined,
+    places: undefined,
+    can: () => true,
+    ...more,
+  });
+}
+
+Deno.test("a provisioned volume has its class's mount options, file system and reclaim policy, and the driver's size", () => {
+  function provisioned(more: Partial<ProvisionView>, bytes: number): unknown[] {
+    const request = volumeRequest(more);
+    assert.ok(typeof request !== "string");
+    const { metadata, spec } = buildPersistentVolume(request, { handle: "h", bytes, attributes: {}, places: [] });
+    return [spec?.mountOptions, spec?.csi?.fsType, spec?.capacity?.["storage"], metadata?.finalizers];
+  }
+  const storageClass = {
+    provisioner: "d",
+    mountOptions: ["noatime"],
+    reclaimPolicy: "Retain",
+    parameters: { "csi.storage.k8s.io/fstype": "xfs" },
+  };
+  assert.deepEqual(provisioned({}, 0), [undefined, undefined, "1Ki", [finalizers.reclaim]]);
+  assert.deepEqual(provisioned({ storageClass }, 2048), [["noatime"], "xfs", "2Ki", undefined]);
+  const block = { ...claim, spec: { ...claim.spec, volumeMode: "Block" } };
+  assert.deepEqual(provisioned({ storageClass, claim: block }, 0), [["noatime"], undefined, "1Ki", undefined]);
+});
+
+Deno.test("a volume request needs exactly the driver capabilities that its claim uses", () => {
+  const needed = (more: Partial<ProvisionView>) =>
+    ["create", "clone", "snapshot", "modify"].filter((missing) =>
+      typeof volumeRequest({ ...more, can: (ability) => ability !== missing }) === "string"
+    );
+  const fast = { ...claim, spec: { ...claim.spec, volumeAttributesClassName: "fast" } };
+  assert.deepEqual(needed({}), ["create"]);
+  assert.deepEqual(needed({ origin: { volume: { id: "v" } } }), ["create", "clone"]);
+  assert.deepEqual(needed({ origin: { snapshot: { id: "s" } } }), ["create", "snapshot"]);
+  assert.deepEqual(needed({ claim: fast, attributesClass: { driverName: "d" } }), ["create", "modify"]);
 });
