@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
 import { createWorld } from "../platform/sim/mod.ts";
 import { type Member, type MemberConfig, startMember } from "./member.ts";
-import type { Operation } from "./types.ts";
+import { Quota } from "./quota.ts";
+import type { Operation, Revision } from "./types.ts";
 
 const quotaBytes = 40_000;
 
@@ -116,4 +117,27 @@ Deno.test("with auto-compaction off, a store over its quota stays in NoSpace unt
   await it.wait(15_000);
   await it.put("k");
   await it.stop();
+});
+
+Deno.test("the quota requests a compaction only on the leader, once, and beyond the compacted revision", async () => {
+  const world = createWorld({ seed: 1 });
+  const { timers } = world.host("m").platform;
+  let target = 0;
+  const requested: number[] = [];
+  const mvcc = {
+    bytes: quotaBytes,
+    historyBytes: quotaBytes,
+    liveBytes: 0,
+    compactRevision: 5 as Revision,
+    revisionKeeping: () => target as Revision,
+  };
+  const quota = new Quota({ quotaBytes, compacts: true, mvcc, timers, compact: (at) => void requested.push(at) });
+  for (const leading of [false, true]) {
+    quota.setLeading(leading);
+    for (target of [5, 6, 6, 7]) {
+      quota.written();
+      await world.complete(new Promise<void>((resolve) => timers.schedule(100, resolve)));
+    }
+    assert.deepEqual(requested, leading ? [6, 7] : []);
+  }
 });

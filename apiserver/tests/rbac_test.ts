@@ -64,9 +64,14 @@ Deno.test("start-up reconciles default roles: it adds missing rules, keeps extra
   const off = { metadata: { annotations: { "rbac.authorization.kubernetes.io/autoupdate": "false" } }, rules: [extra] };
   assert.equal((await first.patch(basic, off)).code, 200);
   assert.equal((await first.patch(binding, { subjects: null })).code, 200);
+  const unlabelled = `${rbac}/clusterroles/system:kube-scheduler`;
+  assert.equal((await first.patch(unlabelled, { metadata: { labels: null } })).code, 200);
   const before = (await first.get(`${rbac}/clusterroles/view`)).body.metadata;
 
   await using second = await start({ store: first.store, time: first.time, seed: 2 });
+  assert.deepEqual((await second.get(unlabelled)).body.metadata.labels, {
+    "kubernetes.io/bootstrapping": "rbac-defaults",
+  });
   const repaired = (await second.get(discovery)).body.rules;
   assert.deepEqual(repaired[0], extra);
   assert.ok(JSON.stringify(repaired).includes("/openapi/*"));

@@ -27,3 +27,20 @@ Deno.test("EtcdWatches gives a watch no progress that etcd sent before it create
   respond({ header, watch_id: -1 });
   assert.deepEqual(seen, ["current has reached 9", "old has an event at 5", "old has reached 9"]);
 });
+
+Deno.test("a watch that etcd cancels ends as Compacted only if etcd names a compacted revision", () => {
+  let receive: (bytes: Uint8Array) => void = () => {};
+  const watches = new EtcdWatches(({ onMessage }) => {
+    receive = onMessage;
+    return new Promise(() => {});
+  }, () => true);
+  const ends: unknown[] = [];
+  for (const revision of [0, 1]) {
+    watches.watch({ key: utf8("k") }, {
+      onEvents() {},
+      onClose: (error) => void ends.push([error?.code, error?.compactRevision]),
+    });
+    receive(etcdCodec.encode("WatchResponse", { watch_id: revision + 1, canceled: true, compact_revision: revision }));
+  }
+  assert.deepEqual(ends, [["Unavailable", undefined], ["Compacted", 1]]);
+});
