@@ -376,3 +376,16 @@ Deno.test("a pod's end takes one status, which also says that its sandbox has st
   await node.pass(1_000);
   deepEqual(written, ["Failed False"]);
 });
+
+Deno.test("a pod's update is ignored only if its resource version is older than the known one", async () => {
+  for (const [resourceVersion, expected] of [["9", []], ["10", ["c/1"]], ["11", ["c/1"]], ["", ["c/1"]]] as const) {
+    using node = new TestNode();
+    const { metadata, spec } = podOf("p", { containers: [{ name: "c", image: "other" }] });
+    node.put(podOf("p", {}, { metadata: { ...metadata, resourceVersion: "10" } }));
+    await node.pass(5_000);
+    const starts = recordStarts(node);
+    podHandlers(() => node.agent).added(podOf("p", spec, { metadata: { ...metadata, resourceVersion } }));
+    await node.pass(5_000);
+    deepEqual(starts.slice(0, 1), expected, resourceVersion);
+  }
+});

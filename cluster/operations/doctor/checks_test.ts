@@ -199,3 +199,14 @@ Deno.test("parseOpenFilesLimit() returns the hard limit on open files from /proc
   );
   assert.equal(parseOpenFilesLimit(""), null);
 });
+
+Deno.test("the logout check applies only to rootless containers", () => {
+  const logout = machineChecks.filter(({ name }) => name === "logout");
+  const states = (facts: Partial<MachineFacts>) =>
+    logout.flatMap((check) => check.judge({ ...machine, ...facts })).map(({ state }) => state);
+  assert.deepEqual(states({}), ["ok"]);
+  assert.deepEqual(states({ endsAtLogout: true }), ["limited"]);
+  for (const choice of [process, { ...process, isRootless: true }, { ...machine.choice, isRootless: false }]) {
+    assert.deepEqual(states({ choice, endsAtLogout: true }), []);
+  }
+});

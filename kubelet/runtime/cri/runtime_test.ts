@@ -250,3 +250,19 @@ test("a CRI exec asks for stderr only without a terminal", async ({ runtime, ser
   await assert.rejects(runtime.exec("c", { command: [], stdin: false, tty: true }), /stderr false/);
   await assert.rejects(runtime.exec("c", { command: [], stdin: false, tty: false }), /stderr true/);
 });
+
+test("a sandbox's address is cached until a list of all pods lacks the sandbox", async ({ runtime, sandboxes }) => {
+  const annotations = pairsOf({ [sandboxConfigAnnotation]: JSON.stringify(pod) });
+  const listOnceWith = async (ip: string) => {
+    sandboxes.push({ id: "s", annotations, network: { ip } });
+    const [listed] = await runtime.listPodSandboxes("u");
+    sandboxes.pop();
+    return listed?.ip;
+  };
+  assert.equal(await listOnceWith(""), "");
+  assert.equal(await listOnceWith("10.0.0.2"), "10.0.0.2");
+  await runtime.listPodSandboxes("other");
+  assert.equal(await listOnceWith("10.0.0.3"), "10.0.0.2");
+  await runtime.listPodSandboxes();
+  assert.equal(await listOnceWith("10.0.0.3"), "10.0.0.3");
+});

@@ -31,6 +31,8 @@ const answers: readonly (readonly [line: string, expected: RegExp])[] = [
   [withSite("rooot /a;", "nginx -t"), /unknown directive "rooot"/],
   [withSite("add_header A;", "nginx -t"), /invalid number of arguments/],
   [withSite("return 204;", "nginx -s reload; curl -i localhost"), /204 No Content(?!.*Content-)/s],
+  [withSite("return 302 /again;", "nginx -s reload; curl -i localhost"), /302 Moved/],
+  [`${box} wget $WEB`, /^(Connecting to .*\n){16}wget: too many redirections/],
   ["kubectl get pod once-1 once-2", /ReadWriteOnce .* not modelled/],
   ["kubectl get pod many-1 many-2 --no-headers", /^many-1 .*Running.*\nmany-2 .*Running.*$/],
 ];

@@ -1,5 +1,5 @@
 import { deepStrictEqual as equal, match } from "node:assert/strict";
-import { ModelConsole } from "../../../model/testing.ts";
+import { ModelConsole, pod, script } from "../../../model/testing.ts";
 
 function shopTest(name: string, story: (shell: ModelConsole) => Promise<void>, isAbridged = true): void {
   Deno.test(name, () =>
@@ -147,3 +147,14 @@ shopTest("pasted lines go on in the shell of a new pod and at the prompt of redi
   );
   equal(await shell.ok("kubectl exec -it db -- redis-cli\nSET a 1\nGET a\nexit\necho back"), 'OK\n"1"\nback');
 });
+
+Deno.test("logs -c selects a container or an init container, and refuses any other name", () =>
+  ModelConsole.with(true, async (shell) => {
+    const printing = (name: string) => [{ ...script(`echo from ${name}`), name }];
+    await shell.apply(
+      pod("two", {}, { initContainers: printing("init"), containers: printing("app"), restartPolicy: "Never" }),
+    );
+    await shell.wait(15);
+    for (const name of ["init", "app"]) equal(await shell.ok(`kubectl logs two -c ${name}`), `from ${name}`);
+    match(await shell.text("kubectl logs two -c absent"), /container absent is not valid for pod two/);
+  }));
