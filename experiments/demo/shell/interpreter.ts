@@ -53,6 +53,7 @@ const failedOpen = /^bash: (.*): cannot open redirect target$/gm;
 const defaultShellOptions = "braceexpand:hashall:interactive-comments";
 /** This is `$BASHPID` outside subshells. */
 const mainShellId = "1";
+const jobOutlivesPipe = "a background job that outlives its command in a pipe, a substitution or a function";
 const aliasPrefix = "BASH_ALIAS_";
 
 /** A script may run for days, so its rate is limited instead of its totals. A finite time would set a real timer. */
@@ -174,6 +175,7 @@ export class Interpreter {
         return silent(notModelledCode);
       });
     if (process.signal.aborted) return interruptedCode;
+    if (process.isOutputHeld && this.#jobs.values().some(({ size }) => size > 0)) this.#giveUp(jobOutlivesPipe);
     if (this.#stop.signal.aborted) return notModelledCode;
     if (result.stdout !== "") process.stdout(result.stdout);
     if (result.exitCode === limitExceededCode && !this.#hasOwnCode && this.finalState === undefined) {
@@ -283,7 +285,7 @@ export class Interpreter {
     if (usage.backgroundJobs >= maxBackgroundJobs) {
       return this.#giveUp(`a script with more than ${maxBackgroundJobs} background jobs`);
     }
-    if (job.outputs[1] === undefined || this.#process.isOutputHeld) {
+    if (job.outputs[1] === undefined) {
       return this.#giveUp("a background job inside a pipe or a function");
     }
     usage.backgroundJobs++;
@@ -320,12 +322,14 @@ export class Interpreter {
     const held = { 1: "", 2: "" };
     let delay: { cancel(): void } | undefined;
     let written = Promise.resolve();
+    let hasEnded = false;
     const write = (fd: 1 | 2, text: string): void => {
       const path = spawn?.outputs[fd];
       if (path !== undefined) {
         written = written.then(() => this.#files.appendFile(process.host.files.resolvePath(context.cwd, path), text))
           .catch(() => this.#giveUp("a full disk"));
-      } else if (held[fd].length > maxBytes) this.#giveUp(`more than ${maxBytes} bytes in a pipe`);
+      } else if (hasEnded) this.#giveUp(jobOutlivesPipe);
+      else if (held[fd].length > maxBytes) this.#giveUp(`more than ${maxBytes} bytes in a pipe`);
       else {
         held[fd] += text;
         delay ??= timers.schedule(maxOutputDelayMs, reportDelay);
@@ -354,6 +358,7 @@ export class Interpreter {
       // Few programs read their input, and a loop over `read` must keep the rest of it.
       return { stdout: held[1], stderr: held[2], exitCode, stdoutKind: "text", internalStdinConsumed: 0 };
     } finally {
+      hasEnded = true;
       delay?.cancel();
       if (isHeldSleep) this.#sleptMs += clock.monotonic() - startedAtMs;
       else if (spawn?.outputs[1] !== undefined) this.#sleptMs = 0;

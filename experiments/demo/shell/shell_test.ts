@@ -177,3 +177,9 @@ Deno.test("a file cannot be read as a directory", async () => {
     assert.deepEqual([code, stdout], [1, ""], line);
   }
 });
+
+Deno.test("a child shell in a pipe may have jobs, if they end before it does", async () => {
+  const { stdout, notModelled } = await typeLines(["sh -c 'echo b & echo a & wait' | sort"]);
+  assert.deepEqual([stdout, notModelled], ["a\nb\n", []]);
+  assert.match((await typeLines(["sh -c 'sleep 9 &' | cat"])).notModelled.join(), /outlives/);
+});

@@ -158,3 +158,13 @@ Deno.test("logs -c selects a container or an init container, and refuses any oth
     for (const name of ["init", "app"]) equal(await shell.ok(`kubectl logs two -c ${name}`), `from ${name}`);
     match(await shell.text("kubectl logs two -c absent"), /container absent is not valid for pod two/);
   }));
+
+Deno.test("output that reaches a pipe after exec has returned is not dropped silently", () =>
+  ModelConsole.with(true, async (shell) => {
+    await shell.apply(pod("box", script("sleep 999")));
+    await shell.wait(15);
+    match(
+      await shell.text("kubectl exec box -- sh -c '(sleep 1; echo late) &' | cat; sleep 2"),
+      /outlives.*not modelled/,
+    );
+  }));
