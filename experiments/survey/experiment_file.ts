@@ -82,7 +82,7 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
     ? "This file may end differently, because it makes pods from templates, counts budgets anew and runs no operator."
     : place !== undefined && loss.kind !== "upgrade"
     ? "This file cordons the other nodes while the pods start, so it fails unless a required rule keeps them apart."
-    : "This file fails until that is mended, along with any other finding of the same loss.";
+    : "This file fails until that and every other finding of the same loss are mended.";
   return {
     text: `# ${blamed.name}: ${cause}. ${outcome}`.replaceAll("\n", " ") + "\n" + stringify(fields),
     isVirtual: input.hasRealNodes || traffic.some((each) => "via" in each),

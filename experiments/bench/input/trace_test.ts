@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { platformLabels } from "../../../api/node_selector.ts";
 import { csvLine } from "../../engine/common/formats.ts";
 import { inflated } from "./arrivals.ts";
 import { parseColumnMapping } from "./columns.ts";
@@ -79,7 +80,12 @@ Deno.test("readNodeTable() builds Nodes with GPUs, model, zone and extended reso
   const nodesOf = (text: string) => readNodeTable(text, { file: "n.csv" }).nodes;
   const [first, second] = nodesOf("sn,cpu,memory,gpu,model,zone,count,example.com/fpga\nBig One,8,1Gi,2,T4,a,2,3");
   assert.deepEqual([first?.metadata?.name, second?.metadata?.name], ["big-one-1", "big-one-2"]);
-  assert.deepEqual(Object.values(first?.metadata?.labels ?? {}).slice(-3), ["big-one-1", "T4", "a"]);
+  assert.deepEqual(Object.values(first?.metadata?.labels ?? {}), [
+    ...Object.values(platformLabels()),
+    "big-one-1",
+    "T4",
+    "a",
+  ]);
   assert.deepEqual(first?.status?.allocatable, {
     pods: "110",
     cpu: "8000m",
