@@ -66,6 +66,6 @@ export function reportsPage(): string {
     `## ${title}\n\n[Open the report](/reports/${name}/report.html)\n\n~~~console\n$ sauropod ${command} --out ${name}\n~~~`
   );
   const opening =
-    "Each report was made by its command when this site was built, and all but the live benchmark in a simulation. That benchmark's times are those of the machine that built the site. To repeat one, run `sauropod examples` first.";
+    "Each report was made by its command when this site was built, and all but the live benchmark in a simulation. That benchmark's times are those of the machine that built the site. To repeat a report, run `sauropod examples` first.";
   return ["# Sample reports", opening, ...sections].join("\n\n");
 }
