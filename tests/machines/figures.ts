@@ -1,4 +1,4 @@
-/** The figures of several machines in docs/performance.md. LOSSES, PARTITION_SECONDS and DELAY_SECONDS shorten them. */
+/** The figures of several machines in bench/RESULTS.md. LOSSES, PARTITION_SECONDS and DELAY_SECONDS shorten them. */
 import assert from "node:assert/strict";
 import type { Lease } from "../../api/gen/types.ts";
 import { leases } from "../../api/resources.ts";
