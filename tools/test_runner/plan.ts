@@ -46,8 +46,8 @@ const cpuBound: readonly string[] = [
   "tests/sim/",
 ];
 
-/** These parts of experiments/ start no cluster, and have many small test files. */
-const pureExperiments: readonly string[] = ["experiments/bench/capacity/", "experiments/survey/"];
+/** These parts of experiments/ are jobs of their own, so that no job is much longer than the others. */
+const experimentsJobs: readonly string[] = ["experiments/bench/capacity/", "experiments/survey/"];
 
 /**
  * Packages whose test files are loaded into one isolate. That halves their CPU time, since each module is compiled and
@@ -63,7 +63,7 @@ const sharesIsolate: readonly string[] = [
   "cluster/",
   "containers/",
   "controllers/",
-  ...pureExperiments,
+  "experiments/",
   "federation/",
   "kubelet/",
   "platform/",
@@ -143,7 +143,7 @@ function isIn(prefixes: readonly string[], file: string): boolean {
 function jobNameOf(file: string): string {
   if (isIn(["tests/sim/", "tests/long/sim/"], file)) return file.replace(/[^/]+$/, "");
   if (isIn(live, file) || isIn(runsAlone, file)) return file;
-  return pureExperiments.find((each) => file.startsWith(each)) ??
+  return experimentsJobs.find((each) => file.startsWith(each)) ??
     file.split("/").slice(0, file.startsWith("tests/") ? 2 : 1).join("/") + "/";
 }
 
