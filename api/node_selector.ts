@@ -112,12 +112,8 @@ export function preferredWeight(affinity: CompiledAffinity, node: Readonly<Node>
 
 /** Returns the labels of its platform that every kubelet sets. Older manifests select by the beta ones. */
 export function platformLabels(operatingSystem = "linux", architecture = "amd64"): Record<string, string> {
-  return {
-    "beta.kubernetes.io/arch": architecture,
-    "beta.kubernetes.io/os": operatingSystem,
-    "kubernetes.io/arch": architecture,
-    "kubernetes.io/os": operatingSystem,
-  };
+  const stable = { "kubernetes.io/arch": architecture, "kubernetes.io/os": operatingSystem };
+  return { ...betaPlatformLabels(stable), ...stable };
 }
 
 /** Returns the beta labels that the node lifecycle controller copies from a node's own. */
