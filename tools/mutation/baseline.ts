@@ -89,7 +89,8 @@ export async function runBaseline(
     const started = startedTestsOf(name, results, new Set(drawnIds));
     const failures = [...results.failed];
     const endedEarly = !/^1\.\.\d+$/m.test(results.output) || results.output.includes("(uncaught error)");
-    if (endedEarly) failures.push(`${name} ended early`);
+    const last = started.at(-1);
+    if (endedEarly) failures.push(`${name} ended early${last ? `; its last test was ${last.file}: ${last.name}` : ""}`);
     log(`${name}: without a mutant, ${results.passed.size} tests pass and ${failures.length} fail`);
     if (!results.success) log(results.output.replace(/^\s*(ok|#|1\.\.).*\n/gm, "").trimEnd());
     return { ...results, failures, tests: started.filter(({ key }) => results.passed.has(key)) };

@@ -26,6 +26,7 @@ Deno.test("is skipped", { ignore: true }, () => void rules.unused(true));
 Deno.test("cannot write the journal", { permissions: "none" }, () => {});
 Deno.test("cleans up", () => rules.cleanUp("precious"));
 `,
+  "killed/end_test.ts": `Deno.test("never ends", () => Deno.kill(Deno.pid, "SIGKILL"));`,
   "other/use_test.ts": `import * as rules from "../lib/rules.ts";
 Deno.test("checks in a step", async (t) => {
   rules.unchecked(5);
@@ -38,12 +39,12 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
   const scratch = await Deno.makeTempDir();
   try {
     const root = `${scratch}/project`;
-    for (const folder of ["lib", "other"]) await Deno.mkdir(`${root}/${folder}`, { recursive: true });
+    for (const folder of ["lib", "other", "killed"]) await Deno.mkdir(`${root}/${folder}`, { recursive: true });
     for (const [path, text] of Object.entries(project)) await Deno.writeTextFile(`${root}/${path}`, text);
     const { targets: [report], tests } = await measure({
       root,
       targets: ["lib"],
-      testFiles: ["lib/rules_test.ts", "other/use_test.ts"],
+      testFiles: ["lib/rules_test.ts", "other/use_test.ts", "killed/end_test.ts"],
       seed: 1,
       count: 10,
       processes: 1,
@@ -61,7 +62,11 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
     assert.deepEqual(tests, {
       used: 4,
       skipped: 1,
-      failing: ["lib/rules_test.ts: is broken", "lib/rules_test.ts: cannot write the journal"],
+      failing: [
+        "lib/rules_test.ts: is broken",
+        "lib/rules_test.ts: cannot write the journal",
+        "killed/ ended early; its last test was killed/end_test.ts: never ends",
+      ],
     });
     // The last mutant has tried to delete one of these files.
     for (const [path, text] of Object.entries(project)) assert.equal(await Deno.readTextFile(`${root}/${path}`), text);
