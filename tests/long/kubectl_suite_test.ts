@@ -16,7 +16,7 @@ Deno.test("recorded kubectl transcripts are parsed and rewritten correctly, with
   assert.equal(normalise(seen, "get-v135"), "NAME  AGE\nweb-$NS  <age>\n  ip: <ip>  default\nweb-<hash>-<id>");
 });
 
-/** `deno task test` runs this slice with the older kubectl; `deno task suite` runs everything with both. */
+/** `deno task test:long` runs this slice with the older kubectl; `deno task suite` runs everything with both. */
 const olderSlice = ["apply", "rollout", "streams"];
 
 testWith(

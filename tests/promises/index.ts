@@ -31,9 +31,9 @@ export const promises: Readonly<Record<string, string>> = {
     nothing is written, and no symbolic link is followed => experiments/engine/input/dumps/archive_test.ts => write no file
     Each says what is missing => experiments/engine/input/dumps/layouts_test.ts => may be missing never fits
     never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
-    So the following are removed from them => tests/e2e/redaction_test.ts => holds a password of the input
-    a redacted dump gives the same answers => tests/e2e/redaction_test.ts => give the same answers
-    A remedy never copies a removed value => tests/e2e/redaction_test.ts => with its patches and experiments
+    So the following are removed from them => tests/long/redaction_test.ts => holds a password of the input
+    a redacted dump gives the same answers => tests/long/redaction_test.ts => give the same answers
+    A remedy never copies a removed value => tests/long/redaction_test.ts => with its patches and experiments
   `,
   "traces.md": `
     A quotation mark that is never closed => experiments/bench/input/formats/formats_test.ts => an open quote never is

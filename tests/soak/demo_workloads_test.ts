@@ -1,6 +1,6 @@
 /**
  * Generated workloads and commands go to the page's cluster and to real containers. DEMO_SEEDS lists the seeds, such as
- * `1-200,305`, and GOLDEN=rewrite records the containers' answers for tests/demo_judge/workloads/recorded_test.ts.
+ * `1-200,305`, and GOLDEN=rewrite records the containers' answers for tests/long/sim/demo/recorded_workloads_test.ts.
  */
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";

@@ -1,7 +1,7 @@
 import { deepStrictEqual as deepEqual, match } from "node:assert/strict";
-import type { Lease, Service } from "../../../api/gen/types.ts";
-import { maintenanceLease } from "../../../api/maintenance.ts";
-import { deployments, leases, nodes, services, statefulSets } from "../../../api/resources.ts";
+import type { Lease, Service } from "../../../../api/gen/types.ts";
+import { maintenanceLease } from "../../../../api/maintenance.ts";
+import { deployments, leases, nodes, services, statefulSets } from "../../../../api/resources.ts";
 import {
   clusters,
   propagationPolicies,
@@ -9,10 +9,10 @@ import {
   type Template,
   type WorkloadRebalancer,
   workloadRebalancers,
-} from "../../../federation/mod.ts";
-import { deployment } from "../cluster_story.ts";
-import { runFederationSeed } from "./run.ts";
-import { divided, FederationWorld, namespace, selecting } from "./world.ts";
+} from "../../../../federation/mod.ts";
+import { deployment } from "../../../sim/cluster_story.ts";
+import { runFederationSeed } from "../../../sim/federation/run.ts";
+import { divided, FederationWorld, namespace, selecting } from "../../../sim/federation/world.ts";
 
 Deno.test("a federation of three clusters violates no invariant under crashes and partitions, deterministically per seed", async () => {
   deepEqual(await runFederationSeed(5), await runFederationSeed(5));

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import { englishOf, type WorkerMessage } from "../../../addons/dashboard/mod.ts";
-import { readSitePlan } from "../../../experiments/demo/site.ts";
-import { Player } from "../../../experiments/demo/virtual/player.ts";
-import { Session } from "../../../experiments/demo/virtual/session.ts";
-import { programFile } from "../../../platform/program/mod.ts";
-import { pressAtRandom } from "./presses.ts";
+import { englishOf, type WorkerMessage } from "../../../../addons/dashboard/mod.ts";
+import { readSitePlan } from "../../../../experiments/demo/site.ts";
+import { Player } from "../../../../experiments/demo/virtual/player.ts";
+import { Session } from "../../../../experiments/demo/virtual/session.ts";
+import { programFile } from "../../../../platform/program/mod.ts";
+import { pressAtRandom } from "../../../sim/demo/presses.ts";
 
 const plan = JSON.parse(JSON.stringify(await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {})));
 

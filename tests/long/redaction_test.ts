@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { manifestText } from "../../experiments/engine/input/testing.ts";
 import { budget, node, service, web } from "../sim/survey/manifests.ts";
-import { type Ran, TestHome } from "./harness.ts";
+import { type Ran, TestHome } from "../e2e/harness.ts";
 
 const annotated = (where: string) => ({
   "monitoring.example/check": `{"password":"marker-${where}"}`,

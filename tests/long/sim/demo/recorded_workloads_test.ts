@@ -1,12 +1,12 @@
 /** tests/soak/demo_workloads_test.ts records these answers. A change to the generator needs a new recording. */
 import assert from "node:assert/strict";
-import type { Answers } from "./answers.ts";
-import { differencesOf, playOnPage, refused } from "./page.ts";
-import { generateSequence } from "./sequence.ts";
+import type { Answers } from "../../../demo_judge/workloads/answers.ts";
+import { differencesOf, playOnPage, refused } from "../../../demo_judge/workloads/page.ts";
+import { generateSequence } from "../../../demo_judge/workloads/sequence.ts";
 
 Deno.test("the page answers generated commands as real containers did", async () => {
   const recorded: Record<string, Answers[]> = JSON.parse(
-    await Deno.readTextFile(new URL("testdata/answers.json", import.meta.url)),
+    await Deno.readTextFile(new URL("../../../demo_judge/workloads/testdata/answers.json", import.meta.url)),
   );
   const sequences = Object.keys(recorded).map((seed) => generateSequence(Number(seed)));
   assert.ok(Object.values(recorded).flat().length >= 30);

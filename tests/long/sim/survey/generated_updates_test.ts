@@ -1,11 +1,11 @@
 /** A cluster's earlier version cannot make manifests sound, so this test needs no oracle. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { CliError } from "../../../cluster/system/portable.ts";
-import { apart, zonedNodes } from "../../../experiments/bench/test_cluster.ts";
-import { causes } from "../../../experiments/survey/causes/mod.ts";
-import { app, type AppShape, budget, service, threeNodes } from "../../../experiments/survey/testing.ts";
-import { hostKey, surveyOf } from "./manifests.ts";
+import { CliError } from "../../../../cluster/system/portable.ts";
+import { apart, zonedNodes } from "../../../../experiments/bench/test_cluster.ts";
+import { causes } from "../../../../experiments/survey/causes/mod.ts";
+import { app, type AppShape, budget, service, threeNodes } from "../../../../experiments/survey/testing.ts";
+import { hostKey, surveyOf } from "../../../sim/survey/manifests.ts";
 
 const numRuns = Number(Deno.env.get("SURVEY_UPDATES") ?? 8);
 const labels = { tier: "front" };

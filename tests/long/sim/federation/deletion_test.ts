@@ -5,8 +5,8 @@ import {
   ok,
   strictEqual as equal,
 } from "node:assert/strict";
-import type { ConfigMap } from "../../../api/gen/types.ts";
-import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
+import type { ConfigMap } from "../../../../api/gen/types.ts";
+import { isBeingDeleted, type KubeObject } from "../../../../api/meta.ts";
 import {
   configMaps,
   customResourceDefinitions,
@@ -15,11 +15,11 @@ import {
   namespaces,
   persistentVolumeClaims,
   type ResourceInfo,
-} from "../../../api/resources.ts";
-import { nullIfNotFound } from "../../../client/mod.ts";
-import * as federation from "../../../federation/mod.ts";
-import { claim, widgetDefinition, widgetDefinitionName, widgets, workload } from "./objects.ts";
-import { FederationWorld, selecting } from "./world.ts";
+} from "../../../../api/resources.ts";
+import { nullIfNotFound } from "../../../../client/mod.ts";
+import * as federation from "../../../../federation/mod.ts";
+import { claim, widgetDefinition, widgetDefinitionName, widgets, workload } from "../../../sim/federation/objects.ts";
+import { FederationWorld, selecting } from "../../../sim/federation/world.ts";
 
 const { clusterPropagationPolicies, propagationPolicies, resourceBindings, works } = federation;
 const application = [[deployments, "web"], [configMaps, "settings"], [persistentVolumeClaims, "data"]] as const;

@@ -1,10 +1,10 @@
 /** The pod that declares its port judges the same pod without that declaration. */
 import assert from "node:assert/strict";
-import { prng } from "../../../base/prng.ts";
-import { plainCluster } from "../../../experiments/survey/of_files.ts";
-import { surveyOfText } from "../../../experiments/survey/of_text.ts";
-import { manifestText } from "../../../experiments/engine/input/testing.ts";
-import { runWith } from "../virtual_experiment.ts";
+import { prng } from "../../../../base/prng.ts";
+import { plainCluster } from "../../../../experiments/survey/of_files.ts";
+import { surveyOfText } from "../../../../experiments/survey/of_text.ts";
+import { manifestText } from "../../../../experiments/engine/input/testing.ts";
+import { runWith } from "../../../sim/virtual_experiment.ts";
 
 function application(containers: readonly object[]): object[] {
   const metadata = { name: "web" };

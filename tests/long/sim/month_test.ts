@@ -1,5 +1,5 @@
 import { strictEqual as equal } from "node:assert/strict";
-import { runMonth } from "./run.ts";
+import { runMonth } from "../../sim/month/run.ts";
 
 const dayMs = 86_400_000;
 

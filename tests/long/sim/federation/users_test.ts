@@ -1,6 +1,6 @@
 import { deepStrictEqual as deepEqual, ok, rejects } from "node:assert/strict";
-import { plantedFaults } from "./planted_faults.ts";
-import { runUsersSeed } from "./users_run.ts";
+import { plantedFaults } from "../../../sim/federation/planted_faults.ts";
+import { runUsersSeed } from "../../../sim/federation/users_run.ts";
 
 Deno.test("a federation never deletes a member cluster's object unasked, under seeded random user deletes, orphaning and edits", async () => {
   const report = await runUsersSeed(4);

@@ -1,8 +1,8 @@
 /** An update of a cluster's workload passes only if the survey has seen where it ends. */
 import assert from "node:assert/strict";
-import type { KubeObject } from "../../../api/meta.ts";
-import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
-import type { SurveyResult } from "../../../experiments/survey/survey.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { zonedNodes } from "../../../../experiments/bench/test_cluster.ts";
+import type { SurveyResult } from "../../../../experiments/survey/survey.ts";
 import {
   app,
   type AppShape,
@@ -14,8 +14,8 @@ import {
   quorum,
   service,
   threeNodes,
-} from "../../../experiments/survey/testing.ts";
-import { hostKey, labelSelector, surveyOf, type TestOptions, web, zoneKey } from "./manifests.ts";
+} from "../../../../experiments/survey/testing.ts";
+import { hostKey, labelSelector, surveyOf, type TestOptions, web, zoneKey } from "../../../sim/survey/manifests.ts";
 
 function update(cluster: Objects, manifests: Objects, options: TestOptions = {}): Promise<SurveyResult> {
   const dump = [...zonedNodes(3), ...cluster.flat()];

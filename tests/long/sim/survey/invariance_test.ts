@@ -1,14 +1,14 @@
 /** A survey's verdict and findings do not depend on names, order, unrelated objects or the layout of the files. */
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
-import type { KubeObject } from "../../../api/meta.ts";
-import { must } from "../../../base/assert.ts";
-import { type Prng, prng } from "../../../base/prng.ts";
-import { variedDump } from "../../../bench/virtual/varied_dump.ts";
-import { kubectlGet, Scratch } from "../../../experiments/engine/input/dumps/test_layouts.ts";
-import type { Report } from "../../long/capacity/survey_comparison.ts";
-import { inNamespace, surveyOf } from "./manifests.ts";
-import { planted } from "./planted.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import { must } from "../../../../base/assert.ts";
+import { type Prng, prng } from "../../../../base/prng.ts";
+import { variedDump } from "../../../../bench/virtual/varied_dump.ts";
+import { kubectlGet, Scratch } from "../../../../experiments/engine/input/dumps/test_layouts.ts";
+import type { Report } from "../../capacity/survey_comparison.ts";
+import { inNamespace, surveyOf } from "../../../sim/survey/manifests.ts";
+import { planted } from "../../../sim/survey/planted.ts";
 
 const firstSeed = Number(Deno.env.get("INVARIANCE_SEED") ?? 1);
 /** Each seed gives a dump, and each but the first also one of the planted applications. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { must } from "../../../base/assert.ts";
-import { readSitePlan } from "../../../experiments/demo/site.ts";
-import { Reader } from "./reader.ts";
+import { must } from "../../../../base/assert.ts";
+import { readSitePlan } from "../../../../experiments/demo/site.ts";
+import { Reader } from "../../../sim/demo/reader.ts";
 
 const plan = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {});
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { type FailoverReport, runFailoverSeed, turns } from "./run.ts";
-import { summarize } from "./summary.ts";
+import { type FailoverReport, runFailoverSeed, turns } from "../../sim/failover/run.ts";
+import { summarize } from "../../sim/failover/summary.ts";
 
 Deno.test("the store and the API keep their promises to clients through two rounds of the failover judges", async () => {
   const reports: FailoverReport[] = [];
