@@ -8,8 +8,8 @@ const runsAlone: readonly string[] = [
 
 /** Live tests that download from npm. The others get a network namespace with only a loopback, where that is possible. */
 const needsRegistry: readonly string[] = [
+  "tests/e2e/clients_test.ts",
   "tests/long/client_node_test.ts",
-  "tests/long/clients_test.ts",
   "tests/long/dashboard_test.ts",
   "tests/soak/federation_helm_test.ts",
   "tests/long/kubectl_suite_test.ts",

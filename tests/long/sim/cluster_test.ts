@@ -5,12 +5,12 @@ import {
   rejects,
   strictEqual as equal,
 } from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
-import { configMaps, pods } from "../../api/resources.ts";
-import { startSimCluster } from "../../cluster/sim/mod.ts";
-import { deployment, runStory } from "./cluster_story.ts";
-import { runMachinesSeed } from "./machines_run.ts";
-import { runOperationsSeed } from "./operations_run.ts";
+import type { Pod } from "../../../api/gen/types.ts";
+import { configMaps, pods } from "../../../api/resources.ts";
+import { startSimCluster } from "../../../cluster/sim/mod.ts";
+import { deployment, runStory } from "../../sim/cluster_story.ts";
+import { runMachinesSeed } from "../../sim/machines_run.ts";
+import { runOperationsSeed } from "../../sim/operations_run.ts";
 
 Deno.test("a simulated cluster replaces a dead node's pods after its store leader and an apiserver died, deterministically", async () => {
   const first = await runStory(7);
@@ -21,9 +21,11 @@ Deno.test("a simulated cluster replaces a dead node's pods after its store leade
 });
 
 Deno.test("a simulated cluster run with the same seed gives an identical event trace in another process", async () => {
-  const program = `import { runStory } from ${JSON.stringify(new URL("./cluster_story.ts", import.meta.url).href)};
+  const program = `import { runStory } from ${
+    JSON.stringify(new URL("../../sim/cluster_story.ts", import.meta.url).href)
+  };
     console.log((await runStory(9)).traceHash);`;
-  const root = new URL("../..", import.meta.url).pathname;
+  const root = new URL("../../..", import.meta.url).pathname;
   const other = await new Deno.Command(Deno.execPath(), {
     args: ["eval", "--no-check", `--config=${root}deno.json`, program],
     stdout: "piped",
@@ -78,7 +80,7 @@ Deno.test("SimChaos.kill() kills the current store, scheduler or controller-mana
     await cluster.until(() => cluster.machines.find((machine) => machine.name === name)?.ready === true);
   }
   await rejects(chaos.kill("worker-9"), RangeError);
-  await cluster.apply(new URL("../../examples/hello.yaml", import.meta.url).pathname);
+  await cluster.apply(new URL("../../../examples/hello.yaml", import.meta.url).pathname);
   await cluster.ready("deploy/hello", { within: "30s" });
 });
 
@@ -109,7 +111,7 @@ Deno.test("a kubelet watches again after its apiserver has lost power and come b
 });
 
 Deno.test("a simulated cluster honours a scheduler configuration file, and bin-packs pods onto one node", async () => {
-  const schedulerConfig = new URL("../../examples/packing.yaml", import.meta.url).pathname;
+  const schedulerConfig = new URL("../../../examples/packing.yaml", import.meta.url).pathname;
   await using cluster = await startSimCluster({ seed: 1, controlPlanes: 1, workers: 2, schedulerConfig });
   const containers = [{ name: "c", image: "x", resources: { requests: { cpu: "1", memory: "2Gi" } } }];
   for (const name of ["a", "b", "c"]) {
