@@ -10,7 +10,7 @@ import { measure, type Report } from "./measure.ts";
 const usage = `deno task mutate TARGET... [--seed 1] [--count 25] [--tests PATH]... [--jobs N] [--json]
 
   TARGET    a folder or file to draw changes from, or FILE:LINE:COLUMN to repeat one change
-  --count   the number of changes for each target
+  --count   the most changes for each target; each declaration or class member gets at most one
   --tests   only the tests in this folder or file (default: those of deno task test, except tools/)
   --jobs    the number of test processes at a time (default: one for each core)
   --json    print JSON, which also lists every operator that no test reaches
@@ -25,7 +25,8 @@ function positiveInteger(flag: string, text: string): number {
 function textOf({ targets, tests }: Report): string {
   const tables = targets.flatMap(({ target, outcomes, operatorCount, unreached }) => [
     `${target}: ${outcomes.filter(({ result }) => result === "caught").length} of ${outcomes.length} caught. ` +
-    `The tests reach ${operatorCount - unreached.length} of its ${operatorCount} operators.`,
+    `The tests reach ${operatorCount - unreached.length} of its ${operatorCount} operators. ` +
+    `Operators that were not changed: ${operatorCount - outcomes.length}.`,
     ...alignColumns(outcomes.map(({ result, position, change }, i) => [`${i + 1}`, result, position, change])),
     "",
   ]);

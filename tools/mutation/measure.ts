@@ -1,4 +1,5 @@
 /** Measures how many planted changes the tests catch. tests/README.md describes the method. */
+import { relative, resolve } from "node:path";
 import { sourceFiles } from "../files.ts";
 import { isUnder } from "../test_runner/select.ts";
 import { runBaseline } from "./baseline.ts";
@@ -49,7 +50,8 @@ function changeOf({ source, offset, original, replacement }: Mutant): string {
 }
 
 export async function measure(options: Options, scratch: string): Promise<Report> {
-  const { root, targets, signal, log } = options;
+  const { root, signal, log } = options;
+  const targets = options.targets.map((target) => relative(root, resolve(root, target)) || ".");
   const files = sourceFiles(root)
     .filter((file) =>
       isProductCode(file) && targets.some((target) => isUnder(file, target.replace(lineAndColumn, "")))
@@ -57,8 +59,11 @@ export async function measure(options: Options, scratch: string): Promise<Report
   const mutants = files.length === 0 ? [] : await listMutants(root, files, scratch);
   const groups = targets.map((target) => {
     const group = mutants.filter(({ file, position }) => position === target || isUnder(file, target));
-    if (group.length === 0) throw new Error(`There is no operator to change in ${target}`);
-    return group;
+    if (group.length > 0) return group;
+    throw new Error(
+      `There is no operator to change in ${target}. ` +
+        "A target is a subfolder or a file of product code, or the FILE:LINE:COLUMN at which an operator starts.",
+    );
   });
   if (new Set(groups.flat()).size < groups.flat().length) throw new Error("The targets overlap");
   const sandbox = await createSandbox(root, scratch, signal);

@@ -17,10 +17,13 @@ export const inBrokenTest = (a: number) => a - 1;
 export function cleanUp(name: string) {
   if (name.length === 0) Deno.removeSync(name);
 }
+export function joinedToKeyword(a: boolean) { return!a; }
+export const joinedToSign = (a: number) => a+-1;
 `,
   "lib/rules_test.ts": `import * as rules from "./rules.ts";
 Deno.test("checks", () => { if (rules.checked(1)) throw new Error("wrong"); });
 Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); } });
+Deno.test("only calls unformatted code", () => { rules.joinedToKeyword(true); rules.joinedToSign(1); });
 Deno.test("is broken", () => { throw new Error(String(rules.inBrokenTest(1))); });
 Deno.test("is skipped", { ignore: true }, () => void rules.unused(true));
 Deno.test("cannot write the journal", { permissions: "none" }, () => {});
@@ -43,7 +46,7 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
     for (const [path, text] of Object.entries(project)) await Deno.writeTextFile(`${root}/${path}`, text);
     const { targets: [report], tests } = await measure({
       root,
-      targets: ["lib"],
+      targets: [`${root}/lib/`],
       testFiles: ["lib/rules_test.ts", "other/use_test.ts", "killed/end_test.ts"],
       seed: 1,
       count: 10,
@@ -52,6 +55,8 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
       log() {},
     }, scratch);
     assert.deepEqual(report?.outcomes.map(({ position, result, caughtBy }) => [position, result, caughtBy]).sort(), [
+      ["lib/rules.ts:11:53", "survived", null],
+      ["lib/rules.ts:12:45", "survived", null],
       ["lib/rules.ts:2:51", "caught", "lib/rules_test.ts: checks"],
       ["lib/rules.ts:3:46", "survived", null],
       ["lib/rules.ts:4:39", "not reached", null],
@@ -60,7 +65,7 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
       ["lib/rules.ts:9:19", "caught", "lib/rules_test.ts: cleans up"],
     ]);
     assert.deepEqual(tests, {
-      used: 4,
+      used: 5,
       skipped: 1,
       failing: [
         "lib/rules_test.ts: is broken",

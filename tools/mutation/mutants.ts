@@ -66,8 +66,13 @@ export async function listMutants(root: string, files: readonly string[], scratc
   return mutants;
 }
 
+/** The spaces keep the new operator from joining its neighbours, as it would in `a+-1` and `return!a`. */
+function operatorEdits({ offset, original, replacement }: Mutant): Edit[] {
+  return [{ offset, original, replacement: ` ${replacement} ` }];
+}
+
 /** Returns the files of `mutants` with their changes, or with the edits that `editsOf` gives in their place. */
-export function sourcesWith(mutants: readonly Mutant[], editsOf = (mutant: Mutant): Edit[] => [mutant]): Sources {
+export function sourcesWith(mutants: readonly Mutant[], editsOf = operatorEdits): Sources {
   const sources = new Map<string, string>();
   for (const [file, own] of Map.groupBy(mutants, ({ file }) => file)) {
     let text = own[0]?.source ?? "";
