@@ -72,3 +72,9 @@ Deno.test("parseIpv4() rejects leading zeros, and parseIpv4Sloppy() reads them a
   assert.deepEqual([parseIpv4("0.0.0.010"), parseIpv4Sloppy("0.0.0.010")], [undefined, 10]);
   for (const text of ["10.0.0.0", "10.0.0.0/33", "10.0.0/8", "::/0"]) assert.equal(parseIpv4Range(text), undefined);
 });
+
+Deno.test("parseCidr() refuses a prefix length that is malformed or longer than the address", () => {
+  for (const text of ["10.0.0.0", "10.0.0.0/", "10.0.0.0/08", "10.0.0.0/-1", "10.0.0.0/8/8", "10.0.0.0/33", "::/129"]) {
+    assert.equal(parseCidr(text), undefined, text);
+  }
+});
