@@ -1,5 +1,5 @@
 /** Runs test files in parallel processes. plan.ts decides which may overlap. */
-import { fetchedTool, helmTool } from "../../cli/npm_tools.ts";
+import { fetchedTool, helmTool, olderHelmTool } from "../../cli/npm_tools.ts";
 import { buildPage } from "../../cluster/host/addons/dashboard_page.ts";
 import { fetchDependencies } from "../../cluster/operations/control/dependencies.ts";
 import { ownProgram } from "../../cluster/directory/program.ts";
@@ -26,7 +26,9 @@ async function prefetch(jobs: readonly Job[]): Promise<void> {
   if (files.length === 0) return;
   await run(Deno.execPath(), ["cache", "--quiet", "cluster/main.ts", ...files], { timeoutMs });
   await Promise.all([fetchDependencies(ownProgram), findKubectl()]);
-  if (files.includes("tests/long/installation_test.ts")) await fetchedTool(helmTool);
+  if (files.includes("tests/long/installation_test.ts")) {
+    for (const tool of [helmTool, olderHelmTool]) await fetchedTool(tool);
+  }
   if (files.some((file) => /^tests\/(long|soak)\//.test(file))) await buildPage();
   if (files.includes("tests/long/client_node_test.ts")) {
     const project = "tests/client_node";
