@@ -1,7 +1,6 @@
 /** Measures how many planted changes the tests catch. tests/README.md describes the method. */
-import { relative, resolve } from "node:path";
 import { sourceFiles } from "../files.ts";
-import { isUnder } from "../test_runner/select.ts";
+import { isUnder, pathIn } from "../test_runner/select.ts";
 import { runBaseline } from "./baseline.ts";
 import { draw } from "./draw.ts";
 import { isProductCode, lineOf, listMutants, type Mutant } from "./mutants.ts";
@@ -51,7 +50,7 @@ function changeOf({ source, offset, original, replacement }: Mutant): string {
 
 export async function measure(options: Options, scratch: string): Promise<Report> {
   const { root, signal, log } = options;
-  const targets = options.targets.map((target) => relative(root, resolve(root, target)) || ".");
+  const targets = options.targets.map((target) => pathIn(root, target));
   const files = sourceFiles(root)
     .filter((file) =>
       isProductCode(file) && targets.some((target) => isUnder(file, target.replace(lineAndColumn, "")))

@@ -19,10 +19,11 @@ export function cleanUp(name: string) {
 }
 export function joinedToKeyword(a: boolean) { return!a; }
 export const joinedToSign = (a: number) => a+-1;
+export const inOptionalChain = (a?: boolean[]) => a?.some(Boolean).toString();
 `,
   "lib/rules_test.ts": `import * as rules from "./rules.ts";
 Deno.test("checks", () => { if (rules.checked(1)) throw new Error("wrong"); });
-Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); } });
+Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); rules.inOptionalChain(); } });
 Deno.test("only calls unformatted code", () => { rules.joinedToKeyword(true); rules.joinedToSign(1); });
 Deno.test("is broken", () => { throw new Error(String(rules.inBrokenTest(1))); });
 Deno.test("is skipped", { ignore: true }, () => void rules.unused(true));
@@ -57,6 +58,7 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
     assert.deepEqual(report?.outcomes.map(({ position, result, caughtBy }) => [position, result, caughtBy]).sort(), [
       ["lib/rules.ts:11:53", "survived", null],
       ["lib/rules.ts:12:45", "survived", null],
+      ["lib/rules.ts:13:54", "survived", null],
       ["lib/rules.ts:2:51", "caught", "lib/rules_test.ts: checks"],
       ["lib/rules.ts:3:46", "survived", null],
       ["lib/rules.ts:4:39", "not reached", null],

@@ -27,7 +27,9 @@ function create(context: Deno.lint.RuleContext): Deno.lint.LintVisitor {
     // The first ancestor is the program.
     const parentIndex = Math.max(0, ancestors.findIndex(({ type }) => type === "ClassBody"));
     const declaration = (ancestors[parentIndex + 1] ?? node).range;
-    const site: Site = { offset, original, replacement, expression: node.range, declaration };
+    // A probe's parentheses around only a part of an optional chain would end its short circuit.
+    const chain = ancestors.find(({ type, range }) => type === "ChainExpression" && range[0] === node.range[0]);
+    const site: Site = { offset, original, replacement, expression: (chain ?? node).range, declaration };
     context.report({ node, message: JSON.stringify(site) });
   }
   function reportInfix(node: Deno.lint.BinaryExpression | Deno.lint.LogicalExpression): void {
@@ -42,8 +44,9 @@ function create(context: Deno.lint.RuleContext): Deno.lint.LintVisitor {
       if (node.operator === "!") report(node, node.range[0], "!", "");
     },
     CallExpression(node) {
-      if (node.callee.type !== "MemberExpression" || node.callee.computed) return;
-      const { property } = node.callee;
+      const callee = node.callee.type === "ChainExpression" ? node.callee.expression : node.callee;
+      if (callee.type !== "MemberExpression" || callee.computed) return;
+      const { property } = callee;
       if (property.type === "Identifier") report(node, property.range[0], property.name, counterpartOf(property.name));
     },
   };

@@ -44,6 +44,12 @@ Deno.test("every test file belongs to exactly one of the tasks test, test:long a
   assert.deepEqual(selected.sort(), sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts")));
 });
 
+Deno.test("the test runner selects the same files by an absolute path as by a relative one", () => {
+  for (const path of ["base/ip_test.ts", "./base/ip_test.ts", `${repositoryRoot()}/base/ip_test.ts`]) {
+    assert.deepEqual(selectFiles([path]), { files: ["base/ip_test.ts"], unknownPath: undefined });
+  }
+});
+
 Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and lets CPU-bound jobs run beside others", () => {
   const a = jobOf("tests/long/a_test.ts");
   const b = jobOf("tests/long/b_test.ts");
