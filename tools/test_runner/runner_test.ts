@@ -47,7 +47,9 @@ Deno.test("every test file belongs to exactly one of the tasks test, test:long a
 Deno.test("the test runner selects the same files by an absolute path as by a relative one", () => {
   for (const path of ["base/ip_test.ts", "./base/ip_test.ts", `${repositoryRoot()}/base/ip_test.ts`]) {
     assert.deepEqual(selectFiles([path]), { files: ["base/ip_test.ts"], unknownPath: undefined });
+    assert.ok(!selectFiles(["base", "--except", path]).files.includes("base/ip_test.ts"));
   }
+  assert.deepEqual(selectFiles([repositoryRoot()]), selectFiles([]));
 });
 
 Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and lets CPU-bound jobs run beside others", () => {

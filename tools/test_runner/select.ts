@@ -14,6 +14,7 @@ export function pathIn(root: string, path: string): string {
 }
 
 export function isUnder(file: string, path: string): boolean {
+  if (path === ".") return true;
   return `${file}/`.startsWith(path.replace(/^\.\//, "").replace(/\/?$/, "/"));
 }
 
@@ -27,7 +28,8 @@ export function selectFiles(args: readonly string[]): Selection {
   const paths = positionals.map((path) => pathIn(repositoryRoot(), path));
   const all = sourceFiles(repositoryRoot()).filter((file) => file.endsWith("_test.ts"));
   // A path that is named explicitly overrides `--except`.
-  const excluded = values.except.filter((folder) => !paths.some((path) => isUnder(path, folder)));
+  const excluded = values.except.map((path) => pathIn(repositoryRoot(), path))
+    .filter((folder) => !paths.some((path) => isUnder(path, folder)));
   return {
     files: all.filter((file) =>
       (paths.length === 0 || paths.some((path) => isUnder(file, path))) && !excluded.some((path) => isUnder(file, path))
