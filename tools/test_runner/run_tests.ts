@@ -92,6 +92,10 @@ export async function runTests(args: readonly string[]): Promise<number> {
     console.error(`There are no tests in ${unknownPath}`);
     return 2;
   }
+  if (files.length === 0) {
+    console.error("--except leaves no test to run");
+    return 2;
+  }
   const jobs = planJobs(files, canUnshareNetwork);
   await prefetch(jobs);
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import config from "../../deno.json" with { type: "json" };
 import { until } from "../../platform/deno/test_wait.ts";
-import { processesUnder } from "../../tests/e2e/harness.ts";
+import { processesUnder, run } from "../../tests/e2e/harness.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { type Job, listedPaths, mayStart, planJobs } from "./plan.ts";
 import { countsOf, failureOf, summaryOf } from "./report.ts";
@@ -50,6 +50,13 @@ Deno.test("the test runner selects the same files by an absolute path as by a re
     assert.ok(!selectFiles(["base", "--except", path]).files.includes("base/ip_test.ts"));
   }
   assert.deepEqual(selectFiles([repositoryRoot()]), selectFiles([]));
+});
+
+Deno.test("the test runner fails if its exceptions leave no test", async () => {
+  const main = `${repositoryRoot()}/tools/test_runner/main.ts`;
+  const { code, stderr } = await run(Deno.execPath(), ["run", "--allow-all", "--no-check", main, "--except", "."]);
+  assert.equal(code, 2);
+  assert.match(stderr, /--except leaves no test to run/);
 });
 
 Deno.test("mayStart() never overlaps exclusive or address-sharing test jobs, and lets CPU-bound jobs run beside others", () => {
