@@ -3,10 +3,12 @@ import { isControllerEnabled } from "../api/controller_names.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import type { Component, Metrics, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
+import type { RateLimit } from "../client/rate_limiter.ts";
 import { accountTokenController } from "./account_tokens.ts";
 import { autoscalerController } from "./autoscaler.ts";
 import { bootstrapSigner, tokenCleaner } from "./bootstrap_tokens.ts";
 import { certificateRequestController, type SignerConfig } from "./certificate_requests.ts";
+import { ControllerClients } from "./clients.ts";
 import { clusterRoleAggregationController } from "./cluster_role_aggregation.ts";
 import { cronJobController } from "./cron_job.ts";
 import type { MetricsReader } from "./metrics_client.ts";
@@ -105,6 +107,8 @@ export interface ControllerManagerConfig extends StorageConfig {
   readonly nodeRanges?: NodeCidrConfig;
   /** Defaults to those of Kubernetes 1.36. */
   readonly features?: Features | undefined;
+  /** The limit of each controller's client. By default there is none. */
+  readonly clientRateLimit?: RateLimit | undefined;
   /** Called with "leader" or "standby" when the role changes. */
   readonly onRole?: (role: string) => void;
 }
@@ -131,11 +135,12 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   const { clock, timers, random, log, metrics } = platform;
   const { features = defaultFeatures } = config;
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
+  const clients = new ControllerClients(config.clientRateLimit, platform);
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {
     return recorders.getOrInsertComputed(
       component,
-      () => createEventRecorder({ component }, { ...recorderDeps, client: clientOf(recorderDeps.client, component) }),
+      () => createEventRecorder({ component }, { ...recorderDeps, client: clients.of(recorderDeps.client, component) }),
     );
   }
   // A standby also tracks clock steps, because as leader it will evaluate timestamps from before its election.
@@ -152,15 +157,26 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     const informers = createInformers(client, { clock, timers, random, log }, features);
     const storage = storageControllers(informers, client, config);
     const runnerDeps = { features, steps, client, informers, clock, timers, log, metrics: termMetrics, recorderOf };
-    const parts = { client, platform: { clock, timers, random, log, metrics: termMetrics }, informers, storage };
+    const parts = {
+      client,
+      clients,
+      platform: { clock, timers, random, log, metrics: termMetrics },
+      informers,
+      storage,
+    };
     const runners = Object.entries(controllersBySource(config, parts)).flatMap(([source, controllers]) =>
       controllers.flatMap((each) =>
         each && isControllerEnabled(each.name, config.controllers)
-          ? createRunner(each, { ...runnerDeps, recorder: recorderOf(source), writerOf: writersOf(client, each) })
+          ? createRunner(each, {
+            ...runnerDeps,
+            recorder: recorderOf(source),
+            writerOf: writersOf(clients, client, each),
+          })
           : []
       )
     );
     function close(): void {
+      clients.rejectWaiting();
       informers.stop();
       storage.drivers.close();
     }
@@ -210,6 +226,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
 
   async function stop(): Promise<void> {
     stepWatch.cancel();
+    clients.rejectWaiting();
     await election.stop();
     term.close();
     for (const recorder of recorders.values()) recorder.stop();
@@ -218,23 +235,25 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
   return { ready: led.promise, stop: () => stopped ??= stop() };
 }
 
-/** Returns the client through which a controller, or a source of Events, appears as its account. */
-function clientOf(client: RestClient, writer: string, resource?: string): RestClient {
-  const account = accountOf(writer, resource);
-  return account === undefined ? client : client.forAccount?.(account) ?? client;
-}
-
-function writersOf(client: RestClient, { name }: Controller): (resource: string) => RestClient {
+function writersOf(
+  clients: ControllerClients,
+  client: RestClient,
+  { name }: Controller,
+): (resource: string) => RestClient {
   const writers = new Map<string | undefined, RestClient>();
-  return (resource) => writers.getOrInsertComputed(accountOf(name, resource), () => clientOf(client, name, resource));
+  return (resource) => writers.getOrInsertComputed(accountOf(name, resource), () => clients.of(client, name, resource));
 }
 
 /** A controller that writes by itself, rather than through its runner, gets the client of its account here. */
 function controllersBySource(
   config: ControllerManagerConfig,
-  parts: ControllerManagerDeps & { informers: Informers; storage: ReturnType<typeof storageControllers> },
+  parts: ControllerManagerDeps & {
+    clients: ControllerClients;
+    informers: Informers;
+    storage: ReturnType<typeof storageControllers>;
+  },
 ): Record<string, (Controller | false | undefined)[]> {
-  const { client, informers, platform, storage } = parts;
+  const { client, clients, informers, platform, storage } = parts;
   const { clock, random } = platform;
   const { clusterCaPem, loadBalancerCidr, nodeLifecycle = true, nodeRanges, signing } = config;
   const { nodeMonitorPeriodMs: periodMs, nodeMonitorGraceMs: graceMs, podEvictionMs, autoscalerPeriodMs = 15_000 } =
@@ -251,7 +270,7 @@ function controllersBySource(
     "horizontal-pod-autoscaler": [
       autoscalerController(
         informers,
-        clientOf(client, "horizontalpodautoscaler"),
+        clients.of(client, "horizontalpodautoscaler"),
         autoscalerPeriodMs,
         config.readMetrics,
       ),
@@ -302,7 +321,7 @@ function controllersBySource(
       nodeMetadataController(informers),
       ttlAfterFinishedController(informers),
       recommenderController(informers, client, autoscalerPeriodMs),
-      namespaceController(informers, clientOf(client, "namespace"), config.timers.namespaceDelayMs),
+      namespaceController(informers, clients.of(client, "namespace"), config.timers.namespaceDelayMs),
       serviceAccountController(informers, clusterCaPem),
       serviceCidrController(informers, client),
       ipAddressRepairController(informers, client),
@@ -316,10 +335,10 @@ function controllersBySource(
       volumeProtection(informers),
       attributesClassProtection(informers, client),
       signing &&
-      certificateRequestController(informers, clientOf(client, "certificatesigningrequest"), random, signing),
+      certificateRequestController(informers, clients.of(client, "certificatesigningrequest"), random, signing),
       ...podCertificateControllers({ informers, client, random, clusterCaPem, certificates: signing?.certificates }),
       informers.storageMigrations &&
-      storageMigrator(informers.storageMigrations, informers, clientOf(client, "storage-version-migrator")),
+      storageMigrator(informers.storageMigrations, informers, clients.of(client, "storage-version-migrator")),
     ],
   };
 }

@@ -2,7 +2,7 @@ import { errorMessage } from "../base/errors.ts";
 import { pods } from "../api/resources.ts";
 import type { Features } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
-import { createEventRecorder, type EventRecorder, referenceTo } from "../client/mod.ts";
+import { createEventRecorder, type EventRecorder, referenceTo, type RestClient } from "../client/mod.ts";
 import { deviceBinder } from "./binding/devices.ts";
 import type { BindPlugin } from "./binding/plugin.ts";
 import { volumeBinder } from "./binding/volumes.ts";
@@ -22,6 +22,7 @@ export interface FrameworkDeps extends SchedulerDeps {
   readonly identity: string;
   readonly features: Features;
   readonly sources: Sources;
+  readonly eventClient: RestClient;
   /** Called when a user plugin is reloaded or disabled. */
   readonly onPluginChange: () => void;
 }
@@ -54,6 +55,7 @@ export class Framework {
     this.metrics = schedulerMetrics(deps.metrics, name);
     this.recorder = createEventRecorder({ component: name }, {
       ...deps,
+      client: deps.eventClient,
       instance: `${name}-${deps.identity}`,
       limitsByMessage: true,
       gatherMs: limits.eventBatchMs,

@@ -2,6 +2,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { defaultFeatures } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
+import { RateLimiter, withRateLimiter } from "../client/rate_limiter.ts";
 import { raceTimeout } from "../platform/async/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { AttemptRunner } from "./attempts.ts";
@@ -35,6 +36,7 @@ class SchedulerProcess implements Scheduler {
   readonly #view: ClusterView;
   readonly #attempts: AttemptRunner;
   readonly #election: LeaderElection;
+  readonly #limiter: RateLimiter | undefined;
   readonly #stop = new AbortController();
   /** Null if this scheduler elects by the default Lease itself. */
   readonly #defaultLease: DefaultLeaseWatch | null;
@@ -56,9 +58,13 @@ class SchedulerProcess implements Scheduler {
       whole: profiles.some(needsWholeObjects),
       features,
     });
+    this.#limiter = config.clientRateLimit && new RateLimiter(config.clientRateLimit, deps);
+    const client = this.#limiter === undefined ? deps.client : withRateLimiter(deps.client, this.#limiter);
     this.#frameworks = profiles.map((settings) =>
       new Framework(settings, config.plugins, {
         ...deps,
+        client,
+        eventClient: deps.client,
         identity: config.identity,
         features,
         sources,
@@ -76,6 +82,7 @@ class SchedulerProcess implements Scheduler {
     }, sources.listers);
     this.#attempts = new AttemptRunner(config, {
       ...deps,
+      client,
       features,
       queue,
       view,
@@ -160,6 +167,7 @@ class SchedulerProcess implements Scheduler {
     this.#markStopped();
     this.#wake?.cancel();
     this.#defaultLease?.stop();
+    this.#limiter?.rejectWaiting();
     await this.#attempts.finish();
     const flushed = Promise.all(this.#frameworks.map(({ recorder }) => recorder.flush()));
     await raceTimeout(this.#deps.timers, limits.eventFlushMs, flushed, () => []);
@@ -190,6 +198,7 @@ class SchedulerProcess implements Scheduler {
         // Running binds can safely finish: each is conditional on the pod's UID and on its being unbound.
         this.#leading = false;
         this.#current = this.#term = null;
+        this.#limiter?.rejectWaiting();
         for (const informer of this.#sources.busy) informer.pace(limits.standbyBatchMs);
       },
     }, { ...this.#deps, client: electionClient });

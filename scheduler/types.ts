@@ -1,5 +1,6 @@
 import type { Features } from "../api/versions/mod.ts";
 import type { RestClient } from "../client/mod.ts";
+import type { RateLimit } from "../client/rate_limiter.ts";
 import type { Component, Http, Platform, UserModules } from "../platform/mod.ts";
 import type { DecisionRecord } from "./core/decision.ts";
 import type { Explanation } from "./core/explanation.ts";
@@ -27,6 +28,8 @@ export interface SchedulerConfig {
     readonly alignsRenewals?: boolean;
     readonly waitsForExpiry?: boolean;
   };
+  /** The limit of binds and other requests about pods. Informers, Events and the Lease have none, nor is there a default. */
+  readonly clientRateLimit?: RateLimit | undefined;
   /** Recognizes the identities of this scheduler's instances. It does not schedule while another holds `kube-scheduler`. */
   readonly isInstance?: (identity: string) => boolean;
   readonly onScheduled?: (timing: SchedulingTiming) => void;

@@ -48,6 +48,7 @@ export const up = defineVerb({
     ],
     "Control plane": [
       "timerOverrides",
+      "clientRateLimits",
       "scheduler",
       "schedulerConfig",
       "controllers",

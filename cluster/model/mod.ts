@@ -169,6 +169,7 @@ export {
   stopGraceMs,
 } from "./supervision.ts";
 export { systemPodsOf } from "./system_pods.ts";
+export { clientRateLimitNames, clientRateLimitOf } from "./client_rate_limits.ts";
 export { readTimer, type TimerName, timerNames, timerProblem } from "./named_timers.ts";
 export {
   alignsPeriodicRequests,

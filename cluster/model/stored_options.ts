@@ -23,6 +23,8 @@ export interface StoredOptions {
   readonly evictionHard?: string;
   /** Each is `NAME=DURATION`. */
   readonly timerOverrides?: readonly string[];
+  /** Read them with `clientRateLimitOf`. */
+  readonly clientRateLimits?: readonly string[];
 }
 
 /** Whether each machine has its own value, or receives the cluster's when it joins. Every node can read a shared one. */
@@ -43,6 +45,7 @@ export const storedOptionScopes = {
   scheduler: "shared",
   evictionHard: "shared",
   timerOverrides: "shared",
+  clientRateLimits: "shared",
 } as const satisfies Record<keyof StoredOptions, Scope>;
 
 type Scope = "machine" | "shared";

@@ -24,6 +24,7 @@ import { usageError } from "../system/portable.ts";
 import {
   duration,
   parseAddOnNames,
+  parseClientRateLimits,
   parseControllerList,
   parseCpuMillis,
   parseFeatureGates,
@@ -251,6 +252,13 @@ export const clusterOptions = {
     value: "<timers>",
     help: "comma-separated timers that differ from the profile's, e.g. nodeMonitorGrace=20s,podEviction=1m",
     parse: parseTimerOverrides,
+  },
+  clientRateLimits: {
+    value: "<limits>",
+    help:
+      "request rates of the scheduler and of each controller: none, upstream, or e.g. schedulerQps=50,controllerBurst=30",
+    parse: parseClientRateLimits,
+    defaultText: "none",
   },
   port: { value: "<port>", help: "port of the API on 127.0.0.1 (default: a free port)", parse: parsePortNumber },
   listen: {

@@ -9,6 +9,7 @@ export {
   nodePath,
   parseAddOnNames,
   parseBoundedCount,
+  parseClientRateLimits,
   parseCpuMillis,
   parseFeatureGates,
   parseFlagValue,

@@ -3,7 +3,15 @@ import { isIpv4, labelValueProblems, qualifiedNameProblems } from "../../api/nam
 import { formatQuantity, quantityFromInteger, tryParseQuantity } from "../../api/quantity.ts";
 import { kubernetesVersions } from "../../api/versions/mod.ts";
 import * as values from "../../base/values/mod.ts";
-import { type AddOn, addOns, type Flag, maxPodsLimit, type NodeMount, timerNames } from "../model/mod.ts";
+import {
+  type AddOn,
+  addOns,
+  clientRateLimitNames,
+  type Flag,
+  maxPodsLimit,
+  type NodeMount,
+  timerNames,
+} from "../model/mod.ts";
 import { parseKubernetesVersion } from "./kubernetes_version.ts";
 import { environmentVariable, isWindows } from "../../platform/runtime.ts";
 
@@ -120,6 +128,23 @@ export function parseTimerOverrides(text: string): string[] {
   });
 }
 
+/** Parses `none`, or a text such as `upstream,schedulerQps=100`. */
+export function parseClientRateLimits(text: string): string[] {
+  if (/^(none|off|false)$/i.test(values.trimSpaceAndQuotes(text))) return [];
+  return text.split(",").map(values.trimSpaceAndQuotes).filter((each) => each !== "").map((each) => {
+    if (each.toLowerCase() === "upstream") return "upstream";
+    const [, given, value] = /^([^=]+)=(.+)$/s.exec(each) ?? [];
+    if (given === undefined || value === undefined) {
+      throw new values.ValueError("Not none, upstream or a limit such as schedulerQps=50.");
+    }
+    const name = values.parseChoice(clientRateLimitNames, given.trim());
+    if (name.endsWith("Burst")) return `${name}=${values.parseIntegerBetween(value, 1, 1_000_000)}`;
+    const qps = Number(value);
+    if (!(qps >= 0.01 && qps <= 1_000_000)) throw new values.ValueError(`${name} must be from 0.01 to 1000000.`);
+    return `${name}=${qps}`;
+  });
+}
+
 export function parsePodCount(text: string): number {
   return values.parseIntegerBetween(text, 1, maxPodsLimit);
 }
@@ -192,6 +217,7 @@ export const valueTypes: ReadonlyMap<unknown, ValueType> = new Map<unknown, Valu
   [parseNodeResources, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseHostNames, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseTimerOverrides, { schema: { type: "array", items: { type: "string" } }, write: identity }],
+  [parseClientRateLimits, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseFeatureGates, { schema: { type: "array", items: { type: "string" } }, write: identity }],
   [parseKubernetesVersion, { schema: { type: ["string", "number"], examples: kubernetesVersions }, write: identity }],
   [parseAddOnNames, { schema: { type: "array", items: { enum: addOnChoices } }, write: identity }],

@@ -20,6 +20,7 @@ function sampleOf(name: string, { value, choices }: Flag): unknown {
     addons: ["dns"],
     controllers: ["ttl"],
     timerOverrides: ["podEviction=9s"],
+    clientRateLimits: ["upstream"],
     nodeResources: ["example.com/gpu=2"],
   };
   const byValue: Record<string, unknown> = {

@@ -8,6 +8,7 @@ const ownOptions = [
   "zones",
   "timers",
   "timerOverrides",
+  "clientRateLimits",
   "controllers",
   "scheduler",
   "schedulerConfig",

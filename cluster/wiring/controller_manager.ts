@@ -1,4 +1,10 @@
-import { alignsPeriodicRequests, hollowSlowdownFactor, loadBalancerCidr, userNodesPodCidr } from "../model/mod.ts";
+import {
+  alignsPeriodicRequests,
+  clientRateLimitOf,
+  hollowSlowdownFactor,
+  loadBalancerCidr,
+  userNodesPodCidr,
+} from "../model/mod.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { createBatchingTransport, type Transport } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
@@ -41,6 +47,7 @@ export function startControllerManagerInstance(
       namespaceDelayMs: spec.timers === "upstream" ? 5_000 : 2_000,
       ...omitUndefined({ isKubeletRunning, autoscalerPeriodMs: spec.timers === "fast" ? 5_000 : undefined }),
     },
+    clientRateLimit: clientRateLimitOf(spec, "controller"),
     controllers: spec.controllers,
     nodeLifecycle: spec.nodeLifecycle ?? true,
     clusterCaPem: tls.ca,

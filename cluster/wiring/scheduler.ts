@@ -1,4 +1,4 @@
-import { alignsPeriodicRequests, isInstanceName, ownSchedulerLease } from "../model/mod.ts";
+import { alignsPeriodicRequests, clientRateLimitOf, isInstanceName, ownSchedulerLease } from "../model/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import { type Scheduler, type SchedulerConfig, type SchedulerDeps, startScheduler } from "../../scheduler/mod.ts";
 import { schedulerSettingsOf } from "./scheduling.ts";
@@ -22,6 +22,7 @@ export function startSchedulerInstance(
     isInstance: (identity) => isInstanceName("scheduler", identity),
     ...settings,
     timers: { ...timers.leaderElection, alignsRenewals: alignsPeriodicRequests(spec) },
+    clientRateLimit: clientRateLimitOf(spec, "scheduler"),
     ...hostConfig,
   }, {
     client,

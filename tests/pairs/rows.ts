@@ -48,6 +48,7 @@ const chosenValues: { readonly [Name in keyof typeof clusterOptions]?: readonly 
   nodeResources: [undefined, "example.com/gpu=2"],
   cloud: [undefined, "demo"],
   timerOverrides: [undefined, "podEviction=10m"],
+  clientRateLimits: [undefined, "upstream"],
   podCidr: [undefined, "10.244.0.0/16"],
   serviceCidr: [undefined, "10.96.0.0/16"],
   tlsSan: [undefined, "api.example.test"],

@@ -1,8 +1,17 @@
 import { parseInteger, parseMilli } from "../../../api/quantity.ts";
 import { parseBoolean, parseIntegerBetween, trimSpaceAndQuotes } from "../../../base/values/mod.ts";
-import { type Flags, isShapeField, maxHollowNodes, maxWorkers, resourcesOf, timerNames } from "../../model/mod.ts";
+import {
+  clientRateLimitNames,
+  type Flags,
+  isShapeField,
+  maxHollowNodes,
+  maxWorkers,
+  resourcesOf,
+  timerNames,
+} from "../../model/mod.ts";
 import {
   nodePath,
+  parseClientRateLimits,
   parseCpuMillis,
   parseMemoryBytes,
   parseNodeResources,
@@ -34,6 +43,8 @@ export function readSauropodConfig(draft: ConfigBuilder, tree: DocumentNode, fie
     },
     timers: (each) => each.kind === "mapping" ? readTimers(draft, each) : draft.say("timers", each),
     timerOverrides: (each) => draft.sayMore("timerOverrides", each),
+    clientRateLimits: (each) =>
+      each.kind === "mapping" ? readClientRateLimits(draft, each) : draft.say("clientRateLimits", each),
     nodeResources: (each) => draft.extend("nodeResources", readResources(draft, each), each),
     nodes: (each) => readNodes(draft, each),
     ports: (each) => draft.items(each).forEach((item) => readPortMapping(draft, item, "nodePort")),
@@ -63,6 +74,20 @@ function readTimers(draft: ConfigBuilder, tree: DocumentNode): void {
       draft.extend("timerOverrides", draft.value(each, (text) => parseTimerOverrides(`${name}=${text}`)) ?? [], each),
   ]);
   draft.fields(tree, { profile: (each) => draft.say("timers", each), ...Object.fromEntries(named) });
+}
+
+/** Reads `{ schedulerQps: 50, schedulerBurst: 100 }`. */
+function readClientRateLimits(draft: ConfigBuilder, tree: DocumentNode): void {
+  const named = clientRateLimitNames.map((name): [string, FieldHandler] => [
+    name,
+    (each) =>
+      draft.extend(
+        "clientRateLimits",
+        draft.value(each, (text) => parseClientRateLimits(`${name}=${text}`)) ?? [],
+        each,
+      ),
+  ]);
+  draft.fields(tree, Object.fromEntries(named));
 }
 
 /** Reads `{ nvidia.com/gpu: 8 }`, or the flag's `NAME=QUANTITY` as a text or a list. */

@@ -1,4 +1,11 @@
-import { type Flag, type Flags, maxHollowNodes, maxPodsLimit, timerNames } from "../../model/mod.ts";
+import {
+  clientRateLimitNames,
+  type Flag,
+  type Flags,
+  maxHollowNodes,
+  maxPodsLimit,
+  timerNames,
+} from "../../model/mod.ts";
 import { textType, valueTypes } from "../../options/mod.ts";
 import { sauropodFormat } from "./own_format.ts";
 
@@ -106,6 +113,7 @@ export function configJsonSchema(fields: Flags): Schema {
       ...Object.fromEntries(flags),
       ...extras,
       ...fields.timers && { timers: timersSchema(fields.timers) },
+      ...fields.clientRateLimits && { clientRateLimits: clientRateLimitsSchema(fields.clientRateLimits) },
     }, ["apiVersion", "kind"]),
   };
 }
@@ -114,6 +122,12 @@ function timersSchema(flag: Flag): Schema {
   const { description, ...profile } = schemaOfField(flag);
   const named = timerNames.map((name) => [name, { type: "string", examples: ["20s"] }]);
   return { description, anyOf: [profile, object({ profile, ...Object.fromEntries(named) })] };
+}
+
+function clientRateLimitsSchema(flag: Flag): Schema {
+  const { description, ...list } = schemaOfField(flag);
+  const named = clientRateLimitNames.map((name) => [name, { type: "number" }]);
+  return { description, anyOf: [{ enum: ["none", "upstream"] }, list, object(Object.fromEntries(named))] };
 }
 
 export function schemaOfField({ help, value, choices, parse, max, default: preset }: Flag): Schema {
