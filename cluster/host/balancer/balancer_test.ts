@@ -3,7 +3,8 @@ import { must } from "../../../base/assert.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import { createDenoPlatform } from "../../../platform/deno/mod.ts";
 import type { HttpListener, Platform, TlsIdentity } from "../../../platform/mod.ts";
-import { idleProbeSlowdown, startBalancer } from "./balancer.ts";
+import { idleProbeSlowdown } from "./backends.ts";
+import { startBalancer } from "./balancer.ts";
 import { pickPort } from "../network/free_ports.ts";
 import { createAuthority } from "../authority/mod.ts";
 
