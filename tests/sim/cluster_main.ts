@@ -3,10 +3,11 @@
  * faults, `--bad-objects` of a cluster that holds invalid objects, `--cluster --operations` of one that is scaled, joined and
  * upgraded, `--cluster --machines` of one that loses whole machines, `--cluster --federation` of a hub and three members;
  * `--cluster --federation --users` of one whose users delete, orphan and edit at random; `--pods` of the pods of one
- * node under faults; `--scheduling` of a scheduler whose cluster changes;
+ * node under faults; `--scheduling` of a scheduler whose cluster changes; `--bystanders` of healthy nodes and pods;
  * `--failover` of what clients see of the store and the API; `--seed S` runs one with its log.
  */
 import { BadObjectsFailure, runBadObjectsSeed } from "./bad_objects/run.ts";
+import { BystandersFailure, runBystandersSeed } from "./bystanders/run.ts";
 import { ClusterFailure, runClusterSeed } from "./cluster_run.ts";
 import { FailoverFailure, runFailoverSeed } from "./failover/run.ts";
 import { summarize } from "./failover/summary.ts";
@@ -28,6 +29,7 @@ interface Arguments {
 /** The first of these flags that is given chooses the simulation. */
 const simulations: Readonly<Record<string, Arguments["run"]>> = {
   "--failover": runFailoverSeed,
+  "--bystanders": runBystandersSeed,
   "--controllers": runControllersSeed,
   "--scheduling": runSchedulingSeed,
   "--pods": runPodsSeed,
@@ -59,7 +61,15 @@ function parse(args: readonly string[]): Arguments {
 }
 
 function isFailure(error: unknown): error is Error {
-  return [ClusterFailure, ControllersFailure, BadObjectsFailure, PodsFailure, FailoverFailure, SchedulingFailure].some((
+  return [
+    BystandersFailure,
+    ClusterFailure,
+    ControllersFailure,
+    BadObjectsFailure,
+    PodsFailure,
+    FailoverFailure,
+    SchedulingFailure,
+  ].some((
     type,
   ) => error instanceof type);
 }

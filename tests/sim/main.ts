@@ -87,7 +87,7 @@ if (import.meta.main && Deno.args.includes("--mutants")) {
   Deno.exitCode = await printMutants();
 } else if (
   import.meta.main &&
-  ["--cluster", "--controllers", "--bad-objects", "--pods", "--failover", "--scheduling"].some((it) =>
+  ["--cluster", "--controllers", "--bad-objects", "--pods", "--failover", "--scheduling", "--bystanders"].some((it) =>
     Deno.args.includes(it)
   )
 ) {

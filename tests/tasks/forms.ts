@@ -34,6 +34,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
     prints: passed,
   },
   "soak:failover": oneSeed,
+  "soak:bystanders": oneSeed,
   // The shortest run of this task starts a whole cluster, so it is only loaded, and refuses an argument.
   "soak:counters": { args: ["--faults", "0"], prints: /Usage: deno task soak:counters/, exitCodes: [2] },
   "soak:scheduling": oneSeed,

@@ -1,0 +1,176 @@
+/** One seed of a whole cluster, with its kubelets and a profile's unchanged timers, whose faults must spare the healthy. */
+import type { KubeObject } from "../../../api/meta.ts";
+import { diskClasses } from "../../../api/local_classes.ts";
+import { isPodReady } from "../../../api/pods.ts";
+import { storageClasses } from "../../../api/resources.ts";
+import { type Prng, prng } from "../../../base/prng.ts";
+import { type ClusterTimers, timersOf } from "../../../cluster/model/mod.ts";
+import { type SimCluster, startSimCluster } from "../../../cluster/sim/mod.ts";
+import { pick } from "../failover/helpers.ts";
+import { beginFault, drawControlPlaneFault, drawWorkerPartition, endFaults, type Fault, leavesApi } from "./faults.ts";
+import { History } from "./history.ts";
+import { describe, type Episode, judge, recoveryMs, seconds } from "./judge.ts";
+
+export class BystandersFailure extends Error {
+  override readonly name = "BystandersFailure";
+}
+
+export interface BystandersReport {
+  readonly seed: number;
+  readonly profile: string;
+  readonly faults: readonly string[];
+  /** The harm that the faults explain, which shows that they were long enough to do some. */
+  readonly notReady: number;
+  readonly evicted: number;
+}
+
+const episodesPerSeed = 2;
+const databases = 2;
+
+export async function runBystandersSeed(
+  seed: number,
+  options: { readonly onLog?: (line: string) => void } = {},
+): Promise<BystandersReport> {
+  const random = prng(seed);
+  // The slower profiles have more virtual time to simulate, and more to spare.
+  const profile = pick(random, ["fast", "fast", "fast", "fast", "network", "upstream"] as const);
+  const controlPlanes = pick(random, [1, 3, 3, 3, 3, 5]);
+  const workers = 2 + random.int(4);
+  await using cluster = await startSimCluster({ seed, controlPlanes, workers, timers: profile, ...options });
+  const run = new Run(cluster, timersOf(profile), random, workers + databases);
+  for (const each of diskClasses) await cluster.client.create(storageClasses, each);
+  await cluster.apply(applications(workers, timersOf(profile)));
+  const problems = await run.recover();
+  for (let i = 0; i < episodesPerSeed && problems.length === 0; i++) problems.push(...await run.playEpisode());
+  const { changes } = run.history;
+  for (const each of changes) options.onLog?.(describe(each));
+  if (problems.length > 0) {
+    const heading = `deno task sim --bystanders --seed ${seed} (${profile}, ${controlPlanes} control planes)`;
+    throw new BystandersFailure([heading, ...run.faults, ...problems].join("\n  "));
+  }
+  const count = (kind: string) => changes.filter((each) => each.kind === kind).length;
+  return { seed, profile, faults: run.faults, notReady: count("NotReady"), evicted: count("evicted") };
+}
+
+/** Returns an application without disks, and one with them that leaves a lost node sooner under the slower profiles. */
+function applications(replicas: number, { node }: ClusterTimers): KubeObject[] {
+  const workload = (kind: string, name: string, spec: object, podSpec: object = {}) => ({
+    apiVersion: "apps/v1",
+    kind,
+    metadata: { name },
+    spec: {
+      ...spec,
+      selector: { matchLabels: { app: name } },
+      template: {
+        metadata: { labels: { app: name } },
+        spec: { containers: [{ name, image: "sauropod.dev/pause:1" }], ...podSpec },
+      },
+    },
+  });
+  const claim = {
+    metadata: { name: "data" },
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      storageClassName: "zonal-disk",
+      resources: { requests: { storage: "1Gi" } },
+    },
+  };
+  const toleration = {
+    key: "node.kubernetes.io/unreachable",
+    operator: "Exists",
+    effect: "NoExecute",
+    tolerationSeconds: 3 * node.heartbeatMs / 1_000,
+  };
+  const database = { replicas: databases, podManagementPolicy: "Parallel", volumeClaimTemplates: [claim] };
+  return [
+    workload("Deployment", "web", { replicas }),
+    workload("StatefulSet", "db", database, { tolerations: [toleration] }),
+  ];
+}
+
+class Run {
+  readonly history: History;
+  readonly faults: string[] = [];
+  readonly #cluster: SimCluster;
+  readonly #timers: ClusterTimers;
+  readonly #random: Prng;
+  readonly #podCount: number;
+
+  constructor(cluster: SimCluster, timers: ClusterTimers, random: Prng, podCount: number) {
+    this.#cluster = cluster;
+    this.#timers = timers;
+    this.#random = random;
+    this.#podCount = podCount;
+    this.history = new History(cluster);
+  }
+
+  /** Plays a fault of the control plane, a partition of workers, or both, and returns the problems. */
+  async playEpisode(): Promise<string[]> {
+    const cluster = this.#cluster;
+    const random = this.#random;
+    const { heartbeatMs, monitorGraceMs, monitorPeriodMs } = this.#timers.node;
+    const shape = pick(random, ["control plane", "control plane", "workers", "together", "in a row"] as const);
+    await this.#wait(random.next() * 2 * heartbeatMs);
+    const startMs = cluster.clock.nowMs;
+    const partition = shape === "control plane" ? undefined : drawWorkerPartition(random, cluster);
+    let healedAtMs = startMs;
+    if (partition !== undefined) {
+      await this.#hold(partition, monitorGraceMs * pick(random, [1.5, 2.5, 6]) * random.next());
+      if (shape !== "together") await endFaults(cluster, [partition]);
+      healedAtMs = cluster.clock.nowMs;
+      if (shape === "in a row") await this.#wait(random.next() * 2 * heartbeatMs);
+    }
+    const fault = shape === "workers" ? undefined : drawControlPlaneFault(random, cluster);
+    if (fault !== undefined) {
+      await this.#hold(fault, monitorGraceMs * pick(random, [1.2, 3]) * random.next());
+      await endFaults(cluster, [fault]);
+      if (shape === "together") healedAtMs = cluster.clock.nowMs;
+    }
+    const episode: Episode = {
+      startMs,
+      cutOff: partition?.machines ?? [],
+      healedAtMs,
+      hitControlPlane: fault !== undefined,
+      wasApiDown: fault !== undefined && !leavesApi(fault, cluster),
+    };
+    // A new controller manager would take this long to blame a node.
+    await this.#wait(this.#timers.leaderElection.leaseDurationMs + monitorGraceMs + 2 * monitorPeriodMs);
+    const unrecovered = await this.recover();
+    return [...judge(episode, this.history.changes, this.#timers), ...unrecovered];
+  }
+
+  /** Waits until every node and pod is ready, and returns the problem if that takes too long. */
+  async recover(): Promise<string[]> {
+    const { history } = this;
+    const unready = () => {
+      const nodes = this.#cluster.machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
+      const last = (node: string, suffix: string) =>
+        history.changes.findLast((each) => each.node === node && each.kind.endsWith(suffix))?.kind;
+      const missing = this.#podCount - history.pods.length;
+      return [
+        ...nodes.filter((node) => last(node, "Ready") !== "Ready" || last(node, "tainted") !== "untainted"),
+        ...history.pods.filter((pod) => !isPodReady(pod)).map(({ metadata }) => metadata?.name),
+        ...missing > 0 ? [`${missing} missing pods`] : [],
+      ];
+    };
+    await this.#wait(recoveryMs(this.#timers), () => unready().length === 0);
+    return unready().length === 0 ? [] : [`${seconds(this.#cluster.clock.nowMs)}: not ready: ${unready().join(", ")}`];
+  }
+
+  async #hold(fault: Fault, exactMs: number): Promise<void> {
+    const durationMs = Math.ceil(exactMs);
+    const { nowMs } = this.#cluster.clock;
+    this.faults.push(`${seconds(nowMs)} to ${seconds(nowMs + durationMs)}: ${fault.verb} ${fault.machines.join(",")}`);
+    await beginFault(this.#cluster, fault, durationMs);
+    await this.#wait(durationMs);
+  }
+
+  async #wait(durationMs: number, isDone = () => false): Promise<void> {
+    const { clock } = this.#cluster;
+    const endMs = clock.nowMs + durationMs;
+    await this.#cluster.until(() => {
+      this.history.follow();
+      return clock.nowMs >= endMs || isDone();
+    }, { within: Math.ceil(durationMs) + 1_000 });
+  }
+}
