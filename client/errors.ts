@@ -1,3 +1,4 @@
+import { ApiError } from "../api/status.ts";
 import { NetworkError } from "../platform/mod.ts";
 
 /** ApiError carries the Status of a failed API response. */
@@ -110,4 +111,17 @@ function failureCode(error: unknown): number {
 
 function failureReason(error: unknown): string {
   return error instanceof Error && "reason" in error && typeof error.reason === "string" ? error.reason : "";
+}
+
+/**
+ * Returns whether a call failed because no apiserver could serve it, and not because of what it asked for.
+ * @example
+ * ```ts
+ * import { TransportError } from "sauropod/client";
+ * isOutage(new TransportError("notSent", "no apiserver answers")); // true
+ * ```
+ */
+export function isOutage(error: unknown): boolean {
+  if (error instanceof ApiError) return error.code === 503 || error.code === 504;
+  return error instanceof TransportError || error instanceof NetworkError;
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { ResourceInfo } from "../api/resources.ts";
 import type { Clock, Log, Random, Timers } from "../platform/mod.ts";
 import { keyOf, ObjectCache } from "./cache.ts";
-import { ApiError, errorFromBody, isExpired } from "./errors.ts";
+import { ApiError, errorFromBody, isExpired, isOutage } from "./errors.ts";
 import { createEventRecorder, type EventRecorder } from "./events.ts";
 import { reportFailure } from "./object_failure.ts";
 import { atLeast, preceding } from "./resource_version.ts";
@@ -237,7 +237,9 @@ class Reflector<T extends KubeObject> implements Informer<T> {
       this.#watchList = false;
       return 0;
     }
-    const backoff = { initialMs: limits.reflectorBackoffBaseMs, maxMs: limits.reflectorBackoffMaxMs };
+    const { outageBackoffMs = Infinity } = this.#client;
+    const maxMs = Math.min(limits.reflectorBackoffMaxMs, isOutage(error) ? outageBackoffMs : Infinity);
+    const backoff = { initialMs: limits.reflectorBackoffBaseMs, maxMs };
     return withJitter(backoffMs(backoff, this.#failures - 1), this.#deps.random.next());
   }
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../api/meta.ts";
 import { configMaps, events, pods } from "../api/resources.ts";
+import { errorFromBody, TransportError } from "./errors.ts";
 import { createInformer } from "./informer.ts";
 import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 import { createRestClient } from "./rest.ts";
@@ -299,4 +300,21 @@ Deno.test("an informer backs off from a watch that repeats the last event and th
   for (let i = 0; i < 100; i++) await time.advance(100);
   informer.stop();
   assert.ok(2 < watches && watches < 15, `${watches} watches in ten seconds`);
+});
+
+Deno.test("createInformer() keeps to its client's back-off while the API is unreachable, but not while it is refused", async () => {
+  async function triesInAMinute(error: Error): Promise<number> {
+    const time = new VirtualTime();
+    const api = createFakeApi({ clock: time.clock });
+    api.intercept = () => error;
+    const deps = { clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
+    const informer = createInformer({ ...api.client, outageBackoffMs: 1_000 }, configMaps, {}, deps);
+    informer.start();
+    await settle();
+    await time.advance(60_000);
+    informer.stop();
+    return api.calls.length;
+  }
+  assert.ok(await triesInAMinute(new TransportError("notSent", "no apiserver answers")) > 50);
+  assert.ok(await triesInAMinute(errorFromBody(403, {})) < 20);
 });

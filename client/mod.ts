@@ -11,6 +11,7 @@ export {
   isConflict,
   isExpired,
   isNotFound,
+  isOutage,
   nullIfNotFound,
   TransportError,
   wasNotSent,
@@ -24,6 +25,7 @@ export {
   type ObjectReference,
   referenceTo,
 } from "./events.ts";
+export { createHedgingTransport } from "./hedging.ts";
 export { createInformer, type InformerDeps } from "./informer.ts";
 export { type KubeContext, mergeContext } from "./kubeconfig.ts";
 export {

@@ -25,6 +25,8 @@ export interface RestOptions {
   readonly userAgent: string;
   /** Requests objects without managedFields, which halves read cost. Updates preserve the stored ones. */
   readonly unmanaged?: boolean;
+  /** See {@linkcode RestClient.outageBackoffMs}. */
+  readonly outageBackoffMs?: number;
 }
 
 const patchTypes: Readonly<Record<PatchType, string>> = {
@@ -140,6 +142,7 @@ function createClient(transport: Transport, options: RestOptions, acceptSuffix: 
 
   // The `as T` casts below trust the caller's type, since the server has validated the objects.
   return {
+    outageBackoffMs: options.outageBackoffMs,
     forAccount: (account) => createClient(transport, options, accountParameter + account),
     async get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T> {
       return await call("GET", pathOf(info, namespace, name)) as T;

@@ -19,6 +19,7 @@ import { errorMessage } from "../base/errors.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { canBeCarried } from "./batching.ts";
 import { TransportError, wasNotSent } from "./errors.ts";
+import { hedge } from "./hedging.ts";
 import * as limits from "./limits.ts";
 import { mayResend, readWithProgress, remoteRetryAfterMs } from "./remote.ts";
 import { type RequestMetrics, requestMetricsForHost } from "./request_metrics.ts";
@@ -177,6 +178,7 @@ class EndpointPool {
   }
 
   async request(path: string, init: RequestOptions): Promise<Response> {
+    if (init.hedgeAfterMs !== undefined) return await this.#requestHedged(path, init);
     for (let retries = 0;; retries++) {
       const response = await this.#requestWithFailover(path, init);
       const waitMs = retryAfterMs(response);
@@ -186,6 +188,31 @@ class EndpointPool {
       if (response.status === 503) this.#advance();
       await this.#deps.timers.sleep(waitMs * (1 + 0.2 * this.#deps.random.next()), init.signal);
     }
+  }
+
+  /** If a copy overtakes the original, further requests and the watches move to the apiserver that answered it. */
+  async #requestHedged(path: string, { hedgeAfterMs: afterMs = 0, ...init }: RequestOptions): Promise<Response> {
+    const order = this.#order();
+    const endpointOf = (number: number) => must(this.#endpoints[order[number % order.length] ?? 0], "it is in range");
+    const send = async (number: number, signal: AbortSignal) => {
+      if (number === 0) return await this.request(path, { ...init, signal });
+      return await this.#requestEndpoint(endpointOf(number), path, { ...init, signal });
+    };
+    const { response, number } = await hedge({ afterMs, signal: init.signal, send }, this.#deps.timers);
+    if (number === 0) return response;
+    const winner = endpointOf(number);
+    this.#noteAnswer(winner);
+    // A conflict may only mean that the original was carried out, by an apiserver that is slow but alive.
+    if (!response.ok) return response;
+    const reason = new NetworkError(`${winner.url} answered a request that an earlier connection had not`);
+    for (const endpoint of this.#endpoints) this.#endStreams(endpoint, reason);
+    return response;
+  }
+
+  #noteAnswer(endpoint: Endpoint): void {
+    endpoint.deadUntil = -Infinity;
+    this.#heard(endpoint);
+    this.#current = this.#endpoints.indexOf(endpoint);
   }
 
   /** Credentials are renewed before a request's time begins, because a plug-in may wait for its user. */
@@ -240,9 +267,7 @@ class EndpointPool {
         const stream = this.#writeStreamFor(endpoint, path, init);
         const response = (stream && await this.#streamWrite(endpoint, stream, path, init)) ??
           await this.#requestEndpoint(endpoint, path, init);
-        endpoint.deadUntil = -Infinity;
-        this.#heard(endpoint);
-        this.#current = index;
+        this.#noteAnswer(endpoint);
         return response;
       } catch (error) {
         if (init.signal?.aborted) throw error;

@@ -4,6 +4,7 @@ import { parseMetrics } from "../platform/deno/test_metrics.ts";
 import { createMetrics } from "../platform/metrics.ts";
 import { type HttpClient, NetworkError } from "../platform/mod.ts";
 import { TransportError } from "./errors.ts";
+import { createHedgingTransport } from "./hedging.ts";
 import * as limits from "./limits.ts";
 import { settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 import { type ClosableTransport, createTransport } from "./transport.ts";
@@ -322,4 +323,51 @@ Deno.test("createTransport() leaves an apiserver without a quorum after a slow r
   await time.advance(limits.watchProbePeriodMs);
   assert.deepEqual([status, (await second).status], [200, 200]);
   transport.close();
+});
+
+function hedgedPut({ transport }: ReturnType<typeof setUp>): Promise<Response> {
+  return createHedgingTransport(transport, 500)("/lease", { method: "PUT", headers: {} });
+}
+
+Deno.test("a hedged request passes two silent apiservers, and takes later requests and the watches with it", async () => {
+  const respond: Responder = (url) => new Response(url.includes("watch") ? new ReadableStream({}) : "ok");
+  const world = setUp({ a: respond, b: respond, c: respond });
+  const { time, hosts, sent } = world;
+  const read = (await world.watch()).body?.getReader().read().then(() => "data", () => "failed");
+  const [first = "", second = "", third = ""] = "abcabc".slice("abc".indexOf(sent[0]?.at(-1) ?? ""));
+  hosts[first] = hosts[second] = () => new Promise(() => {});
+  const put = hedgedPut(world);
+  await time.advance(1_000);
+  assert.equal((await put).status, 200);
+  assert.equal(await read, "failed");
+  await world.get();
+  assert.deepEqual(sent.slice(1), [`PUT ${first}`, `PUT ${second}`, `PUT ${third}`, `GET ${third}`]);
+  assert.equal(time.pending, 0);
+});
+
+Deno.test("a hedged request succeeds if every apiserver is slow, with at most one copy in flight", async () => {
+  const world = setUp({});
+  const signals: (AbortSignal | null | undefined)[] = [];
+  const slow: Responder = async (_url, { signal }) => {
+    signals.push(signal);
+    assert.ok(signals.filter((each) => !each?.aborted).length <= 2);
+    await world.time.timers.sleep(1_900);
+    return new Response("ok");
+  };
+  Object.assign(world.hosts, { a: slow, b: slow, c: slow });
+  const put = hedgedPut(world);
+  await world.time.advance(1_900);
+  assert.equal((await put).status, 200);
+  assert.deepEqual(signals.map((each) => each?.aborted), [false, true, true, true]);
+});
+
+Deno.test("a hedged request ignores the 503 of a copy, and times out as any other does", async () => {
+  const world = setUp({});
+  const respond: Responder = (url) =>
+    world.sent.length === 1 ? new Promise(() => {}) : new Response("", { status: url.includes("livez") ? 200 : 503 });
+  Object.assign(world.hosts, { a: respond, b: respond, c: respond });
+  const failed = assert.rejects(hedgedPut(world), { name: "TransportError", outcome: "unknown" });
+  await world.time.advance(limits.requestTimeoutMs);
+  await failed;
+  assert.equal(world.time.pending, 0);
 });

@@ -16,6 +16,8 @@ export type Transport = (
     stream?: boolean;
     /** Allows the transport to leave out the body and headers of a successful response. */
     ignoresResult?: boolean;
+    /** Sends a copy to the next apiserver whenever this long passes without a response. Default: never. */
+    hedgeAfterMs?: number;
   },
 ) => Promise<Response>;
 
@@ -68,6 +70,8 @@ export interface ApiFailure extends Error {
 export interface RestClient {
   /** Tells event recorders to keep only warnings, as in an abridged simulation. */
   readonly discardsNormalEvents?: boolean;
+  /** Caps the back-off of informers and other loops while the API is unreachable. Default: their own limits. */
+  readonly outageBackoffMs?: number | undefined;
   /** Returns a client on the same connection for one controller's account. Only the controller manager's is honoured. */
   forAccount?(account: string): RestClient;
   get<T extends KubeObject>(info: ResourceInfo, name: string, namespace?: string): Promise<T>;

@@ -110,6 +110,8 @@ export interface KubeletConfig extends RuntimeConfig {
 
 export interface KubeletDeps extends RuntimeDeps {
   readonly client: RestClient;
+  /** The client for the Node and its Lease, which should not wait long for one apiserver. Defaults to `client`. */
+  readonly heartbeatClient?: RestClient;
   /** Connects to a CSI driver's socket. If absent, the node does not support CSI. */
   readonly connectCsi?: ConnectCsi;
   /** Serves crash-test volumes. If absent, their pods do not start. */

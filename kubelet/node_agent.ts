@@ -59,6 +59,8 @@ export interface NodeAgentConfig extends SeccompSettings {
 
 export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "random" | "log" | "disk"> {
   readonly client: RestClient;
+  /** The client for the Node and its Lease, if they have one of their own. */
+  readonly heartbeatClient?: RestClient | undefined;
   readonly metrics: KubeletMetrics;
   readonly runtime: ContainerRuntime;
   /** The dependencies of probes and hooks. If null, they are not run. */
@@ -156,7 +158,7 @@ export class NodeAgent {
     this.#statusManager = new NodeStatusManager(node, config.statusManager, {
       onWritten: (before, written) => this.#nodeEvents.statusWritten(before, written),
       steps,
-      client,
+      client: deps.heartbeatClient ?? client,
       clock,
       timers,
       random,

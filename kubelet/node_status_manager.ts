@@ -4,7 +4,7 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
-import { isAlreadyExists, isConflict, isNotFound, type RestClient } from "../client/mod.ts";
+import { atLeast, isAlreadyExists, isConflict, isNotFound, nullIfNotFound, type RestClient } from "../client/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import {
   emptyStatusInput,
@@ -61,6 +61,12 @@ export class NodeStatusManager {
   #timer: Timer | null = null;
   #reportedAtMs = -Infinity;
   #reporting = false;
+  /** Whether the Node or the status has changed since the last report began. */
+  #isReportDue = false;
+  /** Whether the next report must read the Node first, because its watch cannot be trusted. */
+  #mayBeStale = false;
+  /** When the last two successful renewals of the Lease began, the older first. */
+  #renewedAtMs: readonly [number, number] = [Infinity, Infinity];
   #statusInput: NodeStatusInput = emptyStatusInput;
 
   constructor(node: NodeDescription, periods: NodeStatusTimers, deps: NodeStatusDeps) {
@@ -89,7 +95,9 @@ export class NodeStatusManager {
 
   /** Handles an update of the Node. A controller may have marked it not ready, which must be corrected. */
   nodeChanged(node: Readonly<NodeObject>): void {
-    this.#current = node;
+    // An older version is either a late event or the result of a restore, and only a read can tell which.
+    if (this.#isOlder(node)) this.#mayBeStale = true;
+    else this.#current = node;
     void this.#report();
   }
 
@@ -114,6 +122,27 @@ export class NodeStatusManager {
   changed(news: Partial<NodeStatusInput>): void {
     this.#statusInput = { ...this.#statusInput, ...news };
     void this.#report();
+  }
+
+  /** Reads the Node from the API, for when its watch may lag. */
+  async readNode(): Promise<void> {
+    const known = this.#current;
+    const node = await this.#deps.client.get<NodeObject>(nodes, this.#node.name).catch(nullIfNotFound);
+    if (node !== null) this.#takeResponse(node, known);
+  }
+
+  /**
+   * Keeps the Node of a response, unless the watch has overtaken it. Only the watch reports a Node as deleted or replaced.
+   * @param known the Node when the request was sent
+   */
+  #takeResponse(node: Readonly<NodeObject>, known: Readonly<NodeObject> | null): void {
+    if (this.#current === null || this.#current.metadata?.uid !== node.metadata?.uid) return;
+    if (this.#current === known || !this.#isOlder(node)) this.#current = node;
+  }
+
+  #isOlder({ metadata }: Readonly<NodeObject>): boolean {
+    const { uid, resourceVersion = "" } = this.#current?.metadata ?? {};
+    return metadata?.uid === uid && !atLeast(metadata?.resourceVersion ?? "", resourceVersion);
   }
 
   async #register(): Promise<void> {
@@ -145,22 +174,48 @@ export class NodeStatusManager {
     if (!due && !nodeStatusDiffers(current.status, status)) return;
     const target = { name: this.#node.name, subresource: "status" };
     const patched = await client.patch<NodeObject>(nodes, target, "strategic", { status });
-    // The Node may have been deleted since this response was sent.
-    if (this.#current !== null) this.#current = patched;
+    this.#takeResponse(patched, current);
     this.#reportedAtMs = clock.monotonic();
     this.#deps.onWritten(current, patched);
   }
 
   async #report(): Promise<void> {
+    this.#isReportDue = true;
     if (this.#reporting) return;
     this.#reporting = true;
     try {
-      await this.#retry("write node status", async () => {
-        if (this.#current !== null) await this.#writeStatus(this.#current);
-      });
+      while (this.#isReportDue) {
+        this.#isReportDue = false;
+        await this.#retry("write node status", async () => {
+          await this.#readIfStale();
+          if (this.#current !== null) await this.#writeStatus(this.#current);
+        });
+      }
     } finally {
       this.#reporting = false;
     }
+  }
+
+  async #readIfStale(): Promise<void> {
+    if (!this.#mayBeStale) return;
+    this.#mayBeStale = false;
+    await this.readNode().catch((error) => {
+      this.#mayBeStale = true;
+      throw error;
+    });
+  }
+
+  /**
+   * Checks the Node after a gap in which the Lease expired, since whatever caused the gap may still hold up the watch. The
+   * next heartbeat checks again, because the controller's write may have been on its way.
+   */
+  #noteRenewal(startedAtMs: number): void {
+    const [older, newer] = this.#renewedAtMs;
+    const { heartbeatMs, leaseDurationMs } = this.#periods;
+    this.#renewedAtMs = [newer, startedAtMs];
+    const now = this.#deps.clock.monotonic();
+    if (now - newer > leaseDurationMs || now - older > leaseDurationMs + heartbeatMs) this.#mayBeStale = true;
+    if (this.#mayBeStale || now - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();
   }
 
   /** @param intervalFraction the part of the interval after which the next heartbeat follows */
@@ -171,8 +226,9 @@ export class NodeStatusManager {
     let retryMs: number | undefined;
     this.#deps.steps?.totalMs();
     try {
+      const startedAtMs = clock.monotonic();
       await this.#renew();
-      if (clock.monotonic() - this.#reportedAtMs >= limits.nodeStatusReportMs) void this.#report();
+      this.#noteRenewal(startedAtMs);
     } catch (error) {
       log.warn("failed to renew the node lease", { node: this.#node.name, error: String(error) });
       retryMs = Math.min(heartbeatMs, limits.apiRetry.initialMs * (1 + random.next()));

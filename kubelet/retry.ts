@@ -1,10 +1,11 @@
 import { backoffMs, withJitter } from "../base/backoff.ts";
+import { isOutage, type RestClient } from "../client/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import * as limits from "./limits.ts";
 
 /** Runs `work` until it succeeds or `signal` aborts. Each failure is logged as `message`, and followed by a back-off. */
 export async function retry(
-  { timers, random, log }: Pick<Platform, "timers" | "random" | "log">,
+  { client, timers, random, log }: Pick<Platform, "timers" | "random" | "log"> & { readonly client: RestClient },
   signal: AbortSignal,
   { message, ...fields }: { readonly message: string; readonly node?: string; readonly pod?: string },
   work: () => Promise<void>,
@@ -14,7 +15,8 @@ export async function retry(
       return await work();
     } catch (error) {
       if (signal.aborted) return;
-      const waitMs = backoffMs(limits.apiRetry, retries);
+      const { outageBackoffMs = Infinity } = client;
+      const waitMs = Math.min(backoffMs(limits.apiRetry, retries), isOutage(error) ? outageBackoffMs : Infinity);
       log.warn(message, { ...fields, waitMs, error: String(error) });
       await timers.sleep(withJitter(waitMs, random.next()), signal).catch(() => {});
     }

@@ -16,10 +16,10 @@ import {
   probeSourceAddress,
   proxyMetricsPort,
 } from "../model/addresses.ts";
-import { apiTransport, componentClient } from "../wiring/clients.ts";
+import { componentClient } from "../wiring/clients.ts";
 import { packetFaultsOf } from "../host/faults/queries.ts";
 import { shutdownRequestsOf, simulatedFaultsOf } from "../wiring/faults.ts";
-import { kubeletConfig } from "../wiring/kubelet.ts";
+import { kubeletClients, kubeletConfig } from "../wiring/kubelet.ts";
 import { csiConnector } from "./_csi.ts";
 import { admitPod } from "./_faults.ts";
 import { type EntryContext, hasPkiFile, readIdentity, runEntry } from "./_entry.ts";
@@ -43,7 +43,8 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
   const config = kubeletConfig(entry);
   const { nodeName, tls } = config;
   const { managesContainers, usesCriSocket } = runtimeOf(spec);
-  const client = componentClient("kubelet", apiTransport(entry, { tls, http2: true }), "msgpack");
+  const clients = kubeletClients(entry, config, (transport) => componentClient(entry, "kubelet", transport, "msgpack"));
+  const { client } = clients;
   const network = await networkSetUp;
   const maintainedNetwork = network && maintainWorkerNetwork(entry, network);
   const builtIn = { denoPath: Deno.execPath(), denoEnv: Deno.env.toObject(), programs: addOnPrograms };
@@ -70,7 +71,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
     evictionTurnFile: `${dataDirectory}/${clusterPaths.eviction}`,
     manifestsDirectory: `${config.dataDirectory}/manifests`,
   }, {
-    client,
+    ...clients,
     ...platform,
     network: { ...platform.network, streams: podAccess.streams },
     simulatedFaults: simulatedFaultsOf(entry.faults),

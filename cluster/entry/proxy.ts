@@ -20,7 +20,7 @@ export async function proxy(entry: EntryContext, networkSetUp = setUpWorkerNetwo
   const worker = must(instance.worker, "a proxy runs on a worker");
   const config = { nodeName: worker.node, nodeAddress: worker.address, ...simulatedRange(spec), timers: {} };
   const deps = {
-    client: componentClient("proxy", apiTransport(entry, { tls: readIdentity("proxy") }), "msgpack"),
+    client: componentClient(entry, "proxy", apiTransport(entry, { tls: readIdentity("proxy") }), "msgpack"),
     ...platform,
   };
   const network = await networkSetUp;

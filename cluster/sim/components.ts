@@ -13,6 +13,7 @@ import {
   apiTransport,
   connectToStore,
   instanceClient,
+  kubeletClients,
   kubeletConfig,
   shutdownRequestsOf,
   simulatedFaultsOf,
@@ -105,13 +106,9 @@ export const simComponentStarters: Readonly<Partial<Record<ComponentKind, Start>
   kubelet(context, { capacity: common, workerLabels, containerModel }) {
     const config = kubeletConfig(context);
     // Use JSON, because the msgpack codec loads asynchronously, which would break determinism.
-    const client = instanceClient(
-      context,
-      { name: "kubelet", tls: config.tls },
-      apiTransport(context, { tls: config.tls }),
-    );
+    const identity = { name: "kubelet", tls: config.tls };
     const deps = {
-      client,
+      ...kubeletClients(context, config, (transport) => instanceClient(context, identity, transport)),
       ...context.platform,
       containerModel,
       simulatedFaults: simulatedFaultsOf(context.faults),

@@ -1,4 +1,4 @@
-import { alignsPeriodicRequests, apiServerUrls } from "../model/mod.ts";
+import { alignsPeriodicRequests, apiServerUrls, outageBackoffMs } from "../model/mod.ts";
 import { createRestClient, createTransport, type Transport, type TransportOptions } from "../../client/mod.ts";
 import type { RestClient } from "../../client/types.ts";
 import type { TlsIdentity } from "../../platform/mod.ts";
@@ -43,15 +43,25 @@ export function electionTransport(context: InstanceContext, tls: TlsIdentity): T
 
 /** Returns an instance's JSON client, which its host may replace with one that calls the apiserver directly. */
 export function instanceClient(
-  { directClient }: Pick<InstanceContext, "directClient">,
+  { directClient, timers }: Pick<InstanceContext, "directClient" | "timers">,
   { name, tls }: { readonly name: string; readonly tls: TlsIdentity },
   transport: Transport,
 ): RestClient {
-  const clientOver = (each: Transport) => componentClient(name, each);
+  const clientOver = (each: Transport) => componentClient({ timers }, name, each);
   return directClient?.(tls, transport, clientOver) ?? clientOver(transport);
 }
 
 /** Returns a component's client, which reads objects without their managed fields. */
-export function componentClient(name: string, transport: Transport, encoding: "json" | "msgpack" = "json"): RestClient {
-  return createRestClient(transport, { encoding, unmanaged: true, userAgent: `sauropod-${name}` });
+export function componentClient(
+  { timers }: Pick<InstanceContext, "timers">,
+  name: string,
+  transport: Transport,
+  encoding: "json" | "msgpack" = "json",
+): RestClient {
+  return createRestClient(transport, {
+    encoding,
+    unmanaged: true,
+    userAgent: `sauropod-${name}`,
+    outageBackoffMs: outageBackoffMs(timers),
+  });
 }

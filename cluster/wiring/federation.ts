@@ -43,10 +43,10 @@ export function startFederationInstance(context: InstanceContext): Component & {
     onNewLeader(identity) {
       if (identity !== instance.name) firstLeadership.resolve();
     },
-  }, { ...platform, client: componentClient("federation", electionTransport(context, tls)) });
+  }, { ...platform, client: componentClient(context, "federation", electionTransport(context, tls)) });
   return {
     ready: firstLeadership.promise,
-    client: componentClient("federation", hub),
+    client: componentClient(context, "federation", hub),
     async stop() {
       await election.stop();
       await term;

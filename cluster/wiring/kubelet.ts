@@ -3,6 +3,7 @@ import {
   dnsServiceAddress,
   hasDns,
   hasOtherMachines,
+  heartbeatHedgeMs,
   isRootless,
   optionsOfWorker,
   overriddenCapacity,
@@ -13,8 +14,10 @@ import { uninitializedTaint } from "../../api/cloud.ts";
 import { diskLabel, machineAddressAnnotation, otherMachineLabel } from "../../api/volume_binding.ts";
 import { featuresOf } from "../../api/versions/mod.ts";
 import { must } from "../../base/assert.ts";
-import type { KubeletConfig } from "../../kubelet/mod.ts";
+import { createHedgingTransport, type RestClient, type Transport } from "../../client/mod.ts";
+import type { KubeletConfig, KubeletDeps } from "../../kubelet/mod.ts";
 import { clusterPaths } from "../directory/portable.ts";
+import { apiTransport } from "./clients.ts";
 import type { InstanceContext } from "./context.ts";
 
 export function kubeletConfig({ spec, instance, timers, dataDirectory, identity }: InstanceContext): KubeletConfig {
@@ -51,4 +54,15 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
     tls: identity(worker.node),
     timers: { ...timers.node, alignsHeartbeats: !timers.node.hasRandomPhase && alignsPeriodicRequests(spec) },
   };
+}
+
+/** Returns a kubelet's two clients. They share their connections, so the watches follow a heartbeat to another apiserver. */
+export function kubeletClients(
+  context: InstanceContext,
+  { tls }: KubeletConfig,
+  clientOver: (transport: Transport) => RestClient,
+): Pick<KubeletDeps, "client" | "heartbeatClient"> {
+  const transport = apiTransport(context, { tls });
+  const hedging = createHedgingTransport(transport, heartbeatHedgeMs(context.timers));
+  return { client: clientOver(transport), heartbeatClient: clientOver(hedging) };
 }

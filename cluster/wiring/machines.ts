@@ -52,7 +52,7 @@ export function startMachinesInstance(
         leadership,
       );
     },
-  }, { ...platform, client: componentClient("machines", electionTransport(context, tls)) });
+  }, { ...platform, client: componentClient(context, "machines", electionTransport(context, tls)) });
   const controller = startMachineController({
     identity: {
       ...machineIdentity(spec),

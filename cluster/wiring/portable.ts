@@ -2,7 +2,7 @@
 export { apiServerConfig } from "./apiserver.ts";
 export { apiTransport, componentClient, instanceClient } from "./clients.ts";
 export { connectToStore, isMemberRemovedError, startStoreInstance } from "./store.ts";
-export { kubeletConfig } from "./kubelet.ts";
+export { kubeletClients, kubeletConfig } from "./kubelet.ts";
 export { shutdownRequestsOf, simulatedFaultsOf } from "./faults.ts";
 export { startCloudInstance } from "./cloud.ts";
 export { startControllerManagerInstance } from "./controller_manager.ts";

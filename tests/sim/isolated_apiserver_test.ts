@@ -7,7 +7,7 @@ import { runPipeline } from "../../experiments/engine/pipeline.ts";
 Deno.test("kubelets leave an apiserver that is cut off from the store's majority before their nodes are NotReady", async () => {
   const file = {
     ...experimentFormat,
-    cluster: { controlPlanes: 3, workers: 6, timers: { profile: "fast", nodeMonitorGrace: "7s" } },
+    cluster: { controlPlanes: 3, workers: 6, timers: "fast" },
     steps: [{ partition: ["control-plane-1", "control-plane-0,control-plane-2"], for: "12s" }],
     seed: 2,
   };

@@ -30,7 +30,7 @@ export function whyFaultsNeedFull(table: FaultTable, spec: ClusterSpec): string 
   if (outages.length === 0) return null;
   const lost = new Set(outages.map(({ name }) => name));
   if (2 * lost.intersection(members).size >= members.size) return "the store loses its quorum";
-  // The apiserver that each client happens to use would decide whether its node stays Ready.
+  // The apiserver that each client happens to use would decide for how long its watches stand still.
   const { heartbeatMs } = timersOf(spec.timers, spec.timerOverrides).node;
   if (heartbeatMs < silentApiServerMs && spec.workers <= maxWorkersForExactFailover) {
     return "a control plane is lost, and a change of apiserver takes longer than a heartbeat";
