@@ -138,6 +138,11 @@ class Election implements LeaderElection {
   #leadership: AbortController | null = null;
   /** Whether a Lease that names this candidate's identity is its own, and not that of an earlier process. */
   #ownsIdentity: boolean;
+  /**
+   * The `acquireTime` of a term under this identity that has ended, in this process or an earlier one. It is undefined until
+   * the first attempt to acquire the Lease.
+   */
+  #endedTerm: string | undefined;
   #wake: () => void = () => {};
 
   constructor(config: LeaderElectionConfig, deps: LeaderElectionDeps) {
@@ -239,6 +244,7 @@ class Election implements LeaderElection {
       if (this.#wasLeaseLost || this.#untilDeadlineMs() <= 0) break;
     }
     this.#leadership = null;
+    this.#endedTerm = this.#ownTermOf(this.#written);
     this.#status.set(0);
     leadership.abort();
     log.info("stopped leading", { lease: name, identity });
@@ -263,6 +269,7 @@ class Election implements LeaderElection {
       }
       if (this.#heldByOtherForMs() > 0) return false;
       this.#ownsIdentity = true;
+      this.#endedTerm ??= this.#ownTermOf(currentLease);
       const sentAt = clock.monotonic();
       const spec = this.#spec(currentLease, clock.now());
       const written = currentLease === null
@@ -343,14 +350,21 @@ class Election implements LeaderElection {
     this.#wake();
   }
 
+  /** Returns the `acquireTime` of a Lease that names this candidate, or else "". */
+  #ownTermOf(lease: LeaseObject | null): string {
+    return lease?.spec?.holderIdentity === this.#config.identity ? lease.spec.acquireTime ?? "" : "";
+  }
+
+  /** Each term is a transition, as in Kubernetes, whose components exit when a term ends and return with a new identity. */
   #spec(known: LeaseObject | null, now: number): NonNullable<LeaseObject["spec"]> {
     const { identity, leaseDurationMs } = this.#config;
-    const isHolder = known?.spec?.holderIdentity === identity;
+    const term = this.#ownTermOf(known);
+    const isHolder = term !== "" && term !== this.#endedTerm;
     const transitions = known?.spec?.leaseTransitions ?? 0;
     return {
       holderIdentity: identity,
       leaseDurationSeconds: Math.max(1, Math.ceil(leaseDurationMs / 1000)),
-      acquireTime: isHolder && known?.spec?.acquireTime !== undefined ? known.spec.acquireTime : formatMicroTime(now),
+      acquireTime: isHolder ? term : formatMicroTime(now),
       renewTime: formatMicroTime(now),
       leaseTransitions: known === null || isHolder ? transitions : transitions + 1,
     };

@@ -218,3 +218,25 @@ for (const waitsForExpiry of [false, true]) {
     await stop(a);
   });
 }
+
+for (const waitsForExpiry of [false, true]) {
+  Deno.test(`each term of one ${waitsForExpiry ? "polling" : "watching"} candidate shows in its Lease, and no renewal does`, async () => {
+    const { time, api, candidate, cut, stop } = setUp({ waitsForExpiry });
+    const spec = { holderIdentity: "a", leaseDurationSeconds: 2, acquireTime: "earlier", leaseTransitions: 4 };
+    await api.client.create<LeaseObject>(leases, { metadata: { name: "test", namespace: "kube-system" }, spec });
+    const term = () => api.objects<LeaseObject>(leases)[0]?.spec ?? {};
+    const restarted = candidate("a", 1);
+    await time.advance(5 * timing.leaseDurationMs);
+    const first = term();
+    assert.equal(first.leaseTransitions, 5);
+    assert.notEqual(first.acquireTime, spec.acquireTime);
+    cut.add("a");
+    await time.advance(timing.leaseDurationMs);
+    assert.equal(restarted.isLeader, false);
+    cut.clear();
+    await time.advance(5 * timing.leaseDurationMs);
+    assert.equal(term().leaseTransitions, 6);
+    assert.notEqual(term().acquireTime, first.acquireTime);
+    await stop(restarted);
+  });
+}
