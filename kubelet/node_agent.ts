@@ -26,7 +26,7 @@ import type { NodeContext } from "./node_context.ts";
 import { NodeEvents } from "./node_events.ts";
 import { NodeShutdown } from "./node_shutdown.ts";
 import { NodeStatusManager, type NodeStatusTimers } from "./node_status_manager.ts";
-import { admitPod, isNewPod } from "./pod_admission.ts";
+import { admitPod, isNewPod, isRejectedByNode } from "./pod_admission.ts";
 import type { PodFiles } from "./pod_files.ts";
 import { PodWorker } from "./pod_worker.ts";
 import type { Observations } from "./core/eviction/thresholds.ts";
@@ -93,6 +93,8 @@ export class NodeAgent {
   readonly #statusManager: NodeStatusManager;
   /** The pods that a restore has brought back while their workers still remove them, by UID. */
   readonly #returnedPods = new Map<string, Readonly<PodObject>>();
+  /** The pods whose admission waits for a read of the Node, and those that came after them, by UID. */
+  readonly #waitingPods = new Map<string, Readonly<PodObject>>();
   readonly #workers = new Map<string, PodWorker>();
   readonly #refreshing = new Set<string>();
   readonly #events: EventRecorder;
@@ -100,6 +102,7 @@ export class NodeAgent {
   readonly #images: ImageGcManager | null;
   readonly #static: StaticPods;
   readonly #eviction: EvictionManager | null;
+  #isReadingNode = false;
   #manifestPods: readonly Readonly<PodObject>[] = [];
 
   constructor(config: NodeAgentConfig, deps: NodeAgentDeps) {
@@ -224,6 +227,7 @@ export class NodeAgent {
   /** Stops the agent, leaving containers running. */
   stop(): void {
     this.#statusManager.stop();
+    this.#waitingPods.clear();
     this.shutdown.stop();
     this.#images?.stop();
     this.#static.stop();
@@ -247,10 +251,34 @@ export class NodeAgent {
   /** @param isAtStart whether the kubelet has found the pod at its start, and so admits it even if it runs */
   podChanged(pod: Readonly<PodObject>, isAtStart = false): void {
     if (isMirrorPod(pod)) return this.#static.mirrorChanged(pod);
-    const known = this.#workers.get(pod.metadata?.uid ?? "");
-    if (known === undefined) this.#run(pod, isAtStart);
-    else if (known.isDeleted) this.#returnedPods.set(known.uid, pod);
-    else known.update(pod);
+    const uid = pod.metadata?.uid ?? "";
+    const known = this.#workers.get(uid);
+    if (known?.isDeleted) this.#returnedPods.set(uid, pod);
+    else if (known !== undefined) known.update(pod);
+    else if (this.#isReadingNode || (!isAtStart && isRejectedByNode(pod, this.node))) {
+      this.#waitingPods.set(uid, pod);
+      if (!this.#isReadingNode) void this.#admitWaitingPods();
+    } else this.#run(pod, isAtStart);
+  }
+
+  /** Reads the Node before it rejects a pod, because the Node's watch may lag behind the pods' (kubernetes#134445). */
+  async #admitWaitingPods(): Promise<void> {
+    this.#isReadingNode = true;
+    while (this.#waitingPods.size > 0) {
+      // A pod that arrives during the read may need a later one.
+      const uids = [...this.#waitingPods.keys()];
+      await this.#statusManager.refresh();
+      for (const uid of uids) {
+        const pod = this.#waitingPods.get(uid);
+        this.#waitingPods.delete(uid);
+        try {
+          if (pod !== undefined) this.#run(pod);
+        } catch (error) {
+          this.#context.log.error("failed to admit a pod", { pod: uid, error: String(error) });
+        }
+      }
+    }
+    this.#isReadingNode = false;
   }
 
   /** Shows a pod's worker what a list has returned. Returns false if the pod needs a new one. */
@@ -294,6 +322,7 @@ export class NodeAgent {
 
   podDeleted(pod: Readonly<PodObject>): void {
     this.#returnedPods.delete(pod.metadata?.uid ?? "");
+    this.#waitingPods.delete(pod.metadata?.uid ?? "");
     if (isMirrorPod(pod)) return this.#static.mirrorDeleted(pod);
     this.#workers.get(pod.metadata?.uid ?? "")?.remove();
   }

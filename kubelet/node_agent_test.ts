@@ -1,4 +1,5 @@
 import { deepStrictEqual as deepEqual, match, ok, strictEqual as equal } from "node:assert/strict";
+import { TransportError } from "../client/mod.ts";
 import { podOf, TestNode } from "./testing.ts";
 
 Deno.test("an invalid pod in storage gets a Warning Event, does not block other pods on the node, and can be deleted", async () => {
@@ -103,3 +104,24 @@ for (const failing of ["createContainer", "runPodSandbox"] as const) {
     deepEqual([...node.pods.values()].map(({ status }) => status?.phase), ["Pending", "Pending"]);
   });
 }
+
+Deno.test("a kubelet reads its Node before it rejects a pod for its labels or taints, and waits out an outage to do so", async () => {
+  using node = new TestNode();
+  const { agent } = node;
+  const metadata = { name: "node", uid: "node", resourceVersion: "1" };
+  const stale = { ...agent.node, metadata, spec: { taints: [{ key: "gone", effect: "NoExecute" }] } };
+  agent.nodeChanged(stale);
+  node.get = () => Promise.reject(new TransportError("notSent", "no apiserver answers"));
+  node.put(podOf("labelled", { nodeSelector: { role: "new" } }));
+  node.put(podOf("untainted"));
+  node.put(podOf("misplaced", { nodeSelector: { role: "other" } }));
+  node.put(podOf("deleted"));
+  await node.pass(3_000);
+  node.delete("deleted", 0);
+  const current = { ...stale, metadata: { ...metadata, resourceVersion: "2", labels: { role: "new" } }, spec: {} };
+  node.get = <T>() => Promise.resolve(current as T);
+  await node.pass(20_000);
+  const outcomes = [...node.pods.values()].map(({ status }) => status?.reason ?? status?.phase);
+  deepEqual(outcomes, ["Running", "Running", "NodeAffinity"]);
+  equal(agent.hasPod("deleted"), false);
+});

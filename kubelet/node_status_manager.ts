@@ -4,7 +4,15 @@ import type { KubeObject } from "../api/meta.ts";
 import type { Lease, Node } from "../api/gen/types.ts";
 import { leases, nodes } from "../api/resources.ts";
 import { formatMicroTime } from "../api/time.ts";
-import { atLeast, isAlreadyExists, isConflict, isNotFound, nullIfNotFound, type RestClient } from "../client/mod.ts";
+import {
+  atLeast,
+  isAlreadyExists,
+  isConflict,
+  isNotFound,
+  isOutage,
+  nullIfNotFound,
+  type RestClient,
+} from "../client/mod.ts";
 import type { Platform, Timer } from "../platform/mod.ts";
 import {
   emptyStatusInput,
@@ -124,8 +132,15 @@ export class NodeStatusManager {
     void this.#report();
   }
 
-  /** Reads the Node from the API, for when its watch may lag. */
-  async readNode(): Promise<void> {
+  /** Brings `node` up to date. It waits for the end of an outage, and leaves `node` as it is after any other failure. */
+  refresh(): Promise<void> {
+    return this.#retry(
+      "read node",
+      () => this.#readNode().catch((error) => isOutage(error) ? Promise.reject(error) : undefined),
+    );
+  }
+
+  async #readNode(): Promise<void> {
     const known = this.#current;
     const node = await this.#deps.client.get<NodeObject>(nodes, this.#node.name).catch(nullIfNotFound);
     if (node !== null) this.#takeResponse(node, known);
@@ -199,7 +214,7 @@ export class NodeStatusManager {
   async #readIfStale(): Promise<void> {
     if (!this.#mayBeStale) return;
     this.#mayBeStale = false;
-    await this.readNode().catch((error) => {
+    await this.#readNode().catch((error) => {
       this.#mayBeStale = true;
       throw error;
     });

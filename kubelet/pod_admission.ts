@@ -49,3 +49,14 @@ export function compareForAdmission(a: Readonly<Pod>, b: Readonly<Pod>): number 
   return compareStrings(a.metadata?.creationTimestamp ?? "", b.metadata?.creationTimestamp ?? "") ||
     Number(isNewPod(a)) - Number(isNewPod(b));
 }
+
+/** Returns whether the Node by itself rejects a new pod, as it may if its labels, taints or resources are out of date. */
+export function isRejectedByNode(pod: Readonly<Pod>, node: Readonly<Node>): boolean {
+  if (!isNewPod(pod) || pod.metadata?.deletionTimestamp !== undefined) return false;
+  try {
+    return admit(pod, [], node) !== null;
+  } catch {
+    // A pod that cannot be read is rejected whatever the Node says.
+    return false;
+  }
+}

@@ -42,11 +42,10 @@ export async function compareAdmission(seed: number): Promise<string | null> {
     return null;
   }
   const first = generateNode(pick);
+  node.agent.nodeChanged(nodeObjectOf(first, "ssd"));
   for (let i = 0; i < podsPerNode; i++) {
     const pod = generateApplicant(pick, i);
     if (!predict(first, pod)) break;
-    // The test's API does not keep the Node, so the kubelet forgets it with its next report.
-    node.agent.nodeChanged(nodeObjectOf(first, "ssd"));
     node.put(podOfApplicant(pick, pod));
     // The next pod may come before the victims have ended.
     await node.pass(pick(0, 40_000));
@@ -73,7 +72,7 @@ function generateNode(pick: Choose): AdmittingNode {
 
 function nodeObjectOf({ allocatable, isTainted }: AdmittingNode, disk: string): Node {
   return {
-    metadata: { name: "node", labels: { disk, "kubernetes.io/os": "linux" } },
+    metadata: { name: "node", uid: "node", labels: { disk, "kubernetes.io/os": "linux" } },
     spec: { taints: isTainted ? [{ key: "t", effect: "NoExecute" }] : [] },
     status: { allocatable: quantitiesOf(allocatable) },
   };
