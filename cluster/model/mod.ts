@@ -170,7 +170,7 @@ export {
 } from "./supervision.ts";
 export { systemPodsOf } from "./system_pods.ts";
 export { clientRateLimitNames, clientRateLimitOf } from "./client_rate_limits.ts";
-export { heartbeatHedgeMs, outageBackoffMs } from "./derived_timers.ts";
+export { heartbeatHedgeMs, outageBackoffMs, timerWarnings } from "./derived_timers.ts";
 export { readTimer, type TimerName, timerNames, timerProblem } from "./named_timers.ts";
 export {
   alignsPeriodicRequests,

@@ -1,5 +1,7 @@
 import { deepStrictEqual as deepEqual, match, ok } from "node:assert/strict";
+import { withJitter } from "../../base/backoff.ts";
 import { silentApiServerMs as clientLimitMs } from "../../client/mod.ts";
+import { heartbeatHedgeMs, outageBackoffMs, timerWarnings } from "./derived_timers.ts";
 import { readTimer, timerProblem } from "./named_timers.ts";
 import { alignsPeriodicRequests, apiServerFailoverMs, timersOf } from "./timers.ts";
 
@@ -25,4 +27,29 @@ Deno.test("the built-in sets of heartbeat and lease timeouts are consistent, and
   match(problem("leaseDuration=10s"), /^leaseDuration .* renewDeadline/);
   match(problem("storeElection=200ms"), /^storeElection .* storeHeartbeat/);
   match(problem("retryPeriod=0s"), /^retryPeriod must be from/);
+});
+
+Deno.test("in each profile a heartbeat reaches five apiservers within the grace period, and no back-off outlasts it", () => {
+  for (const profile of ["fast", "network", "upstream"] as const) {
+    const timers = timersOf(profile);
+    const { heartbeatMs, monitorGraceMs } = timers.node;
+    ok(heartbeatMs + 5 * heartbeatHedgeMs(timers) < monitorGraceMs, profile);
+    ok(withJitter(outageBackoffMs(timers), 1) <= heartbeatMs, profile);
+    deepEqual(timerWarnings(timers), []);
+  }
+});
+
+Deno.test("timer overrides that let a failover harm something healthy get a warning, and are not refused", () => {
+  const cases = [
+    [
+      "nodeMonitorGrace=2s,storeElection=300ms",
+      /^nodeMonitorGrace \(2s\) is below the 2.3s .* healthy nodes NotReady$/,
+    ],
+    ["podEviction=0s", /^podEviction \(0s\) is below the 1.45s .* evicted/],
+    ["renewDeadline=1.2s", /^renewDeadline \(1.2s\) is below the 1.45s .*storeElection \(0.15s\)/],
+  ] as const;
+  for (const [text, expected] of cases) {
+    deepEqual(timerProblem(timersOf("fast"), text.split(",")), null);
+    match(timerWarnings(timersOf("fast", text.split(","))).join("\n"), expected);
+  }
 });

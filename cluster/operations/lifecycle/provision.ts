@@ -35,6 +35,8 @@ import {
   reservationProblem,
   runtimeOf,
   type TimerProfile,
+  timersOf,
+  timerWarnings,
   withRequiredFormat,
   type WorkerOptions,
   type WorkerRuntime,
@@ -376,7 +378,8 @@ export async function provisionCluster(
   const isolateNodes = request.isolateNodes || mountsNeedIsolation(request, runtime) || undefined;
   const storedWorkers = isolateNodes ? workerOptions.map(withResolvedMounts) : workerOptions;
   for (const line of notes) report(line);
-  for (const warning of apiServer.warnings ?? []) report(`warning: ${warning}`);
+  const timers = timersOf(request.timers, request.timerOverrides);
+  for (const warning of [...apiServer.warnings ?? [], ...timerWarnings(timers)]) report(`warning: ${warning}`);
   for (const [i, mapping] of ports.entries()) {
     if (request.ports?.[i]?.hostPort === 0) {
       report(`${hostEndOf(mapping)} leads to the node's port ${mapping.nodePort}`);
