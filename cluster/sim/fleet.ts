@@ -118,6 +118,13 @@ export class SimMachineSet {
     throw new RangeError(`No machine "${name}": there are ${this.machines.map((each) => each.name).join(", ")}`);
   }
 
+  /** Kills a process, which stays down. If that is `silent`, a worker's containers end with it. */
+  kill(name: string, options: { silent?: boolean; keepDisk?: boolean }): void {
+    const process = this.machine(name);
+    if (options.silent) { for (const each of [this.first, ...this.#joined]) each.notePowerLoss(process); }
+    process.powerOff(options);
+  }
+
   /** The machines that have joined the first. */
   get joined(): readonly SimSupervisor[] {
     return this.#joined;

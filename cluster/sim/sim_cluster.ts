@@ -10,7 +10,7 @@ import {
   type WorldOptions,
 } from "../../platform/sim/mod.ts";
 import type { Member } from "../../store/mod.ts";
-import { instancesOfKind, maxControlPlanes, maxWorkers } from "../model/mod.ts";
+import { instancesOfKind, maxControlPlanes, maxWorkers, timersOf, timerWarnings } from "../model/mod.ts";
 import { scaleControlPlanes, scaleWorkers } from "../operations/reshape/mod.ts";
 import { autoAdvancingClient } from "./drive_client.ts";
 import { SimulationDriver } from "./driver.ts";
@@ -54,7 +54,8 @@ export type ChaosTarget =
 export interface SimChaos {
   /**
    * Kills the process, losing unsynced data unless `keepDisk` is set. `silent` simulates a power loss, which peers
-   * detect only by timeouts. It stays down until `restart`. Resolves with the machine's name.
+   * detect only by timeouts, and which ends a worker's containers. It stays down until `restart`.
+   * Resolves with the machine's name.
    */
   kill(target: ChaosTarget, options?: { silent?: boolean; keepDisk?: boolean }): Promise<string>;
   /** Ends the process at once, and leaves it to the supervisor to restart it. Resolves with the machine's name. */
@@ -142,6 +143,7 @@ export async function readSimOptions(options: SimOptions): Promise<SimMachineSet
   });
   checkTimersAndZones(values);
   const { kubernetesVersion, featureGates, timers = "fast", schedulerConfig } = values;
+  for (const warning of timerWarnings(timersOf(timers, values.timerOverrides))) console.warn(`warning: ${warning}`);
   const schedulerProfiles = schedulerConfig === undefined
     ? undefined
     : await (await import("../compat/scheduler/mod.ts")).readSchedulerProfiles(schedulerConfig, console.warn);
@@ -300,7 +302,7 @@ export class Simulation implements SimCluster {
     return {
       kill: async (target, options = {}) => {
         const name = await this.#nameOf(target);
-        await this.#inWorld(`kill ${name}`, async () => this.#fleet.machine(name).powerOff(options));
+        await this.#inWorld(`kill ${name}`, async () => this.#fleet.kill(name, options));
         return name;
       },
       crash: async (target) => {

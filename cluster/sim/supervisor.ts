@@ -101,6 +101,14 @@ export class SimSupervisor {
     for (const feed of this.#feeds.values()) await feed.publish(table);
   }
 
+  /** Records that this process's machine loses its power now, so that the next kubelet on it finds no containers. */
+  notePowerLoss(process: SimProcess): void {
+    const node = simulatedInstances(this.spec).find(({ name }) => this.#processes.get(name) === process)?.worker?.node;
+    if (node === undefined) return;
+    const powerLostAtMs = { ...this.#faults.powerLostAtMs, [node]: process.host.platform.clock.now() };
+    this.#faults = { ...this.#faults, powerLostAtMs };
+  }
+
   /** Returns the nodes that have ended their pods for a shutdown. */
   shutDownNodes(): Iterable<string> {
     return this.#feeds.values().flatMap((feed) => feed.shutDownNodes);
