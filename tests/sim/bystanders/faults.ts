@@ -44,15 +44,6 @@ export function drawWorkerPartition(random: Prng, { machines }: SimCluster): Fau
   return { verb: "partition", machines: workers.slice(0, count) };
 }
 
-/** Returns whether an apiserver and a majority of the store are untouched by the fault. */
-export function leavesApi({ machines: hit }: Fault, { machines }: SimCluster): boolean {
-  const shareLeft = (kind: SimKind) => {
-    const all = machines.filter((each) => each.kind === kind);
-    return all.filter(({ name }) => !hit.includes(name)).length / all.length;
-  };
-  return shareLeft("apiserver") > 0 && shareLeft("store") > 0.5;
-}
-
 /** Begins a fault. A pause ends by itself after `durationMs`, and the others with {@linkcode endFaults}. */
 export async function beginFault({ chaos }: SimCluster, { verb, machines }: Fault, durationMs: number): Promise<void> {
   if (verb === "partition") return chaos.partition(machines);
@@ -63,9 +54,9 @@ export async function beginFault({ chaos }: SimCluster, { verb, machines }: Faul
   }
 }
 
-export async function endFaults({ chaos }: SimCluster, faults: readonly Fault[]): Promise<void> {
+/** Heals all partitions, and restarts the machines that `fault` has left down. */
+export async function endFaults({ chaos }: SimCluster, fault: Fault | undefined): Promise<void> {
   chaos.heal();
-  for (const { verb, machines } of faults) {
-    if (verb === "kill" || verb === "power loss") { for (const name of machines) await chaos.restart(name); }
-  }
+  if (fault?.verb !== "kill" && fault?.verb !== "power loss") return;
+  for (const name of fault.machines) await chaos.restart(name);
 }

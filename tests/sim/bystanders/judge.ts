@@ -7,9 +7,7 @@ export interface Episode {
   /** The workers that were cut off, and the end of their partition. */
   readonly cutOff: readonly string[];
   readonly healedAtMs: number;
-  /** Whether the control plane had a fault, and whether that left no apiserver with a quorum. */
   readonly hitControlPlane: boolean;
-  readonly wasApiDown: boolean;
 }
 
 /** The time for a few requests, and for the batching of watch events. */

@@ -4,12 +4,13 @@ import { diskClasses } from "../../../api/local_classes.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { storageClasses } from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
-import { type ClusterTimers, timersOf } from "../../../cluster/model/mod.ts";
+import { type ClusterTimers, type TimerProfile, timersOf } from "../../../cluster/model/mod.ts";
 import { type SimCluster, startSimCluster } from "../../../cluster/sim/mod.ts";
 import { pick } from "../failover/helpers.ts";
-import { beginFault, drawControlPlaneFault, drawWorkerPartition, endFaults, type Fault, leavesApi } from "./faults.ts";
+import { beginFault, endFaults } from "./faults.ts";
 import { History } from "./history.ts";
 import { describe, type Episode, judge, recoveryMs, seconds } from "./judge.ts";
+import { drawPlan, type Plan, type TimedFault, tolerationMs } from "./plan.ts";
 
 export class BystandersFailure extends Error {
   override readonly name = "BystandersFailure";
@@ -27,21 +28,43 @@ export interface BystandersReport {
 const episodesPerSeed = 2;
 const databases = 2;
 
+export interface BystandersOptions {
+  readonly onLog?: (line: string) => void;
+  /** Replaces the cluster and the episodes that the seed would draw. */
+  readonly script?: Shape & { readonly plans: readonly Plan[] };
+}
+
+interface Shape {
+  readonly profile: TimerProfile;
+  readonly controlPlanes: number;
+  readonly workers: number;
+}
+
+function drawShape(random: Prng): Shape {
+  return {
+    // The slower profiles have more virtual time to simulate, and more to spare.
+    profile: pick(random, ["fast", "fast", "fast", "fast", "fast", "fast", "network", "upstream"] as const),
+    controlPlanes: pick(random, [1, 3, 3, 3, 3, 5]),
+    workers: 2 + random.int(4),
+  };
+}
+
 export async function runBystandersSeed(
   seed: number,
-  options: { readonly onLog?: (line: string) => void } = {},
+  { script, ...options }: BystandersOptions = {},
 ): Promise<BystandersReport> {
   const random = prng(seed);
-  // The slower profiles have more virtual time to simulate, and more to spare.
-  const profile = pick(random, ["fast", "fast", "fast", "fast", "network", "upstream"] as const);
-  const controlPlanes = pick(random, [1, 3, 3, 3, 3, 5]);
-  const workers = 2 + random.int(4);
+  const { profile, controlPlanes, workers } = script ?? drawShape(random);
+  const timers = timersOf(profile);
   await using cluster = await startSimCluster({ seed, controlPlanes, workers, timers: profile, ...options });
-  const run = new Run(cluster, timersOf(profile), random, workers + databases);
+  const run = new Run(cluster, timers, workers + databases);
   for (const each of diskClasses) await cluster.client.create(storageClasses, each);
-  await cluster.apply(applications(workers, timersOf(profile)));
+  await cluster.apply(applications(workers, timers));
   const problems = await run.recover();
-  for (let i = 0; i < episodesPerSeed && problems.length === 0; i++) problems.push(...await run.playEpisode());
+  for (let i = 0; i < (script?.plans.length ?? episodesPerSeed) && problems.length === 0; i++) {
+    await run.wait(random.next() * 2 * timers.node.heartbeatMs);
+    problems.push(...await run.play(script?.plans[i] ?? drawPlan(random, cluster, timers)));
+  }
   const { changes } = run.history;
   for (const each of changes) options.onLog?.(describe(each));
   if (problems.length > 0) {
@@ -53,7 +76,7 @@ export async function runBystandersSeed(
 }
 
 /** Returns an application without disks, and one with them that leaves a lost node sooner under the slower profiles. */
-function applications(replicas: number, { node }: ClusterTimers): KubeObject[] {
+function applications(replicas: number, timers: ClusterTimers): KubeObject[] {
   const workload = (kind: string, name: string, spec: object, podSpec: object = {}) => ({
     apiVersion: "apps/v1",
     kind,
@@ -79,7 +102,7 @@ function applications(replicas: number, { node }: ClusterTimers): KubeObject[] {
     key: "node.kubernetes.io/unreachable",
     operator: "Exists",
     effect: "NoExecute",
-    tolerationSeconds: 3 * node.heartbeatMs / 1_000,
+    tolerationSeconds: tolerationMs(timers) / 1_000,
   };
   const database = { replicas: databases, podManagementPolicy: "Parallel", volumeClaimTemplates: [claim] };
   return [
@@ -93,48 +116,37 @@ class Run {
   readonly faults: string[] = [];
   readonly #cluster: SimCluster;
   readonly #timers: ClusterTimers;
-  readonly #random: Prng;
   readonly #podCount: number;
 
-  constructor(cluster: SimCluster, timers: ClusterTimers, random: Prng, podCount: number) {
+  constructor(cluster: SimCluster, timers: ClusterTimers, podCount: number) {
     this.#cluster = cluster;
     this.#timers = timers;
-    this.#random = random;
     this.#podCount = podCount;
     this.history = new History(cluster);
   }
 
-  /** Plays a fault of the control plane, a partition of workers, or both, and returns the problems. */
-  async playEpisode(): Promise<string[]> {
+  /** Plays an episode, and returns its problems. */
+  async play({ workers, controlPlane, gapMs }: Plan): Promise<string[]> {
     const cluster = this.#cluster;
-    const random = this.#random;
-    const { heartbeatMs, monitorGraceMs, monitorPeriodMs } = this.#timers.node;
-    const shape = pick(random, ["control plane", "control plane", "workers", "together", "in a row"] as const);
-    await this.#wait(random.next() * 2 * heartbeatMs);
+    const { node, leaderElection } = this.#timers;
     const startMs = cluster.clock.nowMs;
-    const partition = shape === "control plane" ? undefined : drawWorkerPartition(random, cluster);
-    let healedAtMs = startMs;
-    if (partition !== undefined) {
-      await this.#hold(partition, monitorGraceMs * pick(random, [1.5, 2.5, 6]) * random.next());
-      if (shape !== "together") await endFaults(cluster, [partition]);
+    let healedAtMs: number | undefined;
+    if (workers !== undefined) await this.#hold(workers);
+    if (gapMs !== undefined) {
+      cluster.chaos.heal();
       healedAtMs = cluster.clock.nowMs;
-      if (shape === "in a row") await this.#wait(random.next() * 2 * heartbeatMs);
+      await this.wait(gapMs);
     }
-    const fault = shape === "workers" ? undefined : drawControlPlaneFault(random, cluster);
-    if (fault !== undefined) {
-      await this.#hold(fault, monitorGraceMs * pick(random, [1.2, 3]) * random.next());
-      await endFaults(cluster, [fault]);
-      if (shape === "together") healedAtMs = cluster.clock.nowMs;
-    }
+    if (controlPlane !== undefined) await this.#hold(controlPlane);
+    await endFaults(cluster, controlPlane);
     const episode: Episode = {
       startMs,
-      cutOff: partition?.machines ?? [],
-      healedAtMs,
-      hitControlPlane: fault !== undefined,
-      wasApiDown: fault !== undefined && !leavesApi(fault, cluster),
+      cutOff: workers?.machines ?? [],
+      healedAtMs: healedAtMs ?? cluster.clock.nowMs,
+      hitControlPlane: controlPlane !== undefined,
     };
     // A new controller manager would take this long to blame a node.
-    await this.#wait(this.#timers.leaderElection.leaseDurationMs + monitorGraceMs + 2 * monitorPeriodMs);
+    await this.wait(leaderElection.leaseDurationMs + node.monitorGraceMs + 2 * node.monitorPeriodMs);
     const unrecovered = await this.recover();
     return [...judge(episode, this.history.changes, this.#timers), ...unrecovered];
   }
@@ -153,19 +165,19 @@ class Run {
         ...missing > 0 ? [`${missing} missing pods`] : [],
       ];
     };
-    await this.#wait(recoveryMs(this.#timers), () => unready().length === 0);
+    await this.wait(recoveryMs(this.#timers), () => unready().length === 0);
     return unready().length === 0 ? [] : [`${seconds(this.#cluster.clock.nowMs)}: not ready: ${unready().join(", ")}`];
   }
 
-  async #hold(fault: Fault, exactMs: number): Promise<void> {
-    const durationMs = Math.ceil(exactMs);
+  async #hold(fault: TimedFault): Promise<void> {
+    const durationMs = Math.ceil(fault.forMs);
     const { nowMs } = this.#cluster.clock;
     this.faults.push(`${seconds(nowMs)} to ${seconds(nowMs + durationMs)}: ${fault.verb} ${fault.machines.join(",")}`);
     await beginFault(this.#cluster, fault, durationMs);
-    await this.#wait(durationMs);
+    await this.wait(durationMs);
   }
 
-  async #wait(durationMs: number, isDone = () => false): Promise<void> {
+  async wait(durationMs: number, isDone = () => false): Promise<void> {
     const { clock } = this.#cluster;
     const endMs = clock.nowMs + durationMs;
     await this.#cluster.until(() => {
