@@ -86,8 +86,10 @@ async function configure(
   const kubernetesVersion = flags.image ? versionNamedBy(flags.image) : null;
   if (kubernetesVersion !== null) others.set("kubernetesVersion", "flag");
   else if (flags.image) printNote(`The tag of ${flags.image} names no version of Kubernetes, so the image is ignored`);
+  // The profile is known this early, because the file's timers must fit it.
+  const timers = sources.has("timers") ? given.timers : "upstream";
   const { values, origins, extras, optionalRanges } = await resolveWithFile(
-    { given: { ...given, ...kubernetesVersion !== null && { kubernetesVersion } }, sources: others },
+    { given: { ...given, timers, ...kubernetesVersion !== null && { kubernetesVersion } }, sources: others },
     flags.config || undefined,
   );
   const isUnset = (name: string) => origins[name] === defaultOrigin;
@@ -103,7 +105,6 @@ async function configure(
     workers: 1,
     allInOne: (values.controlPlanes ?? 1) === 1,
     isolateNodes: isIsolable,
-    timers: "upstream",
   };
   const unsetDefaults = Object.entries(defaults).filter(([name]) => isUnset(name));
   const all: Record<string, unknown> = {

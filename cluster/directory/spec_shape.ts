@@ -81,6 +81,7 @@ const storeMembers: Shape = (tree, reader) => {
 export const requestFieldShapes = {
   kindName: text,
   workerNames: texts,
+  controlPlaneWorkers: list(count),
   federation: tagged("role", {
     hub: objectOf<{ members: [] }>({ members: texts }, {}),
     member: objectOf<{ hub: string; name: string }>({ hub: text, name: text }, {}),

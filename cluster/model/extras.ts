@@ -47,6 +47,8 @@ export interface Configuration extends ClusterExtras {
   readonly areRangesOptional: boolean;
   /** Whether the file is another tool's, and so may have been written for the gates of any version. */
   readonly areGatesOptional: boolean;
+  /** Whether the timers come from another tool's flags, and so are adjusted if they contradict each other. */
+  readonly areTimersAdjustable: boolean;
   /** The line of each feature gate, for the formats in which gates may be spread over the file. */
   readonly gateLines: ReadonlyMap<string, number>;
 }

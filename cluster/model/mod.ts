@@ -169,9 +169,18 @@ export {
   stopGraceMs,
 } from "./supervision.ts";
 export { systemPodsOf } from "./system_pods.ts";
+export { controlPlaneRole, controlPlaneWorkersAmong, controlPlaneWorkersOf } from "./control_plane_workers.ts";
 export { clientRateLimitNames, clientRateLimitOf } from "./client_rate_limits.ts";
 export { heartbeatHedgeMs, outageBackoffMs, timerWarnings } from "./derived_timers.ts";
-export { readTimer, type TimerName, timerNames, timerProblem } from "./named_timers.ts";
+export {
+  fitTimers,
+  readTimer,
+  type TimerName,
+  timerNames,
+  timerOverrideOf,
+  timerProblem,
+  timerRangeProblem,
+} from "./named_timers.ts";
 export {
   alignsPeriodicRequests,
   type ClusterTimers,

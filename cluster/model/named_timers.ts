@@ -84,13 +84,61 @@ const constraints: readonly (readonly [longer: TimerName, factor: number, shorte
   ["nodeMonitorGrace", 1, "nodeMonitorPeriod", "or the period decides when a node is NotReady"],
 ];
 
+export function timerRangeProblem(name: TimerName, ms: number): string | null {
+  const leastMs = name === "podEviction" ? 0 : shortestMs;
+  return ms >= leastMs && ms <= longestMs ? null : `${name} must be from ${leastMs}ms to 24h.`;
+}
+
+export function timerOverrideOf(name: TimerName, ms: number): string {
+  return `${name}=${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}`;
+}
+
+/**
+ * Resolves the contradictions of overrides that were written for a cluster with the timers `assumed`. A timer that was
+ * left out gives way first. If both were given, the longer is kept, since it decides how long an outage lasts.
+ * @returns overrides without a {@linkcode timerProblem}, and a sentence for each change
+ */
+export function fitTimers(
+  profile: ClusterTimers,
+  assumed: ClusterTimers,
+  given: TimerOverrides,
+): { readonly overrides: TimerOverrides; readonly changes: readonly string[] } {
+  let overrides = given;
+  const changes = new Map<TimerName, string>();
+  const valueOf = (name: TimerName) => overriddenMs(overrides, name) ?? readTimer(profile, name);
+  function set(name: TimerName, ms: number, [longer, factor, shorter]: typeof constraints[number]): void {
+    const override = timerOverrideOf(name, ms);
+    overrides = [...overrides.filter((each) => !each.startsWith(`${name}=`)), override];
+    changes.set(
+      name,
+      `using ${override}, since ${longer} must be at least ${factor === 1 ? "" : `${factor} times `}${shorter}`,
+    );
+  }
+  for (const constraint of constraints.toReversed()) {
+    const [longer, factor, shorter] = constraint;
+    if (valueOf(longer) >= factor * valueOf(shorter) || overriddenMs(given, longer) !== undefined) continue;
+    set(longer, Math.max(readTimer(assumed, longer), Math.ceil(factor * valueOf(shorter))), constraint);
+  }
+  for (const constraint of constraints) {
+    const [longer, factor, shorter] = constraint;
+    if (valueOf(longer) >= factor * valueOf(shorter)) continue;
+    const ms = Math.floor(valueOf(longer) / factor);
+    // The product of floating-point numbers may exceed the dividend.
+    set(shorter, factor * ms > valueOf(longer) ? ms - 1 : ms, constraint);
+  }
+  const problem = timerProblem(profile, overrides);
+  return problem === null
+    ? { overrides, changes: [...changes.values()] }
+    : { overrides: [], changes: [`the timers are ignored: ${problem}`] };
+}
+
 /** Returns why a cluster cannot run with these timers, or null if it can. */
 export function timerProblem(profile: ClusterTimers, overrides: TimerOverrides): string | null {
   const valueOf = (name: TimerName) => overriddenMs(overrides, name) ?? readTimer(profile, name);
   const described = (name: TimerName) => `${name} (${valueOf(name) / 1_000}s)`;
   for (const name of timerNames) {
-    const leastMs = name === "podEviction" ? 0 : shortestMs;
-    if (!(valueOf(name) >= leastMs && valueOf(name) <= longestMs)) return `${name} must be from ${leastMs}ms to 24h.`;
+    const problem = timerRangeProblem(name, valueOf(name));
+    if (problem !== null) return problem;
   }
   const broken = constraints.find(([longer, factor, shorter]) => valueOf(longer) < factor * valueOf(shorter));
   if (broken === undefined) return null;

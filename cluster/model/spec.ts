@@ -50,6 +50,11 @@ export interface ClusterSpec extends StoredOptions, RosterFields {
   readonly workerNumbers?: readonly number[];
   /** Custom Node names for the first workers, starting at number 1. The rest are named `worker-NUMBER`. */
   readonly workerNames?: readonly string[];
+  /**
+   * The worker that is each control plane's node, by the control plane's number, or 0 if that worker was removed. Read it
+   * with `controlPlaneWorkersOf`.
+   */
+  readonly controlPlaneWorkers?: readonly number[];
   /** The options of the workers that have any, by number. Read them with `optionsOfWorker`. */
   readonly workerOptions?: Readonly<Record<number, WorkerOptions>>;
   /** The cluster's name in `cluster kind`, if that created it. That command ignores clusters without one. */
@@ -143,6 +148,7 @@ const machineFields = [
   "workers",
   "workerNumbers",
   "workerNames",
+  "controlPlaneWorkers",
   "workerOptions",
   "kindName",
   "federation",

@@ -4,6 +4,7 @@
  */
 import { podFacingHost } from "./addresses.ts";
 import type { ComponentKind } from "./components.ts";
+import { controlPlaneWorkersOf } from "./control_plane_workers.ts";
 import { maxControlPlanes } from "./limits.ts";
 import { hasPodNetwork } from "./runtimes.ts";
 import type { ClusterSpec } from "./spec.ts";
@@ -68,10 +69,12 @@ export function systemPodsOf(spec: ClusterSpec, worker: Worker): SystemPod[] {
   })));
 }
 
-/** Assigns each kind's instances round-robin to the `*-control-plane` nodes, or to all workers if there are none. */
+/** Assigns each kind's instances round-robin to the control-plane nodes, or to all workers if there are none. */
 function controlPlanePodsOf(spec: ClusterSpec, worker: Worker): SystemPod[] {
   const workers = workersOf(spec);
-  const named = workers.filter(({ node }) => /-control-plane\d*$/.test(node));
+  const named = workers.filter(({ node, number }) =>
+    controlPlaneWorkersOf(spec).includes(number) || /-control-plane\d*$/.test(node)
+  );
   const hosts = named.length > 0 ? named : workers;
   return [...Map.groupBy(controlPlaneInstances(spec), ({ kind }) => kubeadmNames[kind] ?? "")]
     .flatMap(([component, instances]) =>

@@ -11,6 +11,7 @@ import {
   maxPodsLimit,
   type NodeMount,
   timerNames,
+  timerOverrideOf,
 } from "../model/mod.ts";
 import { parseKubernetesVersion } from "./kubernetes_version.ts";
 import { environmentVariable, isWindows } from "../../platform/runtime.ts";
@@ -124,7 +125,7 @@ export function parseTimerOverrides(text: string): string[] {
       throw new values.ValueError("Not a timer such as nodeMonitorGrace=20s.");
     }
     const ms = values.parseDurationMs(value);
-    return `${values.parseChoice(timerNames, name.trim())}=${ms % 1_000 === 0 ? `${ms / 1_000}s` : `${ms}ms`}`;
+    return timerOverrideOf(values.parseChoice(timerNames, name.trim()), ms);
   });
 }
 

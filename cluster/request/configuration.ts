@@ -4,11 +4,14 @@ import { withAbsoluteMounts } from "../host/runtime/mod.ts";
 import {
   type Configuration,
   type ConfigurationRecord,
+  controlPlaneWorkersAmong,
+  fitTimers,
   type FlagSources,
   noExtras,
   resizeNodeList,
   type ResolvedSettings,
   resolveSettings,
+  timersOf,
 } from "../model/mod.ts";
 import type { UpRequest } from "../operations/lifecycle/mod.ts";
 import {
@@ -55,7 +58,9 @@ export function resolveConfiguration(
 ): ResolvedConfiguration {
   const configuration = read?.configuration;
   for (const line of configuration?.notes ?? []) onNote(`${read?.file}, ${line}`);
-  const resolved = resolveSettings(configurableFlags, given, sources, read);
+  const settings = resolveSettings(configurableFlags, given, sources, read);
+  const isAdjustable = configuration?.areTimersAdjustable && !sources.has("timerOverrides");
+  const resolved = isAdjustable ? withFittingTimers(settings, onNote) : settings;
   const { nodes, ports, images, manifests } = configuration ?? noExtras;
   const optionalRanges = (["podCidr", "serviceCidr"] as const).filter((name) =>
     configuration?.areRangesOptional && !sources.has(name)
@@ -71,6 +76,14 @@ export function resolveConfiguration(
     extras: { nodes: aligned, ports, images, manifests },
     ...optionalRanges.length > 0 && { optionalRanges },
   };
+}
+
+/** Kubernetes accepts timers that contradict each other here, and a file's few flags may not suit the profile's others. */
+function withFittingTimers({ values, origins }: ResolvedSettings, onNote: (line: string) => void): ResolvedSettings {
+  const { timers = "fast", timerOverrides = [] } = values as OptionValues; // Each value came from its flag's parser.
+  const { overrides, changes } = fitTimers(timersOf(timers), timersOf("upstream"), timerOverrides);
+  for (const change of changes) onNote(`${origins.timerOverrides}: ${change}`);
+  return { origins, values: { ...values, timerOverrides: overrides } };
 }
 
 /**
@@ -118,5 +131,14 @@ export async function upRequestOf(
     ? undefined
     : await (await import("../compat/scheduler/mod.ts")).readSchedulerProfiles(schedulerConfig, onNote);
   const controlPlanes = options.controlPlanes ?? (options.allInOne ? 1 : 3);
-  return { ...options, controlPlanes, schedulerProfiles, nodes, ports, optionalRanges };
+  const controlPlaneWorkers = controlPlaneWorkersAmong(nodes);
+  return {
+    ...options,
+    controlPlanes,
+    ...controlPlaneWorkers && { controlPlaneWorkers },
+    schedulerProfiles,
+    nodes,
+    ports,
+    optionalRanges,
+  };
 }

@@ -11,6 +11,7 @@ export interface SimMachineSetOptions
     StoredOptions,
     Pick<SimEnvironment, "containerModel" | "writesAllObjects">,
     Pick<ClusterSpec, "controlPlanes" | "workers" | "timers" | "federation" | "storeOptions" | "cloud" | "nodePrefix">,
+    Pick<ClusterSpec, "controlPlaneWorkers">,
     Pick<ClusterSpec, "kubernetesVersion" | "featureGates" | "schedulerProfiles" | "workerNames" | "workerOptions"> {
   readonly capacity: SimEnvironment["capacity"];
   readonly workerLabels?: SimEnvironment["workerLabels"];

@@ -4,6 +4,7 @@ import { readFeatureGates, readRuntimeConfig, readSubnet, unsupportedFieldMessag
 import { type DocumentNode, scalarAt } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";
+import { readTimerFlag } from "./timer_flags.ts";
 
 /** A mount of a node, or a volume of a component's pod. */
 export interface FileMount extends NodeMount {
@@ -68,6 +69,7 @@ export function readApiServerFlag(draft: ConfigBuilder, name: string, value: Doc
   if (flag !== undefined) return draft.sayMore(flag, value);
   if (file !== undefined) return setFileFlag(draft, file, value, layers);
   if (of(usualValues)?.test(text) || readCommonFlag(draft, name, value)) return;
+  if (readTimerFlag(draft, "apiserver", name, value)) return;
   if (name === "runtime-config") return readRuntimeConfig(draft, value);
   if (name === "service-cluster-ip-range") return readSubnet(draft, "serviceCidr", value);
   if (name === "etcd-servers" && /^http:\/\//.test(text)) {
@@ -93,6 +95,13 @@ export function readComponentFlag(
   layers: MountLayers = [],
 ): void {
   if (readCommonFlag(draft, name, value) || rejectIfUnenforceable(draft, name, value)) return;
+  if (readTimerFlag(draft, component, name, value)) return;
+  if (name === "pod-eviction-timeout") {
+    return draft.note(
+      value,
+      "Kubernetes has removed it: the apiserver's default-unreachable-toleration-seconds decides",
+    );
+  }
   if (component === "scheduler" && name === "config") return setFileFlag(draft, "schedulerConfig", value, layers);
   if (component === "controller manager" && name === "controllers") return draft.sayMore("controllers", value);
   draft.note(value, `the ${component} here has no setting ${name}`);

@@ -6,10 +6,20 @@ import {
   type NodeSettings,
   PortConflictDetector,
   type PortMapping,
+  type TimerName,
 } from "../../model/mod.ts";
 import { parseFlagValue, path, valueTypes } from "../../options/portable.ts";
 import type { DocumentNode } from "../../../base/validation/document.ts";
 import { ConfigReader } from "../../../base/validation/reader.ts";
+
+/** One flag's value for a timer. */
+interface TimerRequest {
+  readonly timer: TimerName;
+  readonly ms: number;
+  readonly component: string;
+  readonly flag: string;
+  readonly tree: DocumentNode;
+}
 
 /** A mutable configuration that the reader of each file format fills in. */
 export class ConfigBuilder extends ConfigReader {
@@ -21,6 +31,8 @@ export class ConfigBuilder extends ConfigReader {
   directory = "";
   areRangesOptional = false;
   areGatesOptional = false;
+  areTimersAdjustable = false;
+  readonly timerRequests: TimerRequest[] = [];
   readonly gateLines = new Map<string, number>();
   readonly #mapped = new PortConflictDetector();
   readonly #fields: Flags;
@@ -90,10 +102,22 @@ export class ConfigBuilder extends ConfigReader {
   }
 
   finish(): Configuration {
-    const { nodes, ports, images, manifests, areRangesOptional, areGatesOptional, gateLines } = this;
+    const { nodes, ports, images, manifests, areRangesOptional, areGatesOptional, areTimersAdjustable, gateLines } =
+      this;
     // Deduplicate the notes, because a cluster-wide patch is read once for each node.
     const notes = [...new Set(this.notes)];
     const values = this.#values;
-    return { values, nodes, ports, images, manifests, notes, areRangesOptional, areGatesOptional, gateLines };
+    return {
+      values,
+      nodes,
+      ports,
+      images,
+      manifests,
+      notes,
+      areRangesOptional,
+      areGatesOptional,
+      areTimersAdjustable,
+      gateLines,
+    };
   }
 }

@@ -7,6 +7,7 @@ import { type DocumentNode, scalarAt } from "../../../base/validation/document.t
 import type { ConfigBuilder } from "./draft.ts";
 import { type NodeDraft, readLabelsFlag, taintOf } from "./node_fields.ts";
 import { rejectIfUnenforceable } from "./restrictions.ts";
+import { readTimerFlag } from "./timer_flags.ts";
 
 /** The largest value of kernel.pid_max. */
 export const maxPids = 4_194_304;
@@ -52,6 +53,7 @@ export function readKubeletSetting(draft: ConfigBuilder, node: NodeDraft, name: 
     case "clusterdomain":
       return domainHandler(draft)(value);
   }
+  if (readTimerFlag(draft, "kubelet", name, value)) return;
   if (!rejectIfUnenforceable(draft, name, value)) draft.note(value, `kubelets here have no setting ${name}`);
 }
 

@@ -10,7 +10,7 @@ import type { ConfigBuilder } from "./draft.ts";
 const effects = ["NoSchedule", "PreferNoSchedule", "NoExecute"] as const;
 
 /** The label, and the taint, that mark a control plane's node. */
-export const controlPlaneRole = "node-role.kubernetes.io/control-plane";
+export { controlPlaneRole } from "../../model/mod.ts";
 
 /** The settings that the fields of a file collect for one node. */
 export class NodeDraft {

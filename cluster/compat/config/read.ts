@@ -8,6 +8,7 @@ import { k3dFormats, readK3dConfig } from "./k3d_format.ts";
 import { kindFormat, readKindConfig } from "./kind_format.ts";
 import { kwokFormat, readKwokConfig } from "./kwok_format.ts";
 import { readSauropodConfig, sauropodFormat } from "./own_format.ts";
+import { setRequestedTimers } from "./timer_flags.ts";
 import { configErrorOf } from "./config_error.ts";
 
 interface Format {
@@ -57,6 +58,7 @@ export function readConfiguration(bytes: Uint8Array, file: string, fields: Flags
       const format = formatOf(draft, [first, ...others]);
       if (format?.isMany !== true) { for (const other of others) draft.refuse(other, "one file is one cluster"); }
       format?.read(draft, [first, ...others], fields, /^(.*)\/[^/]*$/.exec(file)?.[1] ?? "");
+      setRequestedTimers(draft);
       checkNodeCounts(draft, first);
     }
   } catch (error) {

@@ -58,8 +58,10 @@ export function readSchedulerFormat(text: string, reading: ConfigReader): Profil
         podInitialBackoffSeconds: reading.only(/^1$/, reading.noted("it is 1")),
         podMaxBackoffSeconds: reading.only(/^10$/, reading.noted("it is 10")),
         parallelism: noteManaged,
-        leaderElection: noteManaged,
-        clientConnection: noteManaged,
+        leaderElection: reading.noted("the cluster's timers set this (docs/timers.md)"),
+        clientConnection: reading.noted(
+          "the cluster connects its scheduler, and --client-rate-limits sets qps and burst",
+        ),
         delayCacheUntilActive: noteManaged,
         enableProfiling: noteManaged,
         enableContentionProfiling: noteManaged,

@@ -4,8 +4,8 @@
  */
 import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
 import type { LinkCondition } from "../../../platform/faults/mod.ts";
-import { usageError } from "../../system/portable.ts";
-import type { Flag, Flags, Instance, ParsedValue } from "../../model/mod.ts";
+import { CliError, exitCode, usageError } from "../../system/portable.ts";
+import { controlPlaneWorkersOf, type Flag, type Flags, type Instance, type ParsedValue } from "../../model/mod.ts";
 import { duration, parseFraction, parseObjectName } from "../../options/portable.ts";
 import {
   type FaultDraft,
@@ -15,6 +15,7 @@ import {
   processesOfTarget,
   requireEffect,
 } from "./effects.ts";
+import { withControlPlaneNotes } from "./control_plane_nodes.ts";
 import { type DiskFaultContext, diskFaultOf } from "./disks.ts";
 import { parseGracePeriod, shutdownOf, shutdownPeriodsOf } from "./shutdown.ts";
 import type { Fault, FaultIntent } from "./table.ts";
@@ -126,6 +127,14 @@ function onTargets<const F extends Flags>(
       // Each value was parsed with its option's definition.
       const values = given as Values<F & typeof commonOptions>;
       const volumes = needsFaultyDisks ? await cluster.crashTestVolumes?.() ?? [] : [];
+      function effectsOn(target: Target): Omit<FaultDraft, "targets"> {
+        const all = effects(target, values, cluster, {
+          volumes,
+          isStanding,
+          isShutDown: shutDown.includes(target.name),
+        });
+        return { ...all, lines: withControlPlaneNotes(all.lines, [target], cluster) };
+      }
       return remaining.map((target) => ({
         // The words of a selector do not name their namespace.
         targets: [
@@ -134,7 +143,7 @@ function onTargets<const F extends Flags>(
         podUids: target.pods.map(({ uid }) => uid),
         ...target.kind === "absent"
           ? { lines: [`${target.name} selects nothing now; its fault applies again when it does`] }
-          : effects(target, values, cluster, { volumes, isStanding, isShutDown: shutDown.includes(target.name) }),
+          : effectsOn(target),
         intent: {
           targets: [standingWordsOf([target])],
           options: given,
@@ -168,7 +177,8 @@ function betweenSides<const F extends Flags>(
       if (!isStanding) requireEffect(draft, sides);
       const words = isStanding ? targets : sides.map(standingWordsOf).map((side) => side || "nobody");
       const podUids = sides.flat().flatMap(({ pods }) => pods.map(({ uid }) => uid));
-      return [{ ...draft, podUids, intent: { targets: words, options: given } }];
+      const lines = withControlPlaneNotes(draft.lines, sides.flat(), cluster);
+      return [{ ...draft, lines, podUids, intent: { targets: words, options: given } }];
     },
   };
 }
@@ -353,6 +363,16 @@ export const faultKinds = {
 export type FaultVerb = keyof typeof faultKinds;
 export const faultVerbs = Object.keys(faultKinds) as readonly FaultVerb[];
 
+function planIntent(
+  verb: FaultVerb,
+  intent: FaultIntent,
+  cluster: FaultableCluster,
+  isStanding: boolean,
+): Promise<FaultDraft[]> {
+  const isSeparate = intent.options.separatesControlPlanes === true;
+  return faultKinds[verb].plan(intent, isSeparate ? { ...cluster, separatesControlPlanes: true } : cluster, isStanding);
+}
+
 /** Returns the faults that a request stands for in this cluster. @throws CliError if it cannot have them */
 export async function planFaults(
   { verb, ...request }: FaultRequest,
@@ -364,7 +384,14 @@ export async function planFaults(
   const options = Object.fromEntries(
     Object.entries(request.options).filter(([name]) => name in faultKinds[verb].options),
   );
-  const drafts = await faultKinds[verb].plan({ targets: request.targets, options }, cluster, false);
+  const plan = (options: FaultRequest["options"]) =>
+    planIntent(verb, { targets: request.targets, options }, cluster, false);
+  const drafts = await plan(options).catch((error) => {
+    // A control plane can have a fault that the runtime refuses for its node, and can be cut off from that node.
+    const isRefused = error instanceof CliError && error.code === exitCode.usage;
+    if (!isRefused || controlPlaneWorkersOf(cluster.spec).length === 0) throw error;
+    return plan({ ...options, separatesControlPlanes: true });
+  });
   return drafts.map((draft) => ({ ...typeof forMs === "number" && { forMs }, ...draft, verb, owner }));
 }
 
@@ -373,7 +400,7 @@ export async function replanFaults(fault: Fault, intent: FaultIntent, cluster: F
   const { verb, owner, forMs, endsAtMs } = fault;
   const kind = faultVerbs.find((each) => each === verb);
   if (kind === undefined) throw usageError(`This release has no fault "${verb}"`);
-  const drafts = await faultKinds[kind].plan(intent, cluster, true);
+  const drafts = await planIntent(kind, intent, cluster, true);
   return drafts.map((draft) => ({
     ...forMs !== undefined && { forMs },
     ...draft,

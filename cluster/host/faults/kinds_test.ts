@@ -3,7 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { CliError, exitCode } from "../../system/errors.ts";
 import { type ClusterSpec, instancesOf } from "../../model/mod.ts";
 import { specText } from "../../testing.ts";
-import { type FaultVerb, planFaults } from "./kinds.ts";
+import { type FaultVerb, planFaults, replanFaults } from "./kinds.ts";
 import type { Fault } from "./table.ts";
 import type { FaultableCluster } from "./targets.ts";
 
@@ -165,4 +165,40 @@ Deno.test("a fault of a node says if it does not reach the pods", async () => {
   ]);
   assert.deepEqual(await unaffected("delay worker-1", { by: 5 }, { runtime: "hollow" }), []);
   assert.deepEqual(await unaffected("slow-disk store-0", { by: 5, stall: false }), []);
+});
+
+const secondControlPlane = ["store-1", "etcd-1", "apiserver-1", "controller-manager-1", "scheduler-1"];
+
+Deno.test("a control-plane node and its control plane are one target, by either name, a selector or their zone", async () => {
+  const fields = { controlPlaneWorkers: [1, 3, 2], zones: 3 };
+  for (const words of ["worker-3", "control-plane-1", "disk=ssd", "zone=zone-c"]) {
+    const names = (await outages(`pause ${words}`, {}, fields)).map((each) => each.replace(" paused", ""));
+    assert.deepEqual(
+      names.sort(),
+      [...secondControlPlane, "kubelet-worker-3", "proxy-worker-3", "worker-3"].sort(),
+      words,
+    );
+  }
+  assert.deepEqual((await plan("kill worker-3", {}, fields))[0]?.lines, ["worker-3 is off (with control-plane-1)"]);
+  const cut = await links("partition worker-3", {}, fields);
+  assert.ok(cut.includes("store-1>store-0") && !cut.includes("kubelet-worker-3>apiserver-1"));
+  const released = { kindName: "a", workerNames: ["a-control-plane", "a-control-plane2", "a-control-plane3"] };
+  assert.ok((await outages("kill a-control-plane2", {}, released)).includes("store-1 off"));
+});
+
+Deno.test("a fault that cannot reach both a node and its control plane says which keeps running", async () => {
+  const controlPlaneWorkers = [1, 2, 3];
+  const cases = [
+    ["kill worker-1", { allInOne: true, controlPlanes: 1 }, /the control plane keeps running, in the process/],
+    ["kill worker-2", { controlPlanes: 1 }, /no part of it is on worker-2/],
+    ["partition control-plane-1", { runtime: "process" }, /the node worker-2 keeps running/],
+    ["partition worker-2 apiserver-1", {}, /control-plane-1 keeps running/],
+  ] as const;
+  for (const [command, fields, note] of cases) {
+    const all = { controlPlaneWorkers, ...fields };
+    const [fault] = await plan(command, {}, all);
+    assert.ok(fault?.intent !== undefined);
+    assert.match(fault.lines[0] ?? "", note);
+    assert.deepEqual(await replanFaults(fault, fault.intent, clusterOf(all)), [fault]);
+  }
 });

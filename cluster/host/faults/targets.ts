@@ -7,12 +7,14 @@ import { type CliError, notReadyError, usageError } from "../../system/portable.
 import {
   type ClusterSpec,
   components,
+  controlPlaneWorkersOf,
   deprecatedZoneLabel,
   effectiveHollowShapes,
   hasOtherMachines,
   hollowPodCidr,
   type Instance,
   runtimeOf,
+  workerName,
   zoneAt,
   zoneLabel,
 } from "../../model/mod.ts";
@@ -39,6 +41,8 @@ export interface FaultableCluster {
   /** Lists the crash-test volumes that are mounted now. Only a live cluster has any. */
   crashTestVolumes?(): Promise<readonly MountedVolume[]>;
   readonly volumePower?: VolumePowerControl;
+  /** Makes a control plane and its node separate targets, for a fault that cannot apply to both. */
+  readonly separatesControlPlanes?: boolean;
 }
 
 export interface MountedVolume {
@@ -52,6 +56,8 @@ export interface TargetNode {
   /** The node's kubelet and proxy. One of the nodes of `--hollow-nodes` has none of its own. */
   readonly instances: readonly Instance[];
   readonly isSimulated: boolean;
+  /** The number of the control plane whose node this is. The cluster may have fewer control planes than such nodes. */
+  readonly controlPlane?: number;
 }
 
 export interface TargetPod {
@@ -159,11 +165,29 @@ async function resolveItem(item: string, cluster: FaultableCluster, options: Tar
   }
   if (pod !== undefined) return [await namedPod(pod, cluster, options)];
   const named = nodeNamed(node ?? item, cluster);
-  if (named !== undefined) return [{ ...nothing, name: named.name, kind: "machines", nodes: [named] }];
+  if (named !== undefined) return [machineOf(named, cluster)];
   const number = Number(/^control-plane-(\d+)$/.exec(item)?.[1]);
   const instances = controlPlaneInstances(cluster).filter((each) => each.number === number);
-  if (instances.length > 0) return [{ ...nothing, name: item, kind: "machines", instances }];
-  return await componentTargets(item, cluster, options);
+  if (instances.length === 0) return await componentTargets(item, cluster, options);
+  const own = joinsControlPlanes(cluster) ? nodeOfControlPlane(number, cluster) : undefined;
+  return [own === undefined ? { ...nothing, name: item, kind: "machines", instances } : machineOf(own, cluster)];
+}
+
+/** Whether a control plane and its node are one machine. In an all-in-one cluster it has no processes of its own. */
+function joinsControlPlanes({ spec, separatesControlPlanes }: FaultableCluster): boolean {
+  return !spec.allInOne && !separatesControlPlanes;
+}
+
+export function nodeOfControlPlane(number: number, cluster: FaultableCluster): TargetNode | undefined {
+  const worker = controlPlaneWorkersOf(cluster.spec)[number];
+  return worker ? nodeNamed(workerName(cluster.spec, worker), cluster) : undefined;
+}
+
+/** Returns a node together with its control plane, if it has one. */
+function machineOf(node: TargetNode, cluster: FaultableCluster): Target {
+  const isJoined = node.controlPlane !== undefined && joinsControlPlanes(cluster);
+  const instances = isJoined ? controlPlaneInstances(cluster).filter(({ number }) => number === node.controlPlane) : [];
+  return { ...nothing, name: node.name, kind: "machines", instances, nodes: [node] };
 }
 
 function controlPlaneInstances({ instances }: FaultableCluster): Instance[] {
@@ -172,8 +196,12 @@ function controlPlaneInstances({ instances }: FaultableCluster): Instance[] {
 
 function nodeNamed(name: string, { spec, instances }: FaultableCluster): TargetNode | undefined {
   const own = instances.filter(({ worker }) => worker?.node === name);
-  const podCidr = own[0]?.worker?.podCidr;
-  if (podCidr !== undefined) return { name, podCidr, instances: own, isSimulated: runtimeOf(spec).images === "none" };
+  const worker = own[0]?.worker;
+  if (worker) {
+    const controlPlane = controlPlaneWorkersOf(spec).indexOf(worker.number);
+    const isSimulated = runtimeOf(spec).images === "none";
+    return { name, podCidr: worker.podCidr, instances: own, isSimulated, ...controlPlane >= 0 && { controlPlane } };
+  }
   const number = Number(/^hollow-([1-9]\d*)$/.exec(name)?.[1]);
   return number <= spec.hollowNodes
     ? { name, podCidr: hollowPodCidr(number - 1), instances: [], isSimulated: true }
@@ -188,7 +216,10 @@ function requireOwnNode(name: string, cluster: FaultableCluster): TargetNode {
 
 async function zoneTarget(zone: string, cluster: FaultableCluster, options: TargetOptions): Promise<Target> {
   const { spec } = cluster;
-  const instances = controlPlaneInstances(cluster).filter(({ number }) => zoneAt(spec, number) === zone);
+  // A control plane that has a node is in that node's zone.
+  const instances = controlPlaneInstances(cluster).filter(({ number }) =>
+    zoneAt(spec, number) === zone && !(joinsControlPlanes(cluster) && nodeOfControlPlane(number, cluster))
+  );
   const workers = cluster.instances.flatMap(({ kind, worker }) =>
     kind === "kubelet" && worker !== null ? [worker] : []
   );
@@ -208,6 +239,7 @@ async function zoneTarget(zone: string, cluster: FaultableCluster, options: Targ
     return absentTarget(`zone=${zone}`, options, usageError(`Nothing is in zone "${zone}"`, { hint }));
   }
   const nodes = names.map((name) => requireOwnNode(name, cluster));
+  instances.push(...nodes.flatMap((node) => machineOf(node, cluster).instances));
   return { ...nothing, name: `zone=${zone}`, kind: "machines", instances, nodes };
 }
 
@@ -232,7 +264,7 @@ async function selected(
   }
   return [
     ...nodes.map(({ metadata: { name = "" } = {} }): Target => {
-      return { ...nothing, name, kind: "machines", selector, nodes: [requireOwnNode(name, cluster)] };
+      return { ...machineOf(requireOwnNode(name, cluster), cluster), selector };
     }),
     ...Map.groupBy(pods, ({ metadata }) => metadata?.name).values()
       .map((sameName) => ({ ...podTarget(sameName, cluster), selector })),

@@ -83,6 +83,7 @@ export interface UpRequest extends OptionValues, Pick<ClusterSpec, "kindName" | 
   readonly timers: TimerProfile;
   /** For benchmarks: disables node health checks, because the caller creates Nodes that have no kubelet. */
   readonly bareNodes?: boolean;
+  readonly controlPlaneWorkers?: ClusterSpec["controlPlaneWorkers"];
   /** `upRequestOf` reads this file into `schedulerProfiles`. */
   readonly schedulerConfig?: undefined;
   readonly schedulerProfiles?: ClusterSpec["schedulerProfiles"];
@@ -396,6 +397,7 @@ export async function provisionCluster(
     controlPlanes: request.controlPlanes,
     workers: request.workers,
     workerNames: request.workerNames,
+    controlPlaneWorkers: request.controlPlaneWorkers,
     workerOptions: unlessEmpty(
       Object.fromEntries(storedWorkers.flatMap((each, i) => unlessEmpty(each) ? [[i + 1, each]] : [])),
     ),

@@ -139,13 +139,15 @@ export async function removeWorkers(
     return null;
   });
   const remainingWorkers = present.filter((number) => !names.includes(workerName(spec, number)));
-  // A worker that gets one of these numbers later must not inherit a size or mounts.
+  // A worker that gets one of these numbers later must not inherit a size, mounts or a control plane.
   const keptOptions = Object.entries(spec.workerOptions ?? {}).filter(([number]) =>
     remainingWorkers.includes(Number(number))
   );
   await applySpecChange(reshaping, {
     workers: remainingWorkers.length,
     workerNumbers: remainingWorkers,
+    ...spec.controlPlaneWorkers &&
+      { controlPlaneWorkers: spec.controlPlaneWorkers.map((each) => remainingWorkers.includes(each) ? each : 0) },
     ...spec.workerOptions && { workerOptions: Object.fromEntries(keptOptions) },
   });
   // A kubelet that a fault had kept from registering may have done so since its Node was looked for.
