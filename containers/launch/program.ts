@@ -46,9 +46,12 @@ export function execProgram(steps: SyscallListBuilder, spec: ProgramSpec, { host
   }
   if (!host.hasSingleId) steps.must("set groups", "setgroups", spec.groups.length, encodeInt32s(spec.groups));
   steps.must(`become group ${spec.gid}`, "setresgid", spec.gid, spec.gid, spec.gid);
+  // Under no_new_privs, execve grants only those of a file's capabilities that the process still has. So a user other
+  // than root keeps them until execve, which clears the rest. Otherwise setresuid clears them.
+  const keepsCapabilities = spec.uid !== 0 && spec.noNewPrivileges;
+  if (keepsCapabilities) steps.must("keep capabilities", "prctl", PR.SET_KEEPCAPS, 1, 0, 0, 0);
   steps.must(`become user ${spec.uid}`, "setresuid", spec.uid, spec.uid, spec.uid);
-  // For any other UID, setresuid has already cleared the permitted and effective sets.
-  if (spec.uid === 0) setCapabilities(steps, keptCapabilities);
+  if (spec.uid === 0 || keepsCapabilities) setCapabilities(steps, keptCapabilities);
   if (spec.noNewPrivileges) {
     steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     loadFilter(steps, spec.seccomp);
@@ -78,7 +81,7 @@ function loadFilter(steps: SyscallListBuilder, filter: Uint8Array | null): void 
   );
 }
 
-/** The inheritable set stays empty, so a non-root process gains nothing from file capabilities (CVE-2022-24769). */
+/** The inheritable set stays empty, so a file's inheritable capabilities grant nothing (CVE-2022-24769). */
 export function setCapabilities(steps: SyscallListBuilder, kept: ReadonlySet<number>): void {
   let mask = 0n;
   for (const number of kept) mask |= 1n << BigInt(number);

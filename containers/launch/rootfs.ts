@@ -15,6 +15,7 @@ import {
   volumeBindMount,
 } from "./bind_mounts.ts";
 import { hostDeviceMounts, mountDev, reopenNullInput, seesAllDevices } from "./devices.ts";
+import { makeDirectories } from "./files.ts";
 import type { HostInfo } from "./host.ts";
 import { keepWritable, mountLayers, nodevMountFlag, pivotRoot } from "./root_mount.ts";
 import {
@@ -92,6 +93,8 @@ export function prepareRootfs(steps: SyscallListBuilder, spec: ContainerSpec, pa
   if (!spec.privileged && !spec.unmasked) applyMaskedAndReadOnlyPaths(steps);
   attachAll(detached.volumes);
   if (spec.readOnlyRoot) {
+    // A missing working directory cannot be created later.
+    makeDirectories(steps, spec.cwd);
     const flags = MS.BIND | MS.REMOUNT | MS.RDONLY | nodevMountFlag(spec.privileged);
     steps.must("make the root read-only", "mount", 0, "/", 0, flags, 0);
   }

@@ -1,13 +1,17 @@
 /** The same description given to runc and to us: what a program sees must be the same. */
 import { deepStrictEqual as deepEqual, ok } from "node:assert/strict";
+import { programPath } from "../../platform/deno/test_tools.ts";
 import { runByRunc } from "./test_runc.ts";
 import { containerTest } from "./testing.ts";
 import type { ContainerSpec } from "./types.ts";
+
+const setcap = "/usr/sbin/setcap";
 
 /** This script prints the facts about its container that are compared, one on each line. */
 const script = `
 echo "ids $(id -u) $(id -g) $(id -G), in $(pwd), umask $(umask), host $(hostname), $$"
 env | grep -v ^MACHINE_ | sort
+echo "the shell's $(grep ^CapPrm /proc/$$/status)"
 grep -E '^(Groups|Cap|NoNewPrivs|Seccomp:|SigBlk|Threads)' /proc/self/status
 sed 's/  */ /g' /proc/self/limits | cut -d ' ' -f 2-6
 ls -l /dev | awk '{ print $1, $3, $4, $5, $NF }'
@@ -35,7 +39,13 @@ const cases: Readonly<Record<string, Partial<ContainerSpec>>> = {
     capabilities: ["CHOWN", "NET_BIND_SERVICE"],
     rlimits: [{ resource: 7, soft: 100n, hard: 200n }],
   },
+  "a user who starts a program with a file capability, and has no way to more privileges": {
+    argv: ["/data/sh", "-c", script],
+    uid: 1000,
+    noNewPrivileges: true,
+  },
   "a read-only root": { readOnlyRoot: true, cwd: "/etc", capabilities: [] },
+  "a read-only root that lacks the working directory": { readOnlyRoot: true, cwd: "/srv/new" },
 };
 
 for (const [name, change] of Object.entries(cases)) {
@@ -45,14 +55,17 @@ for (const [name, change] of Object.entries(cases)) {
       const data = `${world.directory}/data`;
       Deno.mkdirSync(data);
       Deno.writeTextFileSync(`${data}/file`, "");
+      Deno.copyFileSync(programPath("busybox"), `${data}/sh`);
+      ok(new Deno.Command(setcap, { args: ["cap_net_bind_service=+p", `${data}/sh`] }).outputSync().success);
       const mount = { source: data, target: "/data", isFile: false, readOnly: true, recursiveReadOnly: false } as const;
       const spec = world.spec(script, {
         mounts: [{ ...mount, propagation: "private" }],
         env: { PATH: "/nothing/here:/bin", HOME: "/home", ...machine },
         ...change,
       });
-      const theirs = await runByRunc(world, spec);
+      // runc comes second, because it creates the working directory in the layer itself.
       const ours = await world.run(spec.argv, spec);
+      const theirs = await runByRunc(world, spec);
       const seenByUs = (ours.stdout + ours.stderr).split("\n");
       const seenByThem = theirs.split("\n");
       ok(seenByThem.length > 50, theirs);
@@ -65,6 +78,6 @@ for (const [name, change] of Object.entries(cases)) {
       );
     },
     {},
-    ["runc"],
+    ["runc", setcap],
   );
 }

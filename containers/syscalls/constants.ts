@@ -71,6 +71,7 @@ export const F = { GETFD: 1, SETFD: 2, SETFL: 4, ADD_SEALS: 1033 } as const;
 export const PR = {
   SET_PDEATHSIG: 1,
   SET_DUMPABLE: 4,
+  SET_KEEPCAPS: 8,
   SET_NAME: 15,
   SET_SECCOMP: 22,
   CAPBSET_DROP: 24,
