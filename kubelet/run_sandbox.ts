@@ -15,7 +15,7 @@ export async function runPodSandbox(
   pod: Readonly<Pod>,
   attempt: number,
 ): Promise<Failure | null> {
-  if (await setUpVolumes(node, pod, "") === null) {
+  if (await setUpVolumes(node, pod, { podIP: "", isForNewSandbox: true }) === null) {
     return { kind: "config", reason: "ContainerCreating", message: "" };
   }
   if (attempt > 0) {

@@ -15,9 +15,11 @@ import { handlersFor, runHook } from "./handlers.ts";
 import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import type { ContainerConfig, ContainerIsolation } from "./runtime/types.ts";
-import { type ReadyVolume, VolumeError } from "./volumes/types.ts";
+import { type ReadyVolume, type VolumeContext, VolumeError } from "./volumes/types.ts";
 
 export type Failure = Omit<StartFailure, "atMs" | "retryAtMs">;
+
+type SandboxFacts = Pick<VolumeContext, "podIP" | "isForNewSandbox">;
 
 export type StartResult =
   | { readonly ok: true }
@@ -35,7 +37,7 @@ export async function startContainer(node: NodeContext, request: StartRequest): 
   const imageRequest = { image: container.image ?? "", policy: container.imagePullPolicy };
   const found = await ensureImage(node, pod, imageRequest, recordEvent);
   if (!found.ok) return found;
-  const volumes = node.volumes.recent(pod) ?? await setUpVolumes(node, pod, request.podIP);
+  const volumes = node.volumes.recent(pod) ?? await setUpVolumes(node, pod, { podIP: request.podIP });
   if (volumes === null) return { ok: false, failure: { kind: "config", reason: "ContainerCreating", message: "" } };
   for (const { name } of container.volumeMounts ?? []) {
     const volume = volumes.get(name);
@@ -69,10 +71,10 @@ export function containerFieldPath(pod: Readonly<Pod>, name: string): string {
 export async function setUpVolumes(
   node: NodeContext,
   pod: Readonly<Pod>,
-  podIP: string,
+  sandbox: SandboxFacts,
 ): Promise<ReadonlyMap<string, ReadyVolume> | null> {
-  const mounted = node.volumes.mounted(pod.metadata?.uid ?? "");
-  const fresh = trySetUp(node, pod, podIP);
+  const mounted = await node.volumes.mounted(pod.metadata?.uid ?? "");
+  const fresh = trySetUp(node, pod, sandbox);
   return mounted === null
     ? fresh
     : await raceTimeout(node.timers, limits.restartRefreshMs, fresh, () => null) ?? mounted;
@@ -82,11 +84,11 @@ export async function setUpVolumes(
 async function trySetUp(
   node: NodeContext,
   pod: Readonly<Pod>,
-  podIP: string,
+  sandbox: SandboxFacts,
 ): Promise<ReadonlyMap<string, ReadyVolume> | null> {
   const { nodeName, hostIP, allocatable } = node;
   try {
-    return await node.volumes.setUp(pod, { podIP, hostIP, nodeName, allocatable });
+    return await node.volumes.setUp(pod, { ...sandbox, hostIP, nodeName, allocatable });
   } catch (error) {
     const message = error instanceof VolumeError
       ? `MountVolume.${error.step} failed for volume "${error.volume}" : ${error.message}`

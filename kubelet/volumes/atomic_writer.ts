@@ -9,18 +9,25 @@ const nextDataName = "..data_tmp";
 /**
  * Publishes `files` in `directory` atomically, like upstream's AtomicWriter. They are written to a timestamped
  * directory, the `..data` symlink is switched to it, and the visible names are symlinks through `..data`. Programs that
- * watch it see a single change. Unchanged files are not rewritten.
+ * watch it see a single change. Unchanged files are not rewritten. Other directories stay, because they are mount points
+ * or subPaths. As in Kubernetes, each hides the files of its name.
+ * @param mountPoints the directories to create
  * @param stamp a unique name for the new directory
- * @param prepare called with the new directory before it is published
+ * @param prepare called with each new directory before it is published
  */
 export async function writeAtomically(
   disk: Disk,
   directory: string,
-  files: VolumeFiles,
+  { files, mountPoints }: { readonly files: VolumeFiles; readonly mountPoints: readonly string[] },
   stamp: string,
   prepare: (path: string) => Promise<void>,
 ): Promise<void> {
   const old = await linkAt(disk, `${directory}/${dataName}`);
+  // A volume without that link is new, or has the plain files of an earlier release.
+  if (old === null) {
+    for (const name of await disk.list(directory)) await disk.remove(`${directory}/${name}`, { recursive: true });
+  }
+  for (const point of mountPoints) await makeMountPoint(disk, directory, point, prepare);
   if (old === null || !await containsExactly(disk, `${directory}/${old}`, files)) {
     const next = `..${stamp}`;
     await disk.remove(`${directory}/${next}`, { recursive: true });
@@ -33,15 +40,32 @@ export async function writeAtomically(
   const names = new Set([...files.keys()].map((path) => path.split("/")[0] ?? ""));
   for (const name of names) {
     const path = `${directory}/${name}`;
-    const target = `${dataName}/${name}`;
-    if (await linkAt(disk, path) === target) continue;
-    await disk.remove(path, { recursive: true });
-    await disk.link(target, path);
+    if (await disk.inspect(path) === null) await disk.link(`${dataName}/${name}`, path);
   }
   const current = await linkAt(disk, `${directory}/${dataName}`);
   for (const name of await disk.list(directory)) {
     if (names.has(name) || name === dataName || name === current) continue;
-    await disk.remove(`${directory}/${name}`, { recursive: true });
+    const isOwn = name.startsWith("..") || await linkAt(disk, `${directory}/${name}`) !== null;
+    if (isOwn) await disk.remove(`${directory}/${name}`, { recursive: true });
+  }
+}
+
+/** A path that leads through one of the volume's links is left alone, since a running container may have a mount there. */
+async function makeMountPoint(
+  disk: Disk,
+  directory: string,
+  point: string,
+  prepare: (path: string) => Promise<void>,
+): Promise<void> {
+  let path = directory;
+  for (const part of point.split("/")) {
+    path += `/${part}`;
+    const kind = (await disk.inspect(path))?.kind;
+    if (kind === "directory") continue;
+    if (kind !== undefined) return;
+    await disk.mkdir(path);
+    await disk.setMode(path, 0o755);
+    await prepare(path);
   }
 }
 

@@ -81,6 +81,14 @@ export class NodeDisks {
     });
   }
 
+  /** Returns whether a crash-test volume is mounted, and its server runs. It needs no API server. */
+  async isServed({ metadata }: Readonly<PersistentVolume>): Promise<boolean> {
+    const { mounts, crashTestServers } = this.#deps;
+    const directory = `${this.#root}/${metadata?.name}`;
+    if (mounts === undefined || !await crashTestServers?.isServing(directory)) return false;
+    return (await mounts.below(`${directory}/${diskPaths.mount}`)).length > 0;
+  }
+
   /** Gives up the disks of a pod whose containers have exited. It is idempotent. */
   async release(podUid: string): Promise<void> {
     for (const [name, users] of [...this.#users]) {
@@ -115,13 +123,13 @@ export class NodeDisks {
     if (problem !== null) throw new Error(problem);
   }
 
-  async #mount({ metadata }: Readonly<PersistentVolume>, backingDirectory: string): Promise<string> {
-    const { name = "", annotations } = metadata ?? {};
+  async #mount(volume: Readonly<PersistentVolume>, backingDirectory: string): Promise<string> {
+    const { name = "", annotations } = volume.metadata ?? {};
     const { disk, mounts, crashTestServers: servers } = this.#deps;
     if (mounts === undefined || servers === undefined) throw new Error("crash-test volumes need --runtime container");
     const directory = `${this.#root}/${name}`;
     const mountPoint = `${directory}/${diskPaths.mount}`;
-    if (await servers.isServing(directory) && (await mounts.below(mountPoint)).length > 0) return mountPoint;
+    if (await this.isServed(volume)) return mountPoint;
     // A server may outlive its mount, and one that was killed leaves a mount on which every call fails.
     await servers.stop(directory);
     await mounts.unmount(mountPoint);

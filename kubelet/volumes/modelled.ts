@@ -54,7 +54,7 @@ export function withModelledContent(
       known.set(pod.metadata?.uid ?? "", { atMs: clock.monotonic(), volumes });
       return volumes;
     },
-    mounted: (podUid) => known.get(podUid)?.volumes ?? null,
+    mounted: async (podUid) => known.get(podUid)?.volumes ?? null,
     isStale({ metadata, spec, status }) {
       const ageMs = clock.monotonic() - (known.get(metadata?.uid ?? "")?.atMs ?? -Infinity);
       return status?.podIP !== undefined && ageMs >= limits.volumeRefreshMs && (spec?.volumes ?? []).some(isFromApi);

@@ -63,7 +63,7 @@ export function createSimulatedVolumes(client: RestClient, disks?: SimulatedDisk
       }));
     },
     recent: () => null,
-    mounted: () => null,
+    mounted: async () => null,
     subPath: async (volume, subPath) => `${volume}/${subPath}`,
     isStale: () => false,
     expireCredentials: () => {},

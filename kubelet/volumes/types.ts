@@ -20,6 +20,8 @@ export interface VolumeContext {
   readonly hostIP: string;
   readonly nodeName: string;
   readonly allocatable: Readonly<Record<string, string>>;
+  /** Whether the pod is about to get a sandbox, so that none of its containers runs. */
+  readonly isForNewSandbox?: boolean;
 }
 
 /** Restrictions that the kubelet itself must obey when it accesses a path of an isolated node. */
@@ -54,9 +56,9 @@ export interface Volumes {
   recent(pod: Readonly<Pod>): ReadonlyMap<string, ReadyVolume> | null;
   /**
    * Returns the result of the last {@linkcode setUp} that succeeded, however old. It is null if there is none, or if a
-   * volume may have to be mounted again.
+   * volume has to be mounted again.
    */
-  mounted(podUid: string): ReadonlyMap<string, ReadyVolume> | null;
+  mounted(podUid: string): Promise<ReadonlyMap<string, ReadyVolume> | null>;
   /** Resolves a mount's `subPath`, creating it if missing and allowed. @throws Error with a user-facing message */
   subPath(volume: string, subPath: string, limits?: PathRestrictions): Promise<string>;
   /** Returns whether the pod's volumes that are built from API objects need a refresh. */

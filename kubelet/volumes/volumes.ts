@@ -8,6 +8,7 @@ import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Clock, Disk } from "../../platform/mod.ts";
 import { hostPathOf } from "../core/csi_paths.ts";
+import { nestedMountPoints } from "../core/nested_mounts.ts";
 import type { HostMounts } from "../runtime/host_types.ts";
 import type { NodeCsi } from "./csi/mod.ts";
 import { type DesiredVolume, inlineVolume } from "./csi/publish.ts";
@@ -48,7 +49,7 @@ export interface VolumesDeps {
   readonly volumeMetrics?: VolumeMetrics;
   readonly podCertificates?: PodCertificates | undefined;
   readonly csi?: Pick<NodeCsi, "root" | "volumes"> | undefined;
-  readonly disks?: Pick<NodeDisks, "setUp" | "release"> | undefined;
+  readonly disks?: Pick<NodeDisks, "setUp" | "isServed" | "release"> | undefined;
 }
 
 /** Creates the node's volume manager. Pod-scoped volumes are stored in `pods/UID/volumes/NAME`. */
@@ -61,8 +62,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       readonly at: number;
       readonly marks: string;
       readonly volumes: ReadonlyMap<string, ReadyVolume>;
-      /** Whether one is a crash-test volume, whose server may have died since. Only a setup starts another. */
-      readonly hasServer: boolean;
+      /** The crash-test volumes among them, whose servers may have died since. Only a setup starts others. */
+      readonly served: readonly PersistentVolume[];
     }
   >();
   const tokens = createTokens(client, clock);
@@ -71,6 +72,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   const mutex = new KeyedMutex();
   /** The PersistentVolume that a pod's claim was found bound to. */
   const bound = new WeakMap<Volume, PersistentVolume>();
+  /** The paths of the `local` PersistentVolumes that each pod uses. */
+  const localPaths = new Map<string, Set<string>>();
   let stampCounter = 0;
 
   function directoryOf(podUid: string): string {
@@ -109,7 +112,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (read.status === "rejected") throw read.reason;
     const files = read.value;
     const owned = hasOwners ? files : new Map([...files].map(([path, { bytes, mode }]) => [path, { bytes, mode }]));
-    await writeAtomically(disk, directory, owned, nextStamp(), async (path) => {
+    const mountPoints = nestedMountPoints(pod, volume.name, files);
+    await writeAtomically(disk, directory, { files: owned, mountPoints }, nextStamp(), async (path) => {
       if (group !== undefined) await applyFsGroup(disk, path, group, { readOnly: true });
     });
     return { kind: "path", path: directory, readOnly: true };
@@ -120,23 +124,24 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
    * @param memoryBytes the tmpfs size, or null for a directory on disk
    */
   async function makeEmpty(directory: string, memoryBytes: number | null, group: number | undefined): Promise<void> {
-    const finish = async (path: string) => {
-      await disk.setMode(path, 0o777);
+    const finish = async (path: string, mode: number) => {
+      await disk.setMode(path, mode);
       if (group !== undefined) await applyFsGroup(disk, path, group, { readOnly: false });
     };
     if (memoryBytes !== null && mounts !== undefined) {
       if ((await mounts.below(directory)).includes(directory)) return;
       await disk.mkdir(directory);
       const size = Number.isFinite(memoryBytes) ? { sizeBytes: memoryBytes } : {};
-      await mounts.mountMemory(directory, { ...size, mode: 0o777 });
-      return await finish(directory);
+      // Kubernetes leaves a tmpfs its default mode, which has the sticky bit.
+      await mounts.mountMemory(directory, { ...size, mode: 0o1777 });
+      return await finish(directory, 0o1777);
     }
     if (await disk.inspect(directory) !== null) return;
     // Prepare the directory under a temporary name, so that a crash cannot leave a half-initialized volume.
     const tempDirectory = `${directory}..new`;
     await disk.remove(tempDirectory, { recursive: true });
     await disk.mkdir(tempDirectory);
-    await finish(tempDirectory);
+    await finish(tempDirectory, 0o777);
     await disk.rename(tempDirectory, directory);
   }
 
@@ -152,7 +157,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (claimName !== undefined) {
       const found = await volumeOfClaim(client, pod, volume.name, claimName);
       bound.set(volume, found);
-      return await setUpPersistent(pod, volume, found);
+      return await setUpPersistent(pod, volume, found, context);
     }
     return await setUpPodScoped(pod, volume, context);
   }
@@ -210,6 +215,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     pod: Readonly<Pod>,
     { name, persistentVolumeClaim }: Volume,
     volume: PersistentVolume,
+    { isForNewSandbox = false }: VolumeContext,
   ): Promise<ReadyVolume> {
     const { metadata, spec = {} } = volume;
     const { hostPath, local, csi } = spec;
@@ -234,10 +240,14 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const source = { path: local.path, type: isBlock ? "BlockDevice" : "Directory" };
     const mounted = await inNodeMount(name, source) ?? await onHost(name, source);
     const found = { ...mounted, readOnly: readOnly || mounted.readOnly };
-    // Apply fsGroup only at the first setup, to preserve modes that the pod has set since.
-    const isFirst = !known.has(pod.metadata?.uid ?? "");
-    if (hasOwners && !isBlock && !found.readOnly && isFirst) await applyPodFsGroup(disk, found.path, pod, found);
-    return isBlock ? { ...found, kind: "device" } : found;
+    if (isBlock) return { ...found, kind: "device" };
+    // As in Kubernetes, only the volume's first user applies its fsGroup, so running programs keep the modes they have set.
+    await mutex.run(found.path, async () => {
+      const isFirst = isForNewSandbox && !localPaths.values().some((paths) => paths.has(found.path));
+      if (hasOwners && !found.readOnly && isFirst) await applyPodFsGroup(disk, found.path, pod, found);
+      localPaths.getOrInsert(pod.metadata?.uid ?? "", new Set()).add(found.path);
+    });
+    return found;
   }
 
   async function setUp(pod: Readonly<Pod>, context: VolumeContext): Promise<ReadonlyMap<string, ReadyVolume>> {
@@ -270,7 +280,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       at: clock.monotonic(),
       marks: labelsAndAnnotationsOf(pod),
       volumes: found,
-      hasServer: (pod.spec?.volumes ?? []).some((each) => isCrashTestVolume(bound.get(each) ?? {})),
+      served: (pod.spec?.volumes ?? []).flatMap((each) => bound.get(each) ?? []).filter(isCrashTestVolume),
     });
     return found;
   }
@@ -286,6 +296,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
 
   async function unmount(podUid: string): Promise<void> {
     deps.volumeMetrics?.forget(podUid);
+    localPaths.delete(podUid);
     await disks?.release(podUid);
     if (mounts === undefined) return;
     for (const path of await mounts.below(directoryOf(podUid))) await mounts.unmount(path);
@@ -297,9 +308,10 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
       const { at, volumes } = known.get(pod.metadata?.uid ?? "") ?? { at: -Infinity, volumes: null };
       return clock.monotonic() - at < limits.volumeReuseMs && !projectsStatusFields(pod) ? volumes : null;
     },
-    mounted(podUid) {
+    async mounted(podUid) {
       const last = known.get(podUid);
-      return last === undefined || last.hasServer ? null : last.volumes;
+      for (const volume of last?.served ?? []) if (!await disks?.isServed(volume).catch(() => false)) return null;
+      return last?.volumes ?? null;
     },
     subPath: (volume, subPath, pathLimits) => resolveSubPath(disk, volume, subPath, pathLimits),
     isStale(pod) {
@@ -325,6 +337,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     used: (podUid, volume) => meter.measure(`${directoryOf(podUid)}/volumes/${volume}`),
     release: (podUid) =>
       mutex.run(podUid, async () => {
+        localPaths.delete(podUid);
         await disks?.release(podUid);
         await csi?.volumes.release(podUid);
       }),

@@ -54,7 +54,7 @@ async function withVolumes(
       volumes,
       mounts,
       passed: (ms) => timers.sleep(ms),
-      setUp: (pod) => volumes.setUp(pod, context),
+      setUp: (pod) => volumes.setUp(pod, { ...context, isForNewSandbox: true }),
       mode: async (path) => (await disk.inspect(path))?.mode.toString(8),
       text: async (path) => fromUtf8(await disk.readFile(path)),
     }),
@@ -265,6 +265,56 @@ Deno.test("a bound PVC is mounted from its PersistentVolume's path, and gets the
     assert.equal((await disk.inspect("/disks/1/new"))?.gid, 0, "the root matched: all below stays");
     await setUp({ ...pod, spec: { containers: [], ...pod.spec, securityContext: { fsGroup: 7 } } });
     assert.equal((await disk.inspect("/disks/1/new"))?.mode, 0o600, "a refresh leaves a running pod's files alone");
+  });
+});
+
+Deno.test("fsGroup changes a local volume neither under a pod that a new kubelet finds, nor for a second pod", () => {
+  const objects = {
+    "persistentvolumeclaims/data": { metadata: { uid: "c1" }, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
+    "persistentvolumes/pv": { metadata: { name: "pv" }, spec: { claimRef: { uid: "c1" }, local: { path: "/disk" } } },
+  };
+  return withVolumes(objects, { inMemory: false }, async ({ setUp, volumes, disk, mode }) => {
+    await disk.mkdir("/disk");
+    await disk.writeFileAtomic("/disk/key", utf8(""));
+    const first = podOf([{ name: "v", persistentVolumeClaim: { claimName: "data" } }], {
+      securityContext: { fsGroup: 7 },
+    });
+    const withUid = (uid: string) => ({ ...first, metadata: { ...first.metadata, uid } });
+    await volumes.setUp(first, context);
+    await setUp(withUid("second"));
+    assert.equal(await mode("/disk/key"), "600");
+    await volumes.release("u");
+    await volumes.unmount("second");
+    await setUp(withUid("third"));
+    assert.equal(await mode("/disk/key"), "660");
+  });
+});
+
+Deno.test("a ConfigMap's volume keeps the mount points of the volumes below it, and its new subPaths, through an update", () => {
+  const objects = { "configmaps/c": { data: { covered: "", file: "", old: "" } as Record<string, string> } };
+  return withVolumes(objects, { inMemory: false }, async ({ setUp, volumes, disk, mode }) => {
+    const volumeMounts = [
+      { name: "outer", mountPath: "/app/" },
+      ...["/app/a/b", "/app/a/b/inner", "app//covered", "/application"].map((mountPath) => ({ name: "e", mountPath })),
+      { name: "e", mountPath: "/app/file", subPath: "file" },
+    ];
+    const pod = podOf([{ name: "outer", configMap: { name: "c" } }, { name: "e", emptyDir: {} }], {
+      containers: [{ name: "c", volumeMounts }],
+      securityContext: { fsGroup: 7 },
+    });
+    await setUp(pod);
+    await volumes.subPath(`${root}/outer`, "sub");
+    objects["configmaps/c"].data = { covered: "", file: "" };
+    await setUp(pod);
+    const names = (await disk.list(`${root}/outer`)).filter((name) => !name.startsWith("..")).sort();
+    const kinds = await Promise.all(names.map(async (name) => (await disk.inspect(`${root}/outer/${name}`))?.kind));
+    assert.deepEqual([names, kinds], [["a", "covered", "file", "sub"], [
+      "directory",
+      "directory",
+      "link",
+      "directory",
+    ]]);
+    assert.deepEqual([await mode(`${root}/outer/a/b`), await disk.list(`${root}/outer/a/b`)], ["2755", []]);
   });
 });
 

@@ -10,6 +10,7 @@ import {
   type StartedContainer,
 } from "../../../containers/mod.ts";
 import type { Archives, Disk } from "../../../platform/mod.ts";
+import { cleanMountPath } from "../../core/nested_mounts.ts";
 import { resolveLinks } from "../../files.ts";
 import type { ContainerInstance } from "../local/driver.ts";
 import { type Mount, RuntimeError } from "../types.ts";
@@ -108,7 +109,7 @@ async function imageVolume(
   return {
     source: subPath.split("/").filter((part) => part !== "").join("/"),
     layers: image.layers.toReversed(),
-    target: containerPath,
+    target: cleanMountPath(containerPath),
     isFile: false,
     readOnly: true,
     recursiveReadOnly: false,
@@ -122,7 +123,7 @@ async function volume(mount: Mount, disk: Disk): Promise<MountSpec> {
   if (info === null) throw new RuntimeError("start", `${source} does not exist: it cannot be mounted`);
   return {
     source,
-    target: mount.containerPath,
+    target: cleanMountPath(mount.containerPath),
     isFile: !info.isDirectory,
     readOnly: mount.readOnly,
     recursiveReadOnly: mount.recursiveReadOnly ?? false,
