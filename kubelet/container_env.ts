@@ -1,6 +1,7 @@
 import { fromUtf8 } from "../base/bytes.ts";
 import type { KubeObject } from "../api/meta.ts";
 import type { ConfigMap, Pod, Secret } from "../api/gen/types.ts";
+import { allContainers } from "../api/pods.ts";
 import { configMaps, type ResourceInfo, secrets } from "../api/resources.ts";
 import { errorMessage } from "../base/errors.ts";
 import { raceTimeout } from "../platform/async/mod.ts";
@@ -9,6 +10,8 @@ import { resourceFieldText } from "./core/resources.ts";
 import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import { getOrNull } from "./volumes/sources.ts";
+
+type EnvRequest = Pick<StartRequest, "pod" | "envSources">;
 
 export type EnvironmentResult =
   | { readonly ok: true; readonly env: Readonly<Record<string, string>> }
@@ -59,12 +62,25 @@ export async function resolveEnvironment(node: NodeContext, request: StartReques
 }
 
 /**
+ * Reads the objects that a pod's variables refer to ahead of the starts that need them, which may come while the API
+ * server is away. It never rejects, since each start reads them again.
+ */
+export async function readEnvSources(node: NodeContext, request: EnvRequest): Promise<void> {
+  const references = allContainers(request.pod.spec).map(envReferences);
+  for (const [info, field] of [[configMaps, "configMaps"], [secrets, "secrets"]] as const) {
+    for (const name of new Set(references.flatMap((each) => [...each[field]]))) {
+      await readData(node, request, info, name).catch(() => {});
+    }
+  }
+}
+
+/**
  * Returns the data of a ConfigMap or Secret, or null if it does not exist. If the API server does not answer, it returns
  * what the pod read before, as the cache of Kubernetes's kubelet does.
  */
 async function readData(
   { client, timers }: NodeContext,
-  { pod, envSources }: StartRequest,
+  { pod, envSources }: EnvRequest,
   info: ResourceInfo,
   name: string,
 ): Promise<Record<string, string> | null> {

@@ -41,6 +41,19 @@ for (const failure of ["is refused", "hangs"]) {
   });
 }
 
+Deno.test("a container that a restarted kubelet has adopted restarts with its variables while the API is away", async () => {
+  using node = new TestNode();
+  node.get = readingClient({ "configmaps/settings": { data: { key: "value" } } }).get;
+  node.put(podOf("p", { containers: [{ name: "c", image: "i", envFrom: [{ configMapRef: { name: "settings" } }] }] }));
+  await node.pass(1_000);
+  node.restartKubelet();
+  await node.pass(1_000);
+  node.get = () => Promise.reject(new Error("connection refused"));
+  node.runtime.killContainers("p");
+  await node.pass(3_000);
+  deepEqual([containerOf(node)?.restartCount, containerOf(node)?.ready], [1, true]);
+});
+
 Deno.test("a refresh that a restart did not wait for leaves no Secret of a deleted pod on the disk", async () => {
   using node = new TestNode();
   const { disk, clock, timers } = node.platform;
@@ -87,7 +100,10 @@ Deno.test("however slow its volumes are, a pod runs only on served ones, and lea
     };
     const deps = { client, disk, clock, hasOwners: false, localVolumesDirectory: "/volumes" };
     await Promise.all([disk.mkdir("/volumes/pv"), node.pass(1_000)]);
-    node.volumes = createVolumes("/node", { ...deps, disks: { setUp, release: async () => {} } });
+    node.volumes = createVolumes("/node", {
+      ...deps,
+      disks: { setUp, isServed: async () => isServed, release: async () => {} },
+    });
     node.restartKubelet();
     const hasClaim = random.int(2) === 0;
     let unservedStarts = 0;
@@ -110,7 +126,7 @@ Deno.test("however slow its volumes are, a pod runs only on served ones, and lea
   }
 });
 
-Deno.test("a container does not restart before its crash-test volume is served again", async () => {
+Deno.test("a container restarts without the API on a served crash-test volume, and waits for one that is not served", async () => {
   using node = new TestNode();
   const { disk, clock, timers } = node.platform;
   const annotations = { [bindingAnnotations.provisionedBy]: localProvisioner, [crashTestParameter]: "true" };
@@ -121,7 +137,12 @@ Deno.test("a container does not restart before its crash-test volume is served a
       spec: { hostPath: { path: "/volumes/pv" }, claimRef: { uid: "u" } },
     },
   });
-  const disks = { setUp: () => timers.sleep(5_000).then(() => "/mount"), release: async () => {} };
+  let isServed = false;
+  const disks = {
+    setUp: () => timers.sleep(5_000).then(() => "/mount"),
+    isServed: async () => isServed,
+    release: async () => {},
+  };
   await Promise.all([disk.mkdir("/volumes/pv"), node.pass(1_000)]);
   const deps = { client, disk, clock, disks, hasOwners: false, localVolumesDirectory: "/volumes" };
   node.volumes = createVolumes("/node", deps);
@@ -135,6 +156,11 @@ Deno.test("a container does not restart before its crash-test volume is served a
   await node.pass(4_000);
   deepEqual(await node.running("p"), []);
   await node.pass(4_000);
+  deepEqual(await node.running("p"), ["c"]);
+  isServed = true;
+  client.get = () => Promise.reject(new Error("connection refused"));
+  node.runtime.killContainers("p");
+  await node.pass(30_000);
   deepEqual(await node.running("p"), ["c"]);
 });
 

@@ -309,6 +309,7 @@ export class NodeAgent {
       if (this.#returnedPods.delete(done) && returned !== undefined) this.#run(returned);
     });
     const rejection = isNewPod(pod) || isAtStart ? this.#checkAdmission(worker) : null;
+    worker.startAfter([...this.#workers.values()].flatMap(({ preemption }) => preemption ?? []));
     this.#workers.set(worker.uid, worker);
     const parseError = podParseError(pod);
     if (rejection !== null) worker.reject(rejection.reason, rejection.message);
@@ -348,7 +349,9 @@ export class NodeAgent {
   refreshVolumes(hasClockStepped: boolean): void {
     const { volumes, nodeName, hostIP, allocatable, log } = this.#context;
     if (hasClockStepped) volumes.expireCredentials();
-    for (const { pod, uid, apiUid } of this.#validWorkers()) {
+    for (const { pod, uid, apiUid, observed } of this.#validWorkers()) {
+      // A pod without a sandbox, as after a reboot, sets up its volumes itself.
+      if (currentSandbox(observed) === undefined) continue;
       const ends = apiUid === null || isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined;
       if (ends || this.#refreshing.has(uid) || !volumes.isStale(pod)) continue;
       this.#refreshing.add(uid);

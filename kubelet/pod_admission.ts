@@ -19,7 +19,7 @@ const preempted: PodFailure = {
   reason: "Preempting",
   message: "Preempted in order to admit critical pod",
   disruption: "Pod was preempted by Kubelet to accommodate a critical pod.",
-  graceSeconds: 0,
+  maySucceed: true,
 };
 
 /**

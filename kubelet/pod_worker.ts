@@ -8,6 +8,7 @@ import { errorMessage } from "../base/errors.ts";
 import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
+import { readEnvSources } from "./container_env.ts";
 import { haltedProbes, minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
 import { currentSandbox, latestInstance } from "./core/containers.ts";
 import { isProbed } from "./core/probes.ts";
@@ -60,6 +61,8 @@ export class PodWorker {
   #isDeleted = false;
   /** Whether admission has refused the pod, or given its resources to another. */
   #isRejected = false;
+  #preemption: PromiseWithResolvers<void> | null = null;
+  #awaitedPreemptions: readonly Promise<void>[] = [];
   #stepping = false;
   #needsAnotherStep = false;
   #stopped = false;
@@ -145,7 +148,7 @@ export class PodWorker {
   }
 
   /**
-   * Evicts a running pod, which makes it Failed. One that has failed for another reason keeps that, but gets this grace period.
+   * Evicts a running pod. One that has failed for another reason keeps that, but gets this grace period.
    * @return false if the pod is already ending at least as quickly
    */
   evict(failure: PodFailure): boolean {
@@ -154,10 +157,22 @@ export class PodWorker {
     return true;
   }
 
-  /** Evicts a pod whose resources have been given to another. Kubernetes admits no further pod until it has ended. */
+  /** Evicts a pod whose resources have been given to another. */
   preempt(failure: PodFailure): void {
     this.#isRejected = true;
+    this.#preemption ??= Promise.withResolvers();
     this.evict(failure);
+    this.poke();
+  }
+
+  /** Resolves once the containers of a preempted pod have ended. It is null for any other pod. */
+  get preemption(): Promise<void> | null {
+    return this.#preemption?.promise ?? null;
+  }
+
+  /** Keeps the pod from starting until these pods have ended, as Kubernetes admits no pod during a preemption. */
+  startAfter(preemptions: readonly Promise<void>[]): void {
+    this.#awaitedPreemptions = preemptions;
   }
 
   /** Like {@linkcode evict}, without an Event. A pod that has ended keeps its status. */
@@ -263,6 +278,7 @@ export class PodWorker {
 
   stop(): void {
     this.#stopped = true;
+    this.#preemption?.resolve();
     this.#wakeTimer?.cancel();
     this.#retry?.cancel();
     this.#status.stop();
@@ -336,6 +352,7 @@ export class PodWorker {
     ]);
     if (this.#stopped) return;
     this.#observed = { sandboxes, containers: await this.#terminationMessages.addTo(this.#pod, containers) };
+    if (type === "create") this.#readEnvSourcesAhead();
     // A sandbox or container whose start ended during the listing may be missing from it, and would be started twice.
     if (this.#state.inFlight.size < inFlightBefore) {
       this.#syncType = type;
@@ -366,10 +383,19 @@ export class PodWorker {
     for (const effect of effects) this.#begin(effect);
     // A terminated pod releases its volumes for other pods, although its object remains.
     const isAtRest = this.#state.inFlight.size === 0 && !containers.some(({ state }) => state === "running");
+    if (isAtRest) this.#preemption?.resolve();
     if (isAtRest && isPodTerminal(this.#pod)) void this.#release();
     if (wakeAtMs !== Infinity) this.#wakeAfter(wakeAtMs - clock.now());
     metrics.synced(type, (clock.monotonic() - startedAt) / 1000);
     if (isAtRest) await this.#removeIfEvicted();
+  }
+
+  /** A new pod without init containers starts all its containers at once, and so reads these objects anyway. */
+  #readEnvSourcesAhead(): void {
+    const pod = this.#pod;
+    const startsLater = this.#observed.containers.length > 0 || (pod.spec?.initContainers?.length ?? 0) > 0;
+    if (!startsLater || isPodTerminal(pod)) return;
+    this.#task(() => readEnvSources(this.#node, { pod, envSources: this.#envSources }), false);
   }
 
   /**
@@ -377,7 +403,9 @@ export class PodWorker {
    * a sync step, so that no status is computed while only some of the containers are removed.
    */
   async #removeIfEvicted(): Promise<void> {
-    const isEvicted = isPodTerminal(this.#pod) && this.#pod.status?.reason === "Evicted";
+    // The status of an evicted pod that has succeeded has no reason.
+    const isEvicted = isPodTerminal(this.#pod) &&
+      (this.#pod.status?.reason ?? this.#state.failure?.reason) === "Evicted";
     const isStopped = this.#observed.sandboxes.length > 0 && currentSandbox(this.#observed) === undefined;
     if (!isEvicted || !isStopped || this.#finished || !this.#status.isWritten) return;
     await this.#release();
@@ -463,6 +491,10 @@ export class PodWorker {
 
   async #runSandbox(attempt: number): Promise<void> {
     try {
+      if (this.#awaitedPreemptions.length > 0) {
+        await Promise.all(this.#awaitedPreemptions);
+        if (this.#stopped || this.#isStopping) return;
+      }
       const failure = await runPodSandbox(this.#node, withAllocatedResources(this.#pod, this.#state), attempt);
       if (failure === null) recordStartSuccess(this.#state, "");
       else recordStartFailure(this.#input(), this.#state, "", failure);

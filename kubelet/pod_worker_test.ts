@@ -43,7 +43,7 @@ for (const isRestored of [false, true]) {
     deepEqual([phase, app?.state?.waiting?.reason, app?.lastState?.terminated?.exitCode], [
       "Running",
       "PodInitializing",
-      137,
+      255,
     ]);
     node.restartKubelet(() => isRestored && node.forgetContainers());
     await node.pass(5_000);
@@ -130,6 +130,20 @@ Deno.test("kubelet admission does not count the resources of deleted or rejected
     "OutOfcpu",
     "Running",
   ]);
+});
+
+Deno.test("a preempted pod gets its grace period, may succeed, and ends before the critical pod starts", async () => {
+  using node = new TestNode();
+  const list = node.runtime.listContainers.bind(node.runtime);
+  node.runtime.listContainers = async (uid) => (await list(uid)).map((each) => ({ ...each, exitCode: 0 }));
+  node.put(podOf("victim", { ...requesting("3"), terminationGracePeriodSeconds: 20 }));
+  await node.pass(1_000);
+  node.put(podOf("critical", { ...requesting("3"), priority: 2_000_000_000 }));
+  const phases = () => ["victim", "critical"].map((name) => node.pods.get(name)?.status?.phase);
+  await node.pass(19_000);
+  deepEqual(phases(), ["Running", "Pending"]);
+  await node.pass(2_000);
+  deepEqual(phases(), ["Succeeded", "Running"]);
 });
 
 Deno.test("a restarted kubelet repeats no startup probe, and keeps a pod ready until its probe fails", async () => {

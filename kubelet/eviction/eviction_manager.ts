@@ -159,7 +159,7 @@ export class EvictionManager {
     for (const { pod, evict } of this.#candidates()) {
       const storage = await this.#deps.storageOf(pod).catch((error) => void this.#warn(error)) ?? null;
       const message = storage === null ? null : storageEvictionMessage(pod, storage);
-      if (message === null || !evict({ reason, message, graceSeconds })) continue;
+      if (message === null || !evict({ reason, message, graceSeconds, maySucceed: true })) continue;
       this.#deps.onEvicted?.(storageSignalOf(message));
       hasEvicted = true;
     }
@@ -196,7 +196,7 @@ export class EvictionManager {
     ));
     for (const { each, pod, usage } of rankForEviction(candidates, resource)) {
       const message = evictionMessage(pod, usage, resource, met, observations);
-      if (!each.evict({ reason, message, graceSeconds, disruption: message })) continue;
+      if (!each.evict({ reason, message, graceSeconds, disruption: message, maySucceed: true })) continue;
       this.#deps.onEvicted?.(met[0].signal);
       return await this.#untilGone(each);
     }

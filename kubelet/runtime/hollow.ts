@@ -15,6 +15,7 @@ import {
   type ContainerRuntime,
   type ExecOptions,
   type ExecSession,
+  exitAtPowerLoss,
   type ImageInfo,
   type LogChunk,
   type LogCursor,
@@ -139,7 +140,7 @@ export class HollowRuntime implements ContainerRuntime {
     const restored = this.#containersOf(uid);
     const lostAtMs = this.#config.powerLostAtMs?.() ?? -Infinity;
     if (restored.length > 0 && restored.every(({ container }) => container.startedAtMs <= lostAtMs)) {
-      void this.stopPodSandbox(sandbox.id);
+      this.#losePowerOf(sandbox);
     }
     for (const each of restored) this.#scheduleExit(each);
   }
@@ -156,7 +157,14 @@ export class HollowRuntime implements ContainerRuntime {
 
   /** Ends all sandboxes and their containers. */
   losePower(): void {
-    for (const id of this.#sandboxes.keys()) void this.stopPodSandbox(id);
+    for (const sandbox of this.#sandboxes.values()) this.#losePowerOf(sandbox);
+  }
+
+  #losePowerOf({ id, podUid }: Sandbox): void {
+    for (const { container } of this.#containersOf(podUid)) {
+      if (container.sandboxId === id) this.#end(container, exitAtPowerLoss.exitCode, exitAtPowerLoss.reason);
+    }
+    void this.stopPodSandbox(id);
   }
 
   async runPodSandbox(config: SandboxConfig): Promise<Sandbox> {
@@ -397,11 +405,12 @@ export class HollowRuntime implements ContainerRuntime {
     if (ids?.size === 0) this.#byPod.delete(podUid);
   }
 
-  #end(container: Mutable<RuntimeContainer>, exitCode: number): void {
+  #end(container: Mutable<RuntimeContainer>, exitCode: number, reason = ""): void {
     if (container.state !== "running") return;
     this.#containers.get(container.id)?.exitTimer?.cancel();
     container.state = "exited";
     container.exitCode = exitCode;
+    container.reason = reason;
     container.finishedAtMs = this.#deps.clock.now();
     const modelled = this.model?.container(container.id);
     modelled?.end(exitCode);

@@ -230,3 +230,6 @@ export interface ContainerRuntime {
   /** Measures the storage of a pod's containers. The method is absent if containers store nothing. */
   containerStorage?(podUid: string): Promise<ContainerStorage[]>;
 }
+
+/** The exit of a container that ran when its node lost power. containerd reports the same after a reboot. */
+export const exitAtPowerLoss = { exitCode: 255, reason: "Unknown" } as const;

@@ -16,6 +16,7 @@ import {
   type ContainerStorage,
   type ExecOptions,
   type ExecSession,
+  exitAtPowerLoss,
   type ImageInfo,
   type LogChunk,
   type LogCursor,
@@ -289,7 +290,7 @@ export class LocalRuntime implements ContainerRuntime {
       handle = live.handle = await this.#driver.startContainer(this.#withTarget(live.instance));
       live.container.state = "running";
       live.container.startedAtMs = clock.now();
-      void handle.ended?.then((code) => this.#onExit(live, code));
+      void handle.ended?.then((exitCode) => this.#onExit(live, { exitCode }));
       await saveProcess(disk, live.instance.directory, handle.process);
       await this.#save(live);
     } catch (error) {
@@ -571,7 +572,8 @@ export class LocalRuntime implements ContainerRuntime {
       await this.#driver.sweepUnstarted(instance);
     }
     await live.pump.open();
-    void this.#watchAdopted(live);
+    const hasLostPower = instance.sandbox.state !== "ready" && !await this.#isShimAlive(live);
+    void (hasLostPower ? this.#onExit(live, exitAtPowerLoss) : this.#watchAdopted(live));
   }
 
   /** Waits for a container that has been signalled to exit. */
@@ -588,27 +590,31 @@ export class LocalRuntime implements ContainerRuntime {
   async #watchAdopted(live: TrackedContainer): Promise<void> {
     live.poll = null;
     if (this.#stopped) return;
-    if (live.handle !== null && await isAlive(this.#deps.disk, live.handle.process)) {
+    if (await this.#isShimAlive(live)) {
       if (this.#stopped) return;
       const waitMs = live.isAwaited ? limits.adoptedStoppingPollMs : limits.adoptedPollMs;
       live.poll = this.#deps.timers.schedule(waitMs, () => void this.#watchAdopted(live));
       return;
     }
-    await this.#onExit(live, sigkillExitCode);
+    await this.#onExit(live, { exitCode: sigkillExitCode });
   }
 
-  #onExit(live: TrackedContainer, code: number): Promise<void> {
-    const ending = this.#recordExit(live, code).finally(() => this.#pendingExits.delete(ending));
+  async #isShimAlive({ handle }: TrackedContainer): Promise<boolean> {
+    return handle !== null && await isAlive(this.#deps.disk, handle.process);
+  }
+
+  #onExit(live: TrackedContainer, exit: ContainerExit): Promise<void> {
+    const ending = this.#recordExit(live, exit).finally(() => this.#pendingExits.delete(ending));
     this.#pendingExits.add(ending);
     return ending;
   }
 
-  /** Records a container's exit. @param code the shim's exit code, used unless it saved the program's own */
-  async #recordExit(live: TrackedContainer, code: number): Promise<void> {
+  /** Records a container's exit. @param exit used unless the shim has saved the program's own exit code */
+  async #recordExit(live: TrackedContainer, exit: ContainerExit): Promise<void> {
     // After stop(), exits are recorded by the next kubelet.
     if (live.container.state !== "running" || this.#stopped) return;
     const { clock, log } = this.#deps;
-    let end: ContainerExit = { exitCode: code };
+    let end = exit;
     try {
       await live.handle?.sweep();
       for (const session of live.sessions) session.kill();
