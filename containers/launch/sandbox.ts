@@ -49,7 +49,7 @@ export function sandboxSyscalls(spec: SandboxSpec, host: HostInfo, processor: Cp
   if (spec.users !== null) becomeRoot(steps);
   steps.must(`set the hostname ${spec.hostname}`, "sethostname", spec.hostname, spec.hostname.length);
   if (!spec.hostNetwork) openPortsAndPing(steps);
-  for (const [name, value] of Object.entries(spec.sysctls)) writeFile(steps, sysctlPath(name), value);
+  for (const [name, value] of Object.entries(spec.sysctls)) writeFile(steps, sysctlPath(name, spec), value);
   steps.must("enter the root", "fchdir", root);
   pivotRoot(steps, host).detachOldRoot();
   if (spec.endsWithLauncher) steps.may("prctl", PR.SET_PDEATHSIG, SIGKILL, 0, 0, 0);
@@ -100,10 +100,18 @@ function configureNetwork(steps: SyscallListBuilder, self: Call, { network }: Sa
   addNetworkCalls(steps, network, new Map([...sockets, ...openSockets(steps, own, "sandbox")]));
 }
 
-function sysctlPath(name: string): string {
+/** @throws LaunchError for a sysctl that belongs to none of the sandbox's own namespaces, and so would change the host */
+function sysctlPath(name: string, { hostNetwork, hostIpc, users }: SandboxSpec): string {
   // As in sysctl(8), the first separator decides between dots and slashes, so an interface name may contain a dot.
   const path = /^[^/]*\./.test(name) ? name.replace(/[./]/g, (separator) => separator === "." ? "/" : ".") : name;
   if (path.split("/").includes("..")) throw new LaunchError(`set sysctl ${name}`, "EINVAL");
+  const isNamespaced = /^kernel\/(hostname|domainname)$/.test(path) ||
+    (!hostNetwork && path.startsWith("net/")) ||
+    (!hostIpc && /^(kernel\/(shm|msg|sem)|fs\/mqueue\/)/.test(path)) ||
+    (users !== null && path.startsWith("user/"));
+  if (!isNamespaced) {
+    throw new LaunchError(`set sysctl ${name}`, "EPERM", `sysctl ${name} is in none of the pod's own namespaces`);
+  }
   return `/proc/sys/${path}`;
 }
 

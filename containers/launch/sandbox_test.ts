@@ -1,4 +1,4 @@
-import { match, strictEqual as equal } from "node:assert/strict";
+import { match, rejects, strictEqual as equal } from "node:assert/strict";
 import { containerTest, sandboxSpec } from "./testing.ts";
 
 containerTest("the containers of a sandbox share one /dev/shm of 64 Mi, and no other sandbox's", async (world) => {
@@ -40,4 +40,13 @@ containerTest("the container shim runs from a memfd copy, not from the host's ex
   equal(Deno.readTextFileSync(`/proc/${shimPid}/environ`), "MARK=1\0");
   await world.launcher.signal([pid], "SIGKILL");
   await ended;
+});
+
+containerTest("a sandbox refuses a sysctl that is the host's", async (world) => {
+  // These parameters do not exist, so a failing guard changes nothing either.
+  const cases = [["vm.absent", {}], ["kernel/absent", {}], ["kernel.shm_absent", { hostIpc: true }]] as const;
+  for (const [index, [name, change]] of cases.entries()) {
+    const spec = sandboxSpec(`${world.directory}/refused-${index}`, { ...change, sysctls: { [name]: "1" } });
+    await rejects(world.launcher.runSandbox(spec), /is in none of the pod's own namespaces/);
+  }
 });
