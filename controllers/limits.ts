@@ -107,6 +107,10 @@ export const secretTokenTtlSeconds = 2 ** 32;
 export const overdueRecheckMs = 1_000;
 /** Reading a Lease for longer than this fraction of the node grace period counts as an outage of the API. */
 export const slowLeaseReadFraction = 0.25;
+/** So does this fraction of it without a change of any Lease. */
+export const apiSilenceFraction = 0.5;
+/** An eviction waits this many periods of the node monitor for it to notice a node that has returned unseen. */
+export const returnedNodePeriods = 4;
 /** The heartbeat grace period for a node whose kubelet is known to be running (upstream's default). */
 export const runningKubeletGraceMs = 50_000;
 /** The delay before a claim's event names the unscheduled pod that it waits for (half of upstream's resync period). */

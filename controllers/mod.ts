@@ -283,6 +283,7 @@ function controllersBySource(
         {
           periodMs,
           graceMs,
+          retryPeriodMs: config.timers.retryPeriodMs,
           taintsAtOnce: (config.features ?? defaultFeatures).has("lostNodesAreTaintedAtOnce"),
           hollowSlowness,
           isKubeletRunning,
@@ -300,7 +301,9 @@ function controllersBySource(
         clock,
       ),
     ],
-    "taint-eviction-controller": [nodeLifecycle && taintEvictionController(informers, podEvictionMs, clock)],
+    "taint-eviction-controller": [
+      nodeLifecycle && taintEvictionController(informers, client, { podEvictionMs, periodMs }, clock),
+    ],
     "service-controller": [loadBalancerCidr !== undefined && loadBalancerController(informers, loadBalancerCidr)],
     "persistentvolume-controller": [
       claimController(informers, storage.drivers),

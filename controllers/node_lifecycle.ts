@@ -60,6 +60,8 @@ export function nodeLifecycleController(
     /** A node without a heartbeat for longer than this is not ready. */
     readonly graceMs: number;
     readonly periodMs: number;
+    /** How often this process renews its own Lease. */
+    readonly retryPeriodMs: number;
     /** Whether a silent node is tainted in the pass that marks it Unknown, and not in the next one. */
     readonly taintsAtOnce: boolean;
     readonly evictionIntervalMs?: number | undefined;
@@ -74,6 +76,10 @@ export function nodeLifecycleController(
   const taintIntervalMs = timers.evictionIntervalMs ?? timers.graceMs * limits.evictionIntervalFraction;
   const taintQueues = new Map<string, TaintQueue>();
   let passes = new MonitorPasses(clock.monotonic(), timers.periodMs);
+  /** When any Lease last changed. This process renews its own, so a long silence is the API's fault and not a node's. */
+  let leaseChangedAt = clock.monotonic();
+  const apiSilenceMs = Math.max(timers.graceMs * limits.apiSilenceFraction, 2 * timers.retryPeriodMs);
+  const isApiSilent = () => clock.monotonic() - leaseChangedAt > apiSilenceMs;
   let leadership: AbortSignal | undefined;
   let judged: { readonly pass: number; readonly heldZones: ReadonlySet<string> } | undefined;
   let enqueueNode: Enqueue = () => {};
@@ -149,12 +155,11 @@ export function nodeLifecycleController(
   async function confirmHeartbeatMissed(name: string, memory: NodeRecord, now: number): Promise<void> {
     const node = nodes.get(name);
     if (node === undefined || !isReady(node) || !isLost(node, now)) return;
-    // If the API does not serve this process, it probably did not take the kubelets' heartbeats either.
     const lease = await getLiveObject<Lease>(client, leasesInfo, name, leaseNamespace).catch((error) => {
-      restartGrace();
+      if (isApiSilent()) restartGrace();
       throw error;
     });
-    if (clock.monotonic() - now > timers.graceMs * limits.slowLeaseReadFraction) excuseSilence();
+    if (isApiSilent() || clock.monotonic() - now > timers.graceMs * limits.slowLeaseReadFraction) excuseSilence();
     const renewTime = lease?.spec?.renewTime;
     const known = [undefined, memory.liveRenewTime, leases.get(`${leaseNamespace}/${name}`)?.spec?.renewTime];
     if (!known.includes(renewTime)) memory.seenAt = clock.monotonic();
@@ -249,6 +254,9 @@ export function nodeLifecycleController(
         },
       });
       const onLease = (lease: Readonly<Lease>) => {
+        // The first heartbeat after an outage comes a moment before the others.
+        if (isApiSilent()) excuseSilence();
+        leaseChangedAt = clock.monotonic();
         if (lease.metadata?.namespace === leaseNamespace) observeNode(lease.metadata.name ?? "");
       };
       onLatestState(leases, onLease);

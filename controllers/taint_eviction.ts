@@ -1,21 +1,49 @@
 import type { Node, Pod } from "../api/gen/types.ts";
 import { equalJson } from "../api/json_value.ts";
-import { keyOf } from "../client/mod.ts";
+import { nodes as nodesInfo } from "../api/resources.ts";
+import { keyOf, type RestClient } from "../client/mod.ts";
 import type { Clock } from "../platform/mod.ts";
+import { makeDecision } from "./core/action.ts";
+import { isEvictionTaint, isNodeReady } from "./core/node_lifecycle.ts";
 import { noExecuteTaints, reconcileTaintEviction } from "./core/taint_eviction.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { getLiveObject } from "./look_up.ts";
 import type { Controller } from "./runner.ts";
 
 /**
  * Evicts pods from nodes with NoExecute taints. Its keys are pods, so each has a deadline and a back-off of its own. A new
  * leader starts every toleration again, as upstream's does.
  */
-export function taintEvictionController({ nodes, pods }: Informers, podEvictionMs: number, clock: Clock): Controller {
+export function taintEvictionController(
+  { nodes, pods }: Informers,
+  client: RestClient,
+  { podEvictionMs, periodMs }: {
+    readonly podEvictionMs: number;
+    /** The period of the node monitor, which removes the taint of a node that has returned. */
+    readonly periodMs: number;
+  },
+  clock: Clock,
+): Controller {
   /** The monotonic time at which each pod has to leave. */
   const deadlines = new Map<string, { readonly uid: string | undefined; readonly dueAt: number }>();
   const nodeOf = (pod: Readonly<Pod>) => nodes.get(pod.spec?.nodeName ?? "");
   const isOnTaintedNode = (pod: Readonly<Pod>) => noExecuteTaints(nodeOf(pod)).length > 0;
+  /** The reads that are under way, which the pods of a node share. */
+  const nodeReads = new Map<string, Promise<Node | undefined>>();
+
+  /**
+   * Returns whether a node that is tainted as lost has returned while this process could not reach the API. The node
+   * monitor has then had no chance to remove the taint.
+   */
+  async function hasReturnedUnseen(node: Readonly<Node> | undefined, dueAt: number): Promise<boolean> {
+    if (node === undefined || !noExecuteTaints(node).every(isEvictionTaint)) return false;
+    const live = await nodeReads.getOrInsertComputed(
+      keyOf(node),
+      (name) => getLiveObject<Node>(client, nodesInfo, name).finally(() => nodeReads.delete(name)),
+    );
+    return live !== undefined && isNodeReady(live) && (!isNodeReady(node) || clock.monotonic() - dueAt > periodMs);
+  }
 
   return {
     name: "taint-eviction-controller",
@@ -46,7 +74,15 @@ export function taintEvictionController({ nodes, pods }: Informers, podEvictionM
       const known = deadlines.get(key);
       const now = clock.monotonic();
       const remainingMs = known !== undefined && known.uid === uid ? known.dueAt - now : undefined;
-      const decision = reconcileTaintEviction({ pod, node: nodeOf(pod), remainingMs, podEvictionMs }, context.now);
+      const node = nodeOf(pod);
+      const decision = reconcileTaintEviction({ pod, node, remainingMs, podEvictionMs }, context.now);
+      if (decision.remainingMs !== undefined && decision.remainingMs <= 0) {
+        if (await hasReturnedUnseen(node, now + decision.remainingMs)) {
+          const delayMs = periodMs * limits.returnedNodePeriods;
+          deadlines.set(key, { uid, dueAt: clock.monotonic() + delayMs });
+          return await context.execute(makeDecision([], delayMs));
+        }
+      }
       if (decision.remainingMs === undefined) deadlines.delete(key);
       else deadlines.set(key, { uid, dueAt: now + decision.remainingMs });
       await context.execute(decision);

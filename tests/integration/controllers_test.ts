@@ -529,3 +529,15 @@ Deno.test("a simulated node with slow heartbeats gets a longer grace period than
   await world.pass(3_000);
   assert.deepEqual(await states(), ["Unknown", "Unknown", "True"]);
 });
+
+Deno.test("one failed read of a lost node's Lease does not restart the grace periods", async () => {
+  await using world = await World.begin();
+  for (const name of ["lost", "well"]) await world.addNode(name);
+  await world.pass(2_000);
+  world.failing.add("/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/lost");
+  world.living.delete("lost");
+  await world.pass(5_000);
+  assert.equal(world.failing.size, 0);
+  const { status } = await world.client.get<Node>(nodes, "lost");
+  assert.equal(status?.conditions?.find(({ type }) => type === "Ready")?.status, "Unknown");
+});

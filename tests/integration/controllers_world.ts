@@ -45,6 +45,8 @@ export class World implements AsyncDisposable {
   readonly served = new Map<string, unknown>();
   /** Watches of Leases drop the events that contain one of these texts. */
   readonly withheld = new Set<string>();
+  /** The next request for each of these paths fails. */
+  readonly failing = new Set<string>();
   #seed = 0;
 
   readonly #features: Features;
@@ -72,7 +74,7 @@ export class World implements AsyncDisposable {
   #transport(isCut: () => boolean, writes: string[] = [], peer = admin): Transport {
     const call = inProcess(this.server, peer);
     return (path, options) => {
-      if (isCut()) return Promise.reject(new Error("cut off"));
+      if (isCut() || this.failing.delete(path)) return Promise.reject(new Error("cut off"));
       if (options.method !== "GET") writes.push(`${options.method} ${path}`);
       if (this.served.has(path)) return Promise.resolve(Response.json(this.served.get(path)));
       if (!path.includes("/leases") || options.stream !== true) return call(path, options);

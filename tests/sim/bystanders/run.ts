@@ -45,7 +45,8 @@ function drawShape(random: Prng): Shape {
     // The slower profiles have more virtual time to simulate, and more to spare.
     profile: pick(random, ["fast", "fast", "fast", "fast", "fast", "fast", "network", "upstream"] as const),
     controlPlanes: pick(random, [1, 3, 3, 3, 3, 5]),
-    workers: 2 + random.int(4),
+    // With more than six workers, the components no longer renew their Leases at the same moments.
+    workers: pick(random, [2, 3, 3, 4, 5, 7]),
   };
 }
 

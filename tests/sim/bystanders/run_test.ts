@@ -1,8 +1,24 @@
 import assert from "node:assert/strict";
+import type { Plan } from "./plan.ts";
 import { runBystandersSeed } from "./run.ts";
 
-Deno.test("faults of the control plane and healed partitions harm no healthy node or pod, with unchanged timers", async () => {
-  const reports = [];
-  for (const seed of [2, 27, 28]) reports.push(await runBystandersSeed(seed));
-  assert.ok(reports.some(({ notReady }) => notReady > 0), "a partition was long enough to be noticed");
+Deno.test("no pod is evicted when a long partition of all workers heals, with the default timers", async () => {
+  const machines = ["worker-1", "worker-2", "worker-3", "worker-4"];
+  const plans: Plan[] = [{ workers: { verb: "partition", machines, forMs: 45_000 } }];
+  const report = await runBystandersSeed(1, { script: { profile: "fast", controlPlanes: 1, workers: 4, plans } });
+  assert.deepEqual([report.notReady, report.evicted], [4, 0]);
+});
+
+Deno.test("an apiserver that falls silent as a tainted node returns harms neither that node's pods nor other nodes", async () => {
+  const plans = [0, 1, 2].map((number): Plan => ({
+    workers: { verb: "partition", machines: ["worker-1"], forMs: 4_600 },
+    gapMs: 0,
+    controlPlane: { verb: "pause", machines: [`apiserver-${number}`], forMs: 4_500 },
+  }));
+  const report = await runBystandersSeed(1, { script: { profile: "fast", controlPlanes: 3, workers: 3, plans } });
+  assert.deepEqual([report.notReady, report.evicted], [3, 0]);
+});
+
+Deno.test("drawn faults of the control plane and healed partitions harm no healthy node or pod", async () => {
+  for (const seed of [1, 2]) assert.ok((await runBystandersSeed(seed)).faults.length >= 2);
 });
