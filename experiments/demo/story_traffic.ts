@@ -7,6 +7,7 @@ import { servicesBehind, startApplicationTraffic } from "../engine/driver/applic
 import type { ClusterView } from "../engine/driver/cluster_view.ts";
 import { startRegisterTraffic } from "../engine/driver/register_traffic.ts";
 import { ServiceModel } from "../engine/driver/service_model.ts";
+import { probesOf } from "../engine/file/traffic.ts";
 import type { Traffic } from "../engine/file/types.ts";
 import type { RequestRow, TimelineEvent } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
@@ -100,7 +101,7 @@ export class StoryTraffic implements Disposable {
    * @param isReadersOwn counts the requests before the first success too, and removes the plot at disposal
    */
   async send(traffic: Traffic, { isReadersOwn = false } = {}): Promise<AsyncDisposable> {
-    if (traffic.kind === "api" && traffic.probe === undefined && traffic.rate <= maxProbeRate) {
+    if (traffic.kind === "api" && probesOf(traffic).length === 0 && traffic.rate <= maxProbeRate) {
       this.probe.pace = traffic;
       this.#isProbePlotted = true;
       return { [Symbol.asyncDispose]: async () => void (this.probe.pace = idlePace) };

@@ -11,6 +11,12 @@ export const maxRequests = 1_000_000;
 export const maxSampledRequests = 100_000;
 /** Further requests fail without being sent, so that a client cannot run out of sockets. */
 export const maxInFlight = 2_000;
+/** The default rate of the load beside the probes of a control plane, which send more than that themselves. */
+export const controlPlaneLoad = 20;
+/** The interval at which a run with traffic to the API or the store asks for the roles of the processes. */
+export const rolePeriodMs = 100;
+/** Further changes of those roles are not recorded. */
+export const maxRoleChanges = 20_000;
 /** A live run gets a caveat if its own process does not run for this long. */
 export const reportedStallMs = 500;
 

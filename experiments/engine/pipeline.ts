@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { loadavg } from "node:os";
 import { must } from "../../base/assert.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { checkClusterName, ownVersion, readSpec } from "../../cluster/directory/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
@@ -17,7 +18,7 @@ import { defaultCluster, experimentError } from "./file/read.ts";
 import type { Experiment } from "./file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
-import { type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
+import { canRun, type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
 import { nemesisFileOf } from "./report/nemesis_file.ts";
@@ -79,10 +80,14 @@ export async function runPipeline(
     ),
   );
   const experiment = { ...given, variants };
-  const groups = groupsOf(experiment, [
+  const wanted = groupsOf(experiment, [
     options.virtual ? "virtual" : "live",
     ...options.against ? [options.against] : [],
   ]);
+  const groups = wanted.filter(canRun);
+  const notMeasured = wanted.flatMap((each) =>
+    canRun(each) || !each.variant.case ? [] : { variant: each.name, case: each.variant.case }
+  );
   if (options.against !== undefined) await requireKubernetesPrograms();
   await requireSound(experiment, groups.filter(({ variant }) => variant.cluster !== null));
   const planned = planRuns(groups, experiment);
@@ -93,7 +98,10 @@ export async function runPipeline(
   const finished: FinishedRun[] = [];
   const writeMutex = new Mutex();
   async function finish({ run, group, seed }: PlannedRun, recording: RunRecording): Promise<void> {
-    let result = resultOf({ run, variant: group.name, seed }, recording);
+    let result = resultOf(
+      { run, variant: group.name, seed, ...omitUndefined({ case: group.variant.case }) },
+      recording,
+    );
     if (out !== undefined && recording.nemesisSteps?.length && isRed(group, result)) {
       const text = nemesisFileOf({ ...experiment, file: path }, { run, group, seed }, recording.nemesisSteps, out);
       const nemesisFile = `nemesis-run-${run}.yaml`;
@@ -149,6 +157,7 @@ export async function runPipeline(
       loadAverage,
       interrupted,
       assumptions: assumptionsOf(variants),
+      ...notMeasured.length > 0 && { notMeasured },
     };
     const report = reportOf(provenance, groups, finished);
     if (out !== undefined) await finishDirectory(out, report);

@@ -7,6 +7,7 @@ import { run } from "./virtual_experiment.ts";
 interface Scenario {
   readonly cluster: object;
   readonly timers: object;
+  readonly traffic?: readonly object[];
   readonly steps: readonly object[];
 }
 
@@ -28,6 +29,13 @@ const lostScheduler: Scenario = {
   steps: [{ kill: "scheduler", leader: true, for: "25s" }],
 };
 const pausedLeader: Scenario = { cluster: { workers: 1 }, timers: {}, steps: [{ pause: "leader", for: "8s" }] };
+/** The balancer's events are on the timeline only with the probes, which use it. */
+const pausedApiServer: Scenario = {
+  cluster: { workers: 1 },
+  timers: { balancerHealthPeriod: "500ms", balancerHealthTimeout: "500ms" },
+  traffic: [{ controlPlane: 1 }],
+  steps: [{ pause: "apiserver-1", for: "5s" }, { settle: "1s" }],
+};
 
 interface Case {
   readonly scenario: Scenario;
@@ -48,12 +56,20 @@ const cases: Readonly<Record<CitedTimer, Case>> = {
   leaseDuration: { scenario: lostScheduler, value: "16s", from: "last renewal", to: "leader elected", change: [6, 10] },
   retryPeriod: { scenario: lostScheduler, value: "5s", from: "last renewal", to: "leader elected", change: [1, 22] },
   storeElection: { scenario: pausedLeader, value: "4s", from: "fault", to: "leader elected", change: [2, 6] },
+  balancerHealthPeriod: { scenario: pausedApiServer, value: "4s", from: "fault", to: "excluded", change: [0.5, 4] },
+  balancerHealthTimeout: {
+    scenario: pausedApiServer,
+    value: "2s",
+    from: "fault",
+    to: "disconnected",
+    change: [2.5, 3.5],
+  },
 };
 
 async function timelineOf(scenario: Scenario, seed: number, changed = {}): Promise<readonly TimelineEvent[]> {
-  const { cluster, timers, steps } = scenario;
+  const { cluster, timers, traffic = [], steps } = scenario;
   const all = { profile: "upstream", ...timers, ...changed };
-  return (await run({ cluster: { ...cluster, timers: all }, steps, seed })).runs[0]?.timeline ?? [];
+  return (await run({ cluster: { ...cluster, timers: all }, traffic, steps, seed })).runs[0]?.timeline ?? [];
 }
 
 const baselines = new Map<string, Promise<readonly TimelineEvent[]>>();

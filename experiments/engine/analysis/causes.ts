@@ -6,6 +6,7 @@ import type { ContainerStatus, Pod, PodCondition, Probe, Taint } from "../../../
 import { podCondition, tolerates } from "../../../api/pods.ts";
 import { parseTime } from "../../../api/time.ts";
 import type { LeaseObject } from "../../../client/mod.ts";
+import type { BackendChange } from "../../../cluster/host/balancer/mod.ts";
 import { type ClusterTimers, readTimer, type TimerName } from "../../../cluster/model/mod.ts";
 import { forceDetachMs } from "../../../controllers/limits.ts";
 
@@ -19,6 +20,8 @@ export const citedTimers = [
   "leaseDuration",
   "retryPeriod",
   "storeElection",
+  "balancerHealthPeriod",
+  "balancerHealthTimeout",
 ] as const satisfies readonly TimerName[];
 
 export type CitedTimer = typeof citedTimers[number];
@@ -39,7 +42,7 @@ function timer(timers: ClusterTimers, name: CitedTimer): string {
 }
 
 /** Returns a clause for the part of a wait that its timers do not explain. */
-function unexplained(waitedMs: number, longestMs: number): string {
+export function unexplained(waitedMs: number, longestMs: number): string {
   const lateMs = waitedMs - longestMs;
   return lateMs > slackMs ? `; ${Math.round(lateMs / 1_000)}s more are not explained by that` : "";
 }
@@ -263,4 +266,21 @@ export function ofStoreElection(timers: ClusterTimers, evidence: StoreElectionEv
   if (closesConnections && !timers.store.ignoresClosedConnections) return "after a member's connections closed";
   if (waitedMs < timeoutMs / 2) return "sooner after the fault than its election timeout";
   return `${timer(timers, "storeElection")} after the leader's last heartbeat, randomised`;
+}
+
+export function ofBalancerChange(timers: ClusterTimers, apiServer: string, change: BackendChange): string {
+  const timeout = timer(timers, "balancerHealthTimeout");
+  const period = timer(timers, "balancerHealthPeriod");
+  switch (change) {
+    case "admitted":
+      return `${apiServer} passed the balancer's health check`;
+    case "unreachable":
+      return `${apiServer} accepted no connection, so the balancer chose another`;
+    case "unready":
+      return `${apiServer} failed the balancer's health check, which comes every ${period} and waits ${timeout}`;
+    case "silent":
+      return `${apiServer} was silent for twice ${timeout}, so the balancer closed its connections`;
+    case "isolated":
+      return `${apiServer} had no quorum for twice ${timeout}, so the balancer closed its connections`;
+  }
 }

@@ -1,9 +1,10 @@
 /** Times each fault's failover, as the clients of the API or the store saw it. */
 import * as limits from "../clients/limits.ts";
 import { isAckedWrite, type LoadRecord, timeToFirstAck } from "../clients/load.ts";
-import type { ProbeRecord } from "../clients/probes.ts";
+import type { ProbeRecord } from "../clients/probe_series.ts";
 import { type Percentiles, percentiles } from "../common/statistics.ts";
-import type { FaultRecord, History, MemberLogEvent } from "../recording/rows.ts";
+import type { FaultRecord, History, MemberLogEvent, Span } from "../recording/rows.ts";
+import { waitsOf } from "./gaps.ts";
 
 /** One fault's timeline, in milliseconds since the fault. Null means the event did not occur during the experiment. */
 export interface FaultTimeline {
@@ -20,7 +21,7 @@ export interface FaultTimeline {
   readonly firstAckMs: number | null;
   /** When every watcher had seen a write acknowledged after the fault. */
   readonly watchesResumedMs: number | null;
-  /** The longest pause between two acknowledged writes that touches the fault's window. */
+  /** The longest time near the fault in which writes were due, and none was acknowledged. */
   readonly unavailableMs: number | null;
   /** When a pod created after the fault was first bound, or a ReplicaSet first had its pod. */
   readonly firstProbeMs: number | null;
@@ -44,7 +45,8 @@ export interface Failover {
 }
 
 export function failoverOf(history: History, records: readonly FaultRecord[]): Failover {
-  const faults = records.map((fault, i) => timeline(fault, records[i + 1]?.at ?? Infinity, history));
+  const waits = writeWaitsOf(history.operations);
+  const faults = records.map((fault, i) => timeline(fault, records[i + 1]?.at ?? Infinity, history, waits));
   const isProbed = history.probes !== null;
   const gaps = faults.map((each) => isProbed ? each.firstProbeMs : each.firstAckMs);
   return {
@@ -63,7 +65,7 @@ function least(values: readonly number[]): number | null {
   return values.length === 0 ? null : values.reduce((a, b) => Math.min(a, b));
 }
 
-function timeline(fault: FaultRecord, until: number, history: History): FaultTimeline {
+function timeline(fault: FaultRecord, until: number, history: History, waits: readonly Span[]): FaultTimeline {
   const { operations, watches } = history;
   const probes = history.probes ?? [];
   const after = (time: number | null) => time === null ? null : time - fault.at;
@@ -83,37 +85,39 @@ function timeline(fault: FaultRecord, until: number, history: History): FaultTim
   );
   const probed = probes.filter((each) => each.dueAt >= fault.at && each.dueAt < until);
   const leaderAt = fault.newLeader?.at ?? null;
-  const pause = longestPause(operations, fault.at, Math.min(until, fault.at + limits.faultWindowMs));
+  const pause = longestWait(waits, fault.at, Math.min(until, fault.at + limits.faultWindowMs));
   const leaderNoteIndex = fault.notes.findIndex((note) => note.what.startsWith("leads"));
   return {
     target: fault.target,
     newLeader: fault.newLeader?.name ?? null,
-    lastAckMs: after(pause?.from ?? null),
+    lastAckMs: after(pause === null ? null : waits[waits.indexOf(pause) - 1]?.toMs ?? null),
     notes: leaderNoteIndex === -1 ? [] : fault.notes.slice(0, leaderNoteIndex + 1),
     firstTroubleMs: after(least(disruptedOperations.map((each) => each.dueAt))),
     newLeaderMs: after(leaderAt),
     firstAckMs: timeToFirstAck(fault.at, inRun),
     watchesResumedMs: resumed.some((at) => at === null) ? null : after(Math.max(...resumed.map((at) => at ?? 0))),
-    unavailableMs: pause === null ? null : pause.to - pause.from,
+    unavailableMs: pause === null ? null : pause.toMs - pause.fromMs,
     firstProbeMs: after(least(probed.flatMap((each) => each.doneAt ?? []))),
   };
 }
 
-/** Returns the longest interval between two write acknowledgements that overlaps the range `from` to `until`. */
-function longestPause(
-  operations: readonly LoadRecord[],
-  from: number,
-  until: number,
-): { readonly from: number; readonly to: number } | null {
-  const acks = operations.filter(isAckedWrite).map((each) => each.operation.returnedAt).sort((a, b) => a - b);
-  let longest: { from: number; to: number } | null = null;
-  for (let i = 1; i < acks.length; i++) {
-    const before = acks[i - 1] ?? 0;
-    const next = acks[i] ?? 0;
-    if (next < from || before > until) continue;
-    if (longest === null || next - before > longest.to - longest.from) longest = { from: before, to: next };
-  }
-  return longest;
+/** Returns the wait before each acknowledgement. A refused write has its response too, and so is no part of a wait. */
+function writeWaitsOf(operations: readonly LoadRecord[]): Span[] {
+  const writes = operations.filter(({ operation: { action, outcome } }) =>
+    action.kind !== "get" && outcome.kind !== "refused"
+  );
+  const attempts = writes.map((each) => ({
+    dueMs: each.dueAt,
+    succeededAtMs: isAckedWrite(each) ? each.operation.returnedAt : null,
+  }));
+  return waitsOf(attempts, Infinity).slice(0, -1);
+}
+
+/** Returns the longest wait that overlaps the range `from` to `until`, or else the first after it. */
+function longestWait(waits: readonly Span[], from: number, until: number): Span | null {
+  const later = waits.filter(({ toMs }) => toMs >= from);
+  return later.filter(({ fromMs }, i) => i === 0 || fromMs <= until)
+    .reduce<Span | null>((a, b) => a === null || b.toMs - b.fromMs > a.toMs - a.fromMs ? b : a, null);
 }
 
 function latencies(

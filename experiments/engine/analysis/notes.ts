@@ -46,7 +46,8 @@ const waits: readonly (readonly [what: string, timer: TimerName, isShownBy: (eve
 
 export function notesOf(runs: readonly RunResult[]): string[] {
   const isModelled = runs.some(({ traffic }) => traffic.some(({ isModelled }) => isModelled));
-  const byVariant = [...Map.groupBy(runs, ({ variant }) => variant).values()];
+  // The cases of a scenario have the same timers, so one note serves them all.
+  const byVariant = [...Map.groupBy(runs, (run) => run.case === undefined ? run.variant : "").values()];
   const upstream = byVariant.flatMap((own) => upstreamNote(own).map((note) => ({ note, variant: own[0]?.variant })));
   const isShared = runs.length > 1 && runs.some(({ setup }) => setup.isShared);
   return [

@@ -1,6 +1,6 @@
 /** Groups the failed requests of one traffic into outages, by the rule that docs/experiment-checks.md states. */
 import { percentile } from "../common/statistics.ts";
-import type { RequestRow, StepRow } from "../recording/rows.ts";
+import type { RequestRow, Span, StepRow } from "../recording/rows.ts";
 
 export interface Outage {
   /** When its first and its last failed request were due. A client pod's outage lasts until its last operation ended. */
@@ -41,8 +41,8 @@ export function actingSteps<T extends Pick<StepRow, "kind">>(steps: readonly T[]
 }
 
 /** Returns the time that a failed or hung request stands for. Only a client pod sends nothing else while it waits. */
-function spanOf({ dueMs, latencyMs, blockedMs }: RequestRow): { fromMs: number; toMs: number } {
-  if (blockedMs === undefined) return { fromMs: dueMs, toMs: dueMs };
+function spanOf({ dueMs, latencyMs, blockedMs, lastsMs = 0 }: RequestRow): Span {
+  if (blockedMs === undefined) return { fromMs: dueMs, toMs: dueMs + lastsMs };
   return { fromMs: dueMs + latencyMs - blockedMs, toMs: dueMs + latencyMs };
 }
 

@@ -7,8 +7,8 @@ import {
   percentiles,
   supportedOnly,
 } from "../common/statistics.ts";
-import { checksRegisters } from "../file/traffic.ts";
-import type { Expectations, Traffic } from "../file/types.ts";
+import { checksRegisters, withProbes } from "../file/traffic.ts";
+import type { Expectations, FailureCase, Traffic } from "../file/types.ts";
 import type { Assumption } from "../input/types.ts";
 import type { Group } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
@@ -29,6 +29,8 @@ export interface Provenance {
   readonly interrupted: boolean;
   /** Every stand-in, omission and ignored field of the input. */
   readonly assumptions: readonly Assumption[];
+  /** The cases of the scenario `control-plane` that cannot be run on Kubernetes. */
+  readonly notMeasured?: readonly { readonly variant: string; readonly case: FailureCase }[];
 }
 
 export interface TrafficSummary {
@@ -137,7 +139,6 @@ export function reportOf(
   const expectations = groups.flatMap((
     group,
   ) => [...verdictsOf(group, { runs, windowMs }), ...linearizabilityOf(group, runs)]);
-  const [baseline, ...others] = groups;
   const isComplete = !provenance.interrupted && runs.length > 0 && runs.every(({ problems }) => problems.length === 0);
   const caveats = groups.flatMap((group) =>
     caveatTexts(group, runs).map((text) => group.name === "" ? text : `${group.name}: ${text}`)
@@ -152,9 +153,11 @@ export function reportOf(
     variants: groups.flatMap((group) =>
       summaryOf(group, finished.filter(({ result }) => result.variant === group.name), { runs, windowMs }) ?? []
     ),
-    comparisons: others.flatMap((group) =>
-      baseline === undefined ? [] : comparisonsOf(baseline, group, { runs, windowMs })
-    ),
+    comparisons: groups.flatMap((group) => {
+      // The cases of a scenario are compared only with themselves on another system.
+      const baseline = groups.find(({ variant }) => variant.case === group.variant.case);
+      return baseline === undefined || baseline === group ? [] : comparisonsOf(baseline, group, { runs, windowMs });
+    }),
     expectations,
     runs,
   };
@@ -172,7 +175,8 @@ export function isRed(group: Group, run: RunResult): boolean {
 function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly RunResult[]): ExperimentVerdict {
   const worstFirst = ["red", "inconclusive", "green"] as const;
   // A check of the user's is an expectation too, and one that failed is among its run's problems.
-  const ofChecks = runs.filter(({ checks }) => checks.length > 0).map((run) =>
+  // So are the checks of a control plane: its history, its recovery and its bystanders.
+  const ofChecks = runs.filter(({ checks, availability }) => checks.length > 0 || availability).map((run) =>
     hasInconclusiveChecks(run) ? "inconclusive" : "green"
   );
   const verdicts = [...expectations.map(({ verdict }) => verdict), ...ofChecks];
@@ -205,7 +209,7 @@ function resultsOf(group: Group, traffic: string, { runs, windowMs }: Runs): Map
 
 function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): VariantSummary | undefined {
   const runs = finished.map(({ result }) => result);
-  const traffic = group.variant.traffic.flatMap(({ name }, i): TrafficSummary[] => {
+  const traffic = withProbes(group.variant.traffic).flatMap(({ name }, i): TrafficSummary[] => {
     const results = [...resultsOf(group, name, all).values()];
     const spread = (values: number[]) => ({ mean: Math.round(mean(values)), max: Math.max(...values) });
     const counts = results.map(({ outages }) => outages.length);
@@ -232,9 +236,9 @@ function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): V
 }
 
 function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
-  return group.variant.traffic.flatMap(({ name }, i) => {
+  return withProbes(group.variant.traffic).flatMap(({ name }, i) => {
     // A varied item of `traffic` may have another name, so its place decides.
-    const first = resultsOf(baseline, baseline.variant.traffic[i]?.name ?? "", all);
+    const first = resultsOf(baseline, withProbes(baseline.variant.traffic)[i]?.name ?? "", all);
     const compared = [figures.outage, figures.outageSum, figures.gap, figures.failed];
     const [outageMs, outageSumMs, gapMs, failedShare] = compared.map((figure) =>
       pairedDifference([...resultsOf(group, name, all)].flatMap(([seed, result]) => {
@@ -282,7 +286,8 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
       traffic.filter((each) => each.name === name && each.client)
     );
   // A client that prints no operations has no figures. A limit that is left without any traffic still fails.
-  const printing = group.variant.traffic.filter(({ name }) => {
+  const judged = withProbes(group.variant.traffic);
+  const printing = judged.filter(({ name }) => {
     const clients = clientsOf(name);
     return clients.length === 0 || clients.some(({ client }) => client?.hasOperations);
   });
@@ -294,7 +299,7 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
       figure !== "lost" || (writing.length > 0 ? writing.includes(each) : each.kind === "pod");
     return applies(traffic) && (printing.includes(traffic) || !printing.some(applies));
   };
-  return group.variant.traffic.flatMap((traffic) => {
+  return judged.flatMap((traffic) => {
     const { name } = traffic;
     const results = [...resultsOf(group, name, all).values()];
     const losses = clientsOf(name).map(({ lost }) => lost ?? Infinity);

@@ -34,7 +34,7 @@ Deno.test("a failover report measures an outage from the first failed request to
   assert.deepEqual(variant?.traffic[0]?.outageMs, { mean: 2_500, max: 3_000 });
   assert.deepEqual([run?.traffic[0]?.failed, run?.traffic[0]?.gapMs, run?.traffic[0]?.latencyMs.p99], [
     21,
-    2_200,
+    2_105,
     null,
   ]);
   assert.match(notes.join(), /46s more before a lost node is NotReady/);

@@ -2,8 +2,11 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
+import type { FailureCase } from "../file/types.ts";
 import type {
+  Bystanders,
   ClientRecording,
+  ProcessLane,
   RequestRow,
   RunRecording,
   Setup,
@@ -11,8 +14,17 @@ import type {
   TimelineEvent,
   TrafficRecording,
 } from "../recording/rows.ts";
+import {
+  type Availability,
+  availabilityCaveats,
+  availabilityOf,
+  bystanderProblems,
+  lostQuorum,
+} from "./availability.ts";
 import { type Caveat, caveatsOf } from "./caveats.ts";
+import { dotsOf, type OperationDots } from "./dots.ts";
 import { type Failover, failoverOf } from "./failover.ts";
+import { waitsOf } from "./gaps.ts";
 import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
 import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
 import { type Outage, type OutageEdge, outagesOf } from "./outages.ts";
@@ -34,7 +46,7 @@ export interface TrafficResult {
   readonly isModelled: boolean;
   /** False if requests were still failing when the run ended, so that the outage is only a lower bound. */
   readonly hasRecovered: boolean;
-  /** The longest time between two successful responses; for the API and the store, between two writes. */
+  /** The longest time in which requests were due and none succeeded. For the API and the store, only writes count. */
   readonly gapMs: number;
   /** The latency of all requests. That of a failed one is the time until it failed. */
   readonly latencyMs: Percentiles;
@@ -48,6 +60,10 @@ export interface TrafficResult {
   readonly failover?: Failover;
   /** For traffic with `window`, what the checks found. */
   readonly windows?: WindowChecks;
+  /** For the operations of a probe, the name of the item that ran it. */
+  readonly probeOf?: string;
+  /** For traffic to the API or the store, and for its probes, the operations that the plot shows. */
+  readonly dots?: OperationDots;
   /** The requests that succeeded and failed in each `bucketMs` of the run. */
   readonly buckets: {
     readonly bucketMs: number;
@@ -68,6 +84,15 @@ export interface RunResult extends Partial<RegistersResult> {
   readonly run: number;
   readonly variant: string;
   readonly seed: number;
+  /** The row of the scenario `control-plane` for which the run stands. */
+  readonly case?: FailureCase;
+  /** These two are those of the item `controlPlane`. */
+  readonly availability?: Availability;
+  readonly bystanders?: Bystanders;
+  /** Whether its faults were aimed at a majority of the store's members, or at all apiservers. */
+  readonly lostQuorum?: true;
+  /** For traffic to the API or the store, the roles of the control plane's processes. */
+  readonly processes?: readonly ProcessLane[];
   readonly setup: Setup;
   readonly durationMs: number;
   readonly traffic: readonly TrafficResult[];
@@ -92,7 +117,10 @@ export interface RunResult extends Partial<RegistersResult> {
 
 const bucketsMax = 150;
 
-export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, recording: RunRecording): RunResult {
+export function resultOf(
+  identity: Pick<RunResult, "run" | "variant" | "seed" | "case">,
+  recording: RunRecording,
+): RunResult {
   const { setup, durationMs } = recording;
   const traffic = recording.traffic.map((each) => trafficResult(each, recording));
   const namesServers = recording.traffic.some(({ client, requests }) =>
@@ -111,12 +139,14 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     ...recording.problems,
     ...recording.traffic.flatMap(problemsOfSender),
     ...traffic.flatMap(problemsOfChecks),
+    ...bystanderProblems(recording),
   ].map(plainText);
   const checks = [
     ...recording.checks ?? [],
     ...traffic.filter(({ client }) => client?.hasOperations === false && client.failure === null)
       .map(({ name }) => `${name} printed no operations, and exited with 0`),
   ];
+  const availability = availabilityOf(recording);
   const judged = checkRegisters(recording.traffic);
   const whyUndecided = judged?.registers.whyUndecided;
   const hasReaction = timeline.some(({ event }) =>
@@ -130,6 +160,8 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
   }
   return {
     ...identity,
+    ...lostQuorum(recording) && { lostQuorum: true },
+    ...omitUndefined({ availability, bystanders: recording.bystanders, processes: recording.controlPlane?.processes }),
     setup,
     durationMs: Math.round(durationMs),
     traffic,
@@ -138,6 +170,7 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
     ...judged,
     caveats: [
       ...caveatsOf(recording),
+      ...availabilityCaveats(availability, recording),
       ...whyUndecided ? [{ text: `Linearizability is undecided, because ${whyUndecided}.`, inconclusive: [] }] : [],
     ],
     notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...latencyNote(traffic)],
@@ -149,9 +182,11 @@ export function resultOf(identity: Pick<RunResult, "run" | "variant" | "seed">, 
 }
 
 function trafficResult(
-  { name, rate, requests, isFailing, isModelled = false, history, windows, client, lostWrites = [] }: TrafficRecording,
+  recording: TrafficRecording,
   { durationMs, steps, faults = [] }: RunRecording,
 ): TrafficResult {
+  const { name, kind, rate, requests, isFailing, isModelled = false, history, windows, client, probeOf } = recording;
+  const { lostWrites = [] } = recording;
   const found = outagesOf(requests, steps);
   const outages = found.map(({ outage }) => outage);
   const failures = requests.filter(hasFailed);
@@ -173,7 +208,7 @@ function trafficResult(
     outageSumMs: outages.reduce((sum, { durationMs }) => sum + durationMs, 0),
     isModelled,
     hasRecovered: !isFailing || outages.length === 0,
-    gapMs: Math.round(longestGap(requests, durationMs)),
+    gapMs: Math.round(longestGap(recording, durationMs)),
     latencyMs: supportedOnly(percentiles(requests.map(({ latencyMs }) => latencyMs))),
     errors: Object.fromEntries(
       [...Map.groupBy(failures, ({ error }) => error)].map(([error, rows]) => [error, rows.length]),
@@ -181,7 +216,8 @@ function trafficResult(
     lost: client?.lost ?? null,
     ...client && { client: clientResult(client, lostWrites) },
     ...history && { history: checkHistory(history), failover: failoverOf(history, faults) },
-    ...windows && { windows },
+    ...omitUndefined({ windows, probeOf }),
+    ...(kind === "api" || kind === "store") && { dots: dotsOf(requests) },
     buckets: {
       bucketMs,
       ok: counts(requests.filter((row) => !hasFailed(row))),
@@ -259,12 +295,21 @@ function hasFailed({ error }: RequestRow): boolean {
   return error !== "";
 }
 
-function longestGap(requests: readonly RequestRow[], durationMs: number): number {
-  const ends = Float64Array.from(
-    requests.filter((row) => !hasFailed(row) && !row.isRead),
-    (row) => row.dueMs + row.latencyMs,
-  ).sort();
-  return [...ends, durationMs].reduce((longest, atMs, i) => Math.max(longest, atMs - (ends[i - 1] ?? 0)), 0);
+function longestGap({ kind, requests, client }: TrafficRecording, durationMs: number): number {
+  const counted = requests.filter(({ isRead }) => !isRead);
+  const attempts = counted.map((row) => ({
+    dueMs: row.dueMs,
+    succeededAtMs: hasFailed(row) ? null : row.dueMs + row.latencyMs,
+  }));
+  // The gap around an application's failure runs from success to success, since it may have begun right after one.
+  const failedAtMs = new Set(
+    kind === "api" || kind === "store" ? [] : counted.filter(hasFailed).map(({ dueMs }) => dueMs),
+  );
+  return waitsOf(attempts, durationMs).reduce((longest, { fromMs, toMs }, i, all) => {
+    // A client pod sets its own pace, so its silence may be a wait too.
+    const sinceMs = client !== undefined || failedAtMs.has(fromMs) ? all[i - 1]?.toMs ?? 0 : fromMs;
+    return Math.max(longest, toMs - sinceMs);
+  }, 0);
 }
 
 function failureEvents({ name, requests, isFailing }: TrafficRecording, steps: readonly StepRow[]): TimelineEvent[] {

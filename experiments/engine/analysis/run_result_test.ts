@@ -25,10 +25,16 @@ Deno.test("lost writes span from the first acknowledgement to the last, in whate
   equal(withTraffic({ client }).timeline, []);
 });
 
-Deno.test("only a successful write ends a gap, and the start and the end of the run bound one", () => {
-  const gapOf = (...requests: TrafficRecording["requests"]) => withTraffic({ requests }).traffic[0]?.gapMs;
-  equal([gapOf(), gapOf(row(1_000, 5)), gapOf(row(8_000, 5))], [10_000, 8_995, 8_005]);
-  equal(gapOf(row(1_000), row(3_000, 0, "timeout"), { ...row(5_000), isRead: true }, row(9_000)), 8_000);
+Deno.test("only a successful write ends a gap, which begins when a write is due and may last to the end of the run", () => {
+  const gapOf = (...requests: TrafficRecording["requests"]) => withTraffic({ kind: "api", requests }).traffic[0]?.gapMs;
+  equal([gapOf(row(1_000, 5), row(8_000, 7)), gapOf(row(1_000, 5), row(8_000, 5, "timeout"))], [7, 2_000]);
+  equal(gapOf(row(1_000), row(3_000, 0, "timeout"), { ...row(5_000), isRead: true }, row(9_000)), 6_000);
+});
+
+Deno.test("the gap around an application's failure runs from success to success, and a client's silence is one", () => {
+  const requests = [row(1_000), row(3_000, 0, "timeout"), row(4_000), row(9_500)];
+  equal(withTraffic({ kind: "service", requests }).traffic[0]?.gapMs, 3_000);
+  equal(withTraffic({ kind: "pod", client, requests }).traffic[0]?.gapMs, 5_500);
 });
 
 Deno.test("of two outages, only the last is marked as cut short by the end of the run", () => {

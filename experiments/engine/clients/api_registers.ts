@@ -63,12 +63,14 @@ async function perform(
 
 /** Classifies an error. For a write, 404 and 409 mean that the condition failed; otherwise the outcome is unknown. */
 function resultOfError(cause: unknown, action: LiveRegisterAction): OperationResult {
-  if (cause instanceof ApiError) {
-    if (action.kind !== "get" && (cause.code === 404 || cause.code === 409)) {
-      return { kind: "refused", missing: cause.code === 404 };
-    }
-    return { kind: "unknown", error: `${cause.code} ${cause.reason}` };
+  if (cause instanceof ApiError && action.kind !== "get" && (cause.code === 404 || cause.code === 409)) {
+    return { kind: "refused", missing: cause.code === 404 };
   }
-  if (cause instanceof TransportError) return { kind: "unknown", error: `connection failed (${cause.outcome})` };
-  return { kind: "unknown", error: errorMessage(cause) };
+  return { kind: "unknown", error: errorTextOf(cause) };
+}
+
+/** Returns a text that is the same for all requests that failed in the same way. */
+export function errorTextOf(cause: unknown): string {
+  if (cause instanceof ApiError) return `${cause.code} ${cause.reason}`;
+  return cause instanceof TransportError ? `connection failed (${cause.outcome})` : errorMessage(cause);
 }

@@ -1,19 +1,52 @@
 /** The clients and watchers of traffic to the API. They use ConfigMaps in a new namespace, on all apiservers. */
 import type { KubeObject } from "../../../api/meta.ts";
 import { configMaps, namespaces, nodes } from "../../../api/resources.ts";
-import { createRestClient, createTransport, isNotFound, type RestClient } from "../../../client/mod.ts";
+import { must } from "../../../base/assert.ts";
+import { type ClosableTransport, createTransport, isNotFound, type RestClient } from "../../../client/mod.ts";
 import { apiServerUrls, balancerUrl, type ClusterSpec, isRootless } from "../../../cluster/model/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
 import { apiRegisters } from "./api_registers.ts";
+import { balancedConnections, type Connections, restClientOver, singleConnection } from "./connections.ts";
 import * as limits from "./limits.ts";
-import { startProbes } from "./probes.ts";
 import type { RegisterUsers } from "./users.ts";
 import { watchConfigMaps } from "./watchers.ts";
 
+interface ApiClients {
+  readonly clients: readonly RestClient[];
+  readonly pinned: readonly RestClient[];
+  readonly connections: Connections;
+  close(): void;
+}
+
+/** Returns users that know all apiservers, and move between them by themselves. */
 export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform): RegisterUsers {
+  return usersOver(connect(urls, tls, platform), platform, { leavesObjects: false });
+}
+
+/**
+ * Returns users that know only the balancer, as those of a kubeconfig do.
+ * @param options.leavesObjects saves the wait for the namespace's deletion, in a cluster that is about to be removed
+ */
+export async function balancedUsers(
+  connect: () => ClosableTransport,
+  { apiServers, leavesObjects }: { readonly apiServers: number; readonly leavesObjects: boolean },
+  platform: Platform,
+): Promise<RegisterUsers> {
+  const connections = await balancedConnections(connect, apiServers);
+  // The load has connections of its own, because a heavy one would use up the streams that the probes need.
+  const ofLoad = await balancedConnections(connect, apiServers);
+  const close = () => [connections, ofLoad].forEach((each) => each[Symbol.dispose]());
+  return usersOver({ clients: ofLoad.kept, pinned: connections.kept, connections, close }, platform, { leavesObjects });
+}
+
+function usersOver(
+  { clients, pinned, connections, close }: ApiClients,
+  platform: Platform,
+  { leavesObjects }: { readonly leavesObjects: boolean },
+): RegisterUsers {
   const namespace = `chaos-${platform.random.uuid().slice(0, 8)}`;
-  const { clients, pinned, admin, close } = connect(urls, tls, platform);
+  const admin = must(connections.kept[0], "there is a connection");
   return {
     clients: clients.map((client) => apiRegisters(client, namespace)),
     async watchers() {
@@ -23,8 +56,8 @@ export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, pla
     },
     // No replay: the watch cache keeps only a window of history, and the watchers already cover the apiservers.
     replay: () => Promise.resolve(null),
-    startProbes: (kind) => startProbes({ kind, namespace, nodeName: namespace }, { ...platform, client: admin }),
-    close: () => cleanUp(namespace, admin, platform).finally(close),
+    probing: { namespace, connections },
+    close: async () => leavesObjects ? close() : await cleanUp(namespace, admin, platform).finally(close),
   };
 }
 
@@ -35,9 +68,9 @@ export function reachableApiUrls(spec: ClusterSpec): string[] {
 
 /**
  * Creates clients that each start on a different apiserver and fail over: `clients` for the load and `pinned` for
- * watchers. `admin` is for everything else.
+ * watchers. `connections` is for everything else.
  */
-function connect(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform) {
+function connect(urls: readonly string[], tls: Partial<TlsIdentity>, platform: Platform): ApiClients {
   const options = { tls, requestTimeoutMs: limits.requestTimeoutMs };
   const rotated = (i: number) => [...urls.slice(i), ...urls.slice(0, i)];
   // Makes each transport start with its first endpoint instead of a random one.
@@ -45,15 +78,13 @@ function connect(urls: readonly string[], tls: Partial<TlsIdentity>, platform: P
   const transports = [...urls, ...urls, ""].map((_, i) => {
     return createTransport({ ...options, endpoints: rotated(i % urls.length) }, first);
   });
-  const clients: RestClient[] = transports.map((transport) =>
-    createRestClient(transport, { encoding: "json", userAgent: "sauropod-chaos" })
-  );
+  const clients: RestClient[] = transports.map(restClientOver);
   const admin = clients.pop();
   if (admin === undefined) throw new Error("unreachable: there is always one transport");
   return {
     clients: clients.slice(0, urls.length),
     pinned: clients.slice(urls.length),
-    admin,
+    connections: singleConnection(admin),
     close: () => transports.forEach((transport) => transport.close()),
   };
 }

@@ -28,6 +28,20 @@ export const drainMs = 5_000;
 export const watchRetryMs = 20;
 /** The interval between the probe pods or ReplicaSets that test the scheduler or controller manager. */
 export const probePeriodMs = 50;
+/** How long the operations of a probe that are under way when it stops may still take. */
+export const probeDrainMs = 1_000;
+/** The probe `write` takes turns on this many keys, so that the writes that an outage holds back hardly conflict. */
+export const probeKeyCount = 64;
+/** A probe deletes its pods or ReplicaSets only once it has this many, which saves a short run half of their writes. */
+export const keptProbeObjects = 100;
+/** A run takes a control plane to have recovered when no operation of a probe fails or takes longer than this. */
+export const probeTroubleMs = 1_000;
+/** client-go sends a PING after 30 s of silence, and closes the connection 15 s later. */
+export const silentConnectionMs = 45_000;
+/** The connections that are opened for each apiserver, at most, until one has reached it. */
+export const triesPerApiServer = 10;
+/** The time after a fault at which a slow load sends extra writes. A killed process has closed its connections by then. */
+export const afterFaultMs = 10;
 export const cleanUpMs = 20_000;
 /** A write later than this, or than three times the undisturbed p99, counts as late. */
 export const slowOperationMs = 50;

@@ -28,6 +28,8 @@ export interface LoadConfig {
   /** Chooses the key of the next operation. @param draw returns a random integer below `bound` */
   readonly nextKey: (draw: (bound: number) => number) => string;
   readonly onRecord: (record: LoadRecord) => void;
+  /** Is also called with the operations that the load has chosen itself. */
+  readonly onOwnRecord?: (record: LoadRecord) => void;
   /** Called for each operation that is dropped because too many are in flight. */
   readonly onShed?: (dueAt: number) => void;
   /** Returns a possibly deposed leader that gets extra reads. See {@linkcode limits.staleLeaderReads}. */
@@ -38,6 +40,10 @@ export interface Load {
   /** The number of operations dropped because too many were in flight. */
   readonly shed: number;
   readonly sent: number;
+  /** Performs a further operation, which is recorded with the others. It is never dropped, and not the load's own. */
+  perform(client: Registers, dueAt: number, key: string, action: LiveRegisterAction): Promise<LoadRecord>;
+  /** Sends a write through each client now. */
+  writeNow(): void;
   /** Returns the number of operations in flight on the matching keys. */
   underWay(matches: (key: string) => boolean): number;
   /** Drops the state of matching keys, which must not be used again. */
@@ -46,8 +52,9 @@ export interface Load {
 }
 
 /**
- * Starts the load. In an open loop, operation i is due at i / rate. Half are reads. The rest are mostly
- * compare-and-swaps on the last seen value, with some overwrites and deletes, and creates of missing keys.
+ * Starts the load. In an open loop, operation i is due at i / rate. Reads and writes alternate, so that no streak of
+ * reads hides an outage. The writes are mostly compare-and-swaps on the last seen value, with some overwrites and
+ * deletes, and creates of missing keys.
  */
 export function startLoad(
   config: LoadConfig,
@@ -58,9 +65,10 @@ export function startLoad(
   const random = prng(config.seed);
   const known = new Map<string, KnownValue>();
   const idle: number[] = [];
-  const inFlight = new Map<Promise<void>, string>();
+  const inFlight = new Map<Promise<unknown>, string>();
   let lanes = 0;
   let sent = 0;
+  let extraWrites = 0;
   let dropped = 0;
   let stopped = false;
 
@@ -77,11 +85,11 @@ export function startLoad(
     dueAt: number,
     key: string,
     action: LiveRegisterAction,
-  ) {
+  ): Promise<LoadRecord> {
     const calledAt = clock.monotonic();
     const answer = await client.perform(key, action, known.get(key) ?? null);
     recordKnownValue(key, answer);
-    config.onRecord({
+    const record = {
       operation: {
         client: lane,
         key,
@@ -94,15 +102,19 @@ export function startLoad(
       resourceVersion: answer.kind === "done" ? answer.version : null,
       error: answer.kind === "unknown" || answer.kind === "untried" ? answer.error : null,
       untried: answer.kind === "untried",
-    });
-    return answer.kind !== "unknown";
+    };
+    config.onRecord(record);
+    return record;
   }
 
   function next(): { client: Registers; key: string; action: LiveRegisterAction } {
     sent++;
     const key = config.nextKey((bound) => random.int(bound));
-    const client = must(clients[sent % clients.length], "at least one client");
-    return { client, key, action: choose(random, `w${sent}`, known.get(key), config.writesOnly === true) };
+    // With an even number of clients, the same ones would otherwise get all writes.
+    const turn = clients.length % 2 === 0 ? sent + Math.floor(sent / clients.length) : sent;
+    const client = must(clients[turn % clients.length], "at least one client");
+    const isRead = config.writesOnly !== true && sent % 2 === 0;
+    return { client, key, action: isRead ? { kind: "get" } : chooseWrite(random, `w${sent}`, known.get(key)) };
   }
 
   function send(dueAt: number): void {
@@ -113,24 +125,37 @@ export function startLoad(
   async function loop(): Promise<void> {
     for (let lane = lanes++; !stopped;) {
       const { client, key, action } = next();
-      if (await performOperation(client, lane, clock.monotonic(), key, action)) continue;
+      const record = await performOperation(client, lane, clock.monotonic(), key, action);
+      config.onOwnRecord?.(record);
+      if (!mayBePending(record)) continue;
       lane = lanes++;
       await timers.sleep(limits.retryPauseMs);
     }
   }
 
-  function start(client: Registers, dueAt: number, key: string, action: LiveRegisterAction): void {
-    if (inFlight.size >= limits.maxInFlight) {
-      dropped++;
-      return config.onShed?.(dueAt);
-    }
+  function perform(
+    client: Registers,
+    dueAt: number,
+    key: string,
+    action: LiveRegisterAction,
+    onEnd?: (record: LoadRecord) => void,
+  ): Promise<LoadRecord> {
     const lane = idle.pop() ?? lanes++;
-    const work = performOperation(client, lane, dueAt, key, action).then((ended) => {
+    const work = performOperation(client, lane, dueAt, key, action).then((record) => {
       inFlight.delete(work);
       // Do not reuse a lane whose operation may still be pending: one client's operations must not overlap.
-      if (ended) idle.push(lane);
+      if (!mayBePending(record)) idle.push(lane);
+      onEnd?.(record);
+      return record;
     });
     inFlight.set(work, key);
+    return work;
+  }
+
+  function start(client: Registers, dueAt: number, key: string, action: LiveRegisterAction): void {
+    if (inFlight.size < limits.maxInFlight) return void perform(client, dueAt, key, action, config.onOwnRecord);
+    dropped++;
+    config.onShed?.(dueAt);
   }
 
   function ask(doubted: Registers): void {
@@ -154,6 +179,13 @@ export function startLoad(
     },
     get sent() {
       return sent;
+    },
+    perform,
+    writeNow() {
+      for (const client of stopped ? [] : clients) {
+        const key = config.nextKey((bound) => random.int(bound));
+        start(client, clock.monotonic(), key, { kind: known.has(key) ? "put" : "create", value: `x${++extraWrites}` });
+      }
     },
     underWay(matches) {
       let count = 0;
@@ -202,11 +234,14 @@ function outcomeOf(answer: OperationResult, action: LiveRegisterAction): Registe
   }
 }
 
-function choose(random: Prng, value: string, known: KnownValue | undefined, writesOnly: boolean): LiveRegisterAction {
-  const roll = writesOnly ? 0.5 + random.next() / 2 : random.next();
-  if (roll < 0.5) return { kind: "get" };
+function mayBePending({ operation, untried }: LoadRecord): boolean {
+  return operation.outcome.kind === "unknown" && !untried;
+}
+
+function chooseWrite(random: Prng, value: string, known: KnownValue | undefined): LiveRegisterAction {
+  const roll = random.next();
   if (known === undefined) return { kind: "create", value };
-  if (roll < 0.85) return { kind: "swap", expected: known.value, value };
-  if (roll < 0.98) return { kind: "put", value };
+  if (roll < 0.7) return { kind: "swap", expected: known.value, value };
+  if (roll < 0.96) return { kind: "put", value };
   return { kind: "delete", expected: known.value };
 }

@@ -1,4 +1,4 @@
-import type { ProbeKind, Probes } from "./probes.ts";
+import type { Connections } from "./connections.ts";
 import type { Registers } from "./registers.ts";
 import type { WatchedEvent, WatcherConfig } from "./watchers.ts";
 
@@ -9,8 +9,8 @@ export interface RegisterUsers {
   readonly members?: readonly Registers[];
   /** Returns watcher configurations for different servers, all starting from the same version. */
   watchers(): Promise<readonly WatcherConfig[]>;
-  /** Starts work for the scheduler or the controller manager. Only users of the API can, after `watchers`. */
-  startProbes?(kind: ProbeKind): Promise<Probes>;
+  /** Only users of the API have a place for probes. The namespace exists after `watchers`. */
+  readonly probing?: { readonly namespace: string; readonly connections: Connections };
   /**
    * Replays the history after `from` with a new watch, or returns null if too little is retained. An acknowledged write
    * that is missing from the replay is lost, even if a watcher saw it earlier.

@@ -26,6 +26,8 @@ export interface Watcher {
   readonly record: WatchRecord;
   /** The resourceVersion up to which the watcher has seen every event. */
   readonly seen: string;
+  /** Is called with each event as it arrives. */
+  onEvent?: (event: Omit<WatchedEvent, "at">) => void;
   stop(): Promise<void>;
 }
 
@@ -63,6 +65,7 @@ export function startWatcher(
           // Record events as they arrive. Order and duplicates are checked afterwards.
           if (events.length < limits.watchEventsMax) events.push({ ...event, at: deps.clock.monotonic() });
           seen = latest(seen, event.resourceVersion);
+          watcher.onEvent?.(event);
         },
         (version) => void (seen = latest(seen, version)),
         stop.signal,
@@ -76,9 +79,7 @@ export function startWatcher(
       await deps.timers.sleep(limits.watchRetryMs, stop.signal).catch(() => {});
     }
   }
-  const running = run();
-
-  return {
+  const watcher: Watcher = {
     record,
     get seen() {
       return seen;
@@ -88,6 +89,8 @@ export function startWatcher(
       await running;
     },
   };
+  const running = run();
+  return watcher;
 }
 
 /** Waits until every watcher has seen version `acknowledged`, and whatever later version another has seen. */

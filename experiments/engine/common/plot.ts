@@ -2,7 +2,7 @@
 import { escapeHtml } from "./page.ts";
 import type { AlignedPlot, Plot, Series } from "./plot_types.ts";
 
-export type { Axis, Mark, Plot, Series } from "./plot_types.ts";
+export type { Axis, Lane, Mark, Plot, Series } from "./plot_types.ts";
 
 /** A logarithmic axis has no zero, so smaller values are drawn at this one. */
 const logFloor = 0.001;
@@ -19,6 +19,14 @@ export function htmlPlot(plot: Plot): string {
 /** Gives all series the same x values, as uPlot requires. */
 export function alignPlot(plot: Plot): AlignedPlot {
   const xValues = [...new Set(plot.series.flatMap(({ points }) => points.map(([x]) => x)))].sort((a, b) => a - b);
+  if (plot.shape === "dots") {
+    const series = plot.series.map(({ points, ...rest }) => {
+      // uPlot draws only one dot of a series at each x, so the highest is kept.
+      const highest = new Map(points.toSorted((a, b) => a[0] - b[0] || a[1] - b[1]));
+      return { ...rest, xValues: [...highest.keys()], values: [...highest.values()] };
+    });
+    return { ...plot, xValues: [...xValues.slice(0, 1), ...xValues.slice(1).slice(-1)], series };
+  }
   const series = plot.series.map(({ points, ...rest }) => ({ ...rest, values: valuesAt(xValues, points, plot) }));
   return { ...plot, xValues, series };
 }

@@ -14,6 +14,19 @@ export interface Series {
   readonly points: readonly (readonly [x: number, y: number])[];
   /** Fills the area below the series in green, red or amber. A later series covers an earlier one. */
   readonly area?: "good" | "bad" | "amber";
+  /** The colour of its dots, whose points may come in any order. */
+  readonly colour?: "blue" | "good" | "violet" | "amber" | "ink" | "bad";
+}
+
+/** A labelled row above a plot, with which it shares the x axis. A later span covers an earlier one. */
+export interface Lane {
+  readonly name: string;
+  readonly spans: readonly {
+    readonly from: number;
+    readonly to: number;
+    readonly label: string;
+    readonly tone: "quiet" | "strong" | "partial" | "bad" | "fault";
+  }[];
 }
 
 /** A labelled vertical line. */
@@ -30,12 +43,17 @@ export interface Plot {
   readonly y: Axis;
   readonly series: readonly Series[];
   /** With `steps`, the default, a value holds until the next point. With `lines`, straight lines join the points. */
-  readonly shape?: "steps" | "lines";
+  readonly shape?: "steps" | "lines" | "dots";
+  readonly lanes?: readonly Lane[];
   readonly marks?: readonly Mark[];
 }
 
-/** A plot as its page stores it: each series has a value, or null, for each of the same x values. */
+/**
+ * A plot as its page stores it: each series has a value, or null, for each of the same x values. A series of dots would
+ * be nearly all nulls, so it has x values of its own, and the plot keeps only the first and the last.
+ */
 export interface AlignedPlot extends Omit<Plot, "series"> {
   readonly xValues: number[];
-  readonly series: readonly (Omit<Series, "points"> & { readonly values: (number | null)[] })[];
+  readonly series:
+    readonly (Omit<Series, "points"> & { readonly xValues?: number[]; readonly values: (number | null)[] })[];
 }

@@ -1,11 +1,13 @@
 /** Records when each fault of a run took effect, and watches the election that follows it. */
 import { parseTime } from "../../../api/time.ts";
 import type { ComponentState, Fault, FaultRequest } from "../../../cluster/host/faults/mod.ts";
-import { faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { faultKinds, wordsKeyOf } from "../../../cluster/host/faults/mod.ts";
 import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { ofStoreElection } from "../analysis/causes.ts";
+import type { FaultSpan } from "../analysis/lanes.ts";
 import { leaderPollMs, recoveryMaxMs } from "../clients/limits.ts";
+import { rolePeriodMs } from "../limits.ts";
 import type { FaultRecord } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
@@ -16,6 +18,14 @@ import type { Timeline } from "./timeline.ts";
 /** Polling costs the simulator more than it would gain in resolution. */
 const virtualPollMs = 25;
 const abridgedElectionTimeouts = 6;
+
+const pastTenses: Readonly<Record<string, string>> = {
+  kill: "killed",
+  pause: "paused",
+  partition: "partitioned",
+  delay: "delayed",
+  starve: "starved",
+};
 
 type OpenRecord = { -readonly [Field in keyof FaultRecord]: FaultRecord[Field] };
 
@@ -33,6 +43,12 @@ export class FaultLog {
   readonly #timeline: Timeline;
   readonly #signal: AbortSignal;
   readonly records: OpenRecord[] = [];
+  /** The faults by the components that they are aimed at. `key` is that of the fault's words. */
+  readonly spans: (Omit<FaultSpan, "toMs"> & { toMs: number; readonly key: string })[] = [];
+  /** Is called with the states of the members, as often as they are read while an election is watched. */
+  onStates: (states: readonly ComponentState[]) => void = () => {};
+  /** Is called when a fault has taken effect. */
+  onInjected: () => void = () => {};
   /** The last fault of the store, until the members' logs have been read for it. */
   #unread: { readonly record: OpenRecord; readonly wallMs: number } | undefined;
   #storeWatch = new AbortController();
@@ -80,10 +96,12 @@ export class FaultLog {
         const target = named.map(({ name }) => name).join(", ");
         const record: OpenRecord = { target, at, newLeader: null, notes: [], hasSettled: false };
         this.records.push(record);
+        for (const fault of faults) this.#openSpan(fault, named, at);
+        this.onInjected();
         if (hitsStore) this.#unread = { record, wallMs };
         const closesConnections = verb === "kill" && named.some(({ kind }) => kind === "component");
         const watch = hitsStore
-          ? this.#watchStore(record, storeLeader, closesConnections)
+          ? this.#watchStore(record, storeLeader, { closesConnections, hitsLeader })
           : holder && this.#watchLease(record, holder, wallMs);
         const ended = watch?.catch(() => {});
         if (verb === "kill" && ended && (hitsLeader || !hitsStore)) this.#certainElection = ended;
@@ -91,8 +109,19 @@ export class FaultLog {
     };
   }
 
-  noteHealing(): void {
+  #openSpan(fault: Fault, named: readonly Target[], fromMs: number): void {
+    const own = named.filter(({ name }) => fault.targets.includes(name));
+    const components = own.flatMap(({ instances }) => instances.map(({ name }) => name));
+    if (components.length === 0) return;
+    const isOff = fault.outages?.some(({ state }) => state === "off");
+    const what = isOff ? "off" : pastTenses[fault.verb] ?? fault.verb;
+    this.spans.push({ key: wordsKeyOf(fault), components, what, fromMs, toMs: fault.forMs === 0 ? fromMs : Infinity });
+  }
+
+  noteHealing(faults: readonly Fault[]): void {
     this.#healedAtMs = this.#subject.platform.clock.monotonic();
+    const keys = new Set(faults.map(wordsKeyOf));
+    for (const span of this.spans) if (span.toMs === Infinity && keys.has(span.key)) span.toMs = this.#healedAtMs;
     this.doubtedMember = undefined;
   }
 
@@ -133,17 +162,25 @@ export class FaultLog {
   }
 
   /** An election belongs to the last fault of the store before it, so this ends the watch of an earlier one. */
-  async #watchStore(record: OpenRecord, before: ComponentState | undefined, closesConnections: boolean): Promise<void> {
+  async #watchStore(
+    record: OpenRecord,
+    before: ComponentState | undefined,
+    { closesConnections, hitsLeader }: { readonly closesConnections: boolean; readonly hitsLeader: boolean },
+  ): Promise<void> {
     const { platform, cluster } = this.#subject;
     this.#storeWatch.abort();
     this.#storeWatch = new AbortController();
     const polling = this.#polling(this.#storeWatch.signal);
+    // A fault that spares the leader seldom causes an election, and fast polling would disturb the run for its whole length.
+    if (!hitsLeader && this.#subject.system !== "virtual") polling.intervalMs = rolePeriodMs;
     // An abridged store keeps its quorum, so it elects a leader soon or not at all.
     const { tickMs, electionTicks } = timersOf(cluster.spec.timers, cluster.spec.timerOverrides).store;
     if (this.#subject.isAbridged) polling.timeoutMs = abridgedElectionTimeouts * tickMs * electionTicks;
     let wasVacant = false;
     const leader = await poll(platform, polling, async () => {
-      const leaders = (await storeStates(cluster)).filter(({ role }) => role === "leader");
+      const states = await storeStates(cluster);
+      this.onStates(states);
+      const leaders = states.filter(({ role }) => role === "leader");
       // A paused or cut-off leader still claims its role.
       const found = leaders.find(({ name, pid }) => name !== before?.name || pid !== before.pid || wasVacant);
       wasVacant ||= leaders.length === 0;

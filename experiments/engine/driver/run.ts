@@ -2,6 +2,7 @@
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
+import { omitUndefined } from "../../../base/objects.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { describeFaults } from "../../../cluster/host/faults/mod.ts";
 import {
@@ -18,21 +19,25 @@ import { forceDetachMs } from "../../../controllers/limits.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
+import { probePaceOf, resolutionOf } from "../clients/probe_paces.ts";
 import { workloadResources } from "../file/references.ts";
 import { isStoreNemesis } from "../file/steps.ts";
+import { probesControlPlane } from "../file/traffic.ts";
 import type { ObjectName, Step, Traffic, Variant } from "../file/types.ts";
 import { nameOf } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
-import type { PodRow, RunRecording, Setup, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
-import type { Subject } from "../subjects/subject.ts";
+import type { PodRow, RunRecording, Setup, Span, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type { Balancer, Subject } from "../subjects/subject.ts";
 import { startApplicationTraffic } from "./application_traffic.ts";
+import { BystanderWatch } from "./bystanders.ts";
 import { ClientDependencies, dependencyPeriodMs } from "./client_dependencies.ts";
 import { figuresOfPod, rowsFrom, WritingServers } from "./client_endings.ts";
 import { clientPlacesOf } from "./client_places.ts";
 import type { ClientContext } from "./client_pod.ts";
 import { removeAbandonedClients } from "./client_records.ts";
 import { ClusterView, dnsService } from "./cluster_view.ts";
+import { ControlPlaneLog } from "./control_plane_log.ts";
 import { dnsTtlMsOf } from "./dns_ttl.ts";
 import { FoundTargets } from "./found_targets.ts";
 import { startInsideTraffic } from "./inside_traffic.ts";
@@ -42,6 +47,7 @@ import { PeriodicWork } from "./periodic.ts";
 import { applyWithPlaces } from "./place.ts";
 import { startPodTraffic } from "./pod_traffic.ts";
 import { withProbeKills } from "./probe_kills.ts";
+import { probeRows, probeTroubleOf } from "./probe_rows.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
@@ -124,6 +130,11 @@ class Run {
   #setupRows = 0;
   /** It is null until the first step. */
   #writers: WritingServers | null = null;
+  /** Only a run with traffic to the API or the store follows the roles of the processes. */
+  #controlPlane: ControlPlaneLog | undefined;
+  /** Only a run with the item `controlPlane` has these two. */
+  #bystanders: BystanderWatch | undefined;
+  #balancer: Balancer | undefined;
 
   constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
     this.#subject = subject;
@@ -196,17 +207,32 @@ class Run {
     let traffic: TrafficRecording[] = [];
     let end = { atMs: this.#nowMs, pods: this.#view.podRows() };
     if (this.#options.keepsLogs) this.#logs.followPods();
+    const hasProbes = this.#variant.traffic.some(probesControlPlane);
+    using balancer = this.#balancer = hasProbes ? await this.#subject.balancer?.() : undefined;
+    let bystanders: RunRecording["bystanders"];
     try {
-      if (await this.#attempt("nothing was measured", () => this.#begin())) await this.#takeSteps();
+      await using sampling = new PeriodicWork(platform.timers);
+      if (await this.#attempt("nothing was measured", () => this.#begin(sampling))) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
-      traffic = await this.#end(end.atMs).finally(() => this.#logs.end({ readsRest: !this.#signal.aborted }));
+      // The removal of the traffic's namespace would count as an eviction.
+      bystanders = this.#bystanders?.counts(this.#steps.targetedNodes);
+      traffic = await this.#end(end.atMs, stalls?.stalls ?? [])
+        .finally(() => this.#logs.end({ readsRest: !this.#signal.aborted }));
     }
     const originMs = Math.min(this.#originMs, end.atMs);
+    const controlPlane = this.#controlPlane?.finish(
+      { fromMs: originMs, toMs: end.atMs },
+      this.#steps.faultLog.spans,
+      await balancer?.changes() ?? [],
+    );
+    const reportedStallMs = hasProbes ? resolutionOf(probePaceOf("write", setup.timerProfile)) : undefined;
     // The last heartbeat or renewal before a fault may precede the run.
     const events = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs);
     const timeline = (this.#subject.dial === null ? events : await withProbeKills(events, originMs, this.#subject))
-      .map((event) => ({ ...event, atMs: event.atMs - originMs })).toSorted((a, b) => a.atMs - b.atMs);
+      .map((event) => ({ ...event, atMs: event.atMs - originMs })).concat(controlPlane?.events ?? []).toSorted((a, b) =>
+        a.atMs - b.atMs
+      );
     return {
       setup,
       durationMs: end.atMs - originMs,
@@ -218,6 +244,7 @@ class Run {
         ...this.#dependencies.inferenceOf(this.#steps.hits.get(i) ?? []),
       })).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
+      ...this.#originMs !== Infinity && omitUndefined({ controlPlane: controlPlane?.recording, bystanders }),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
@@ -225,7 +252,7 @@ class Run {
         ...this.#caveats,
         ...this.#commands.caveats,
         ...this.#logs.caveats(),
-        ...stalls?.caveats(originMs, end.atMs) ?? [],
+        ...stalls?.caveats(originMs, end.atMs, reportedStallMs) ?? [],
       ],
       ...cluster?.missingPods?.length && { missingPods: cluster.missingPods },
       checks: this.#commands.passed,
@@ -253,7 +280,7 @@ class Run {
     }
   }
 
-  async #begin(): Promise<void> {
+  async #begin(sampling: PeriodicWork): Promise<void> {
     const { platform, cluster, client } = this.#subject;
     // Steps that expect a whole cluster afterwards must also begin with one.
     if (cluster.spec.storeOnly || this.#variant.steps.some((step) => step.kind === "settle" || isStoreNemesis(step))) {
@@ -262,10 +289,12 @@ class Run {
     await this.#awaitApplication();
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
+    if (this.#hasHistory) await this.#followControlPlane(sampling);
     for (const [i, each] of this.#variant.traffic.entries()) {
       const source = await this.#startTraffic(each, i, { model, clients });
       this.#sources.push(source);
       if (each.kind === "pod") this.#dependencies.addClient(source.podUid ?? "", each);
+      if (probesControlPlane(each)) await this.#deployBystanders(must(source.namespace, "it has a namespace"));
     }
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
@@ -295,11 +324,33 @@ class Run {
     }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
+    this.#bystanders?.begin();
+    this.#steps.faultLog.onInjected = () => this.#sources.forEach((source) => source.noteFault?.());
     this.#timeline.onEvent = (event) => {
       // A modelled request that was due before a fault must not be decided after it.
       if (event.event === "fault") { for (const source of this.#sources) source.flush?.(); }
       this.#options.onEvent?.({ ...event, atMs: event.atMs - this.#originMs });
     };
+  }
+
+  get #hasHistory(): boolean {
+    return this.#variant.traffic.some(({ kind }) => kind === "api" || kind === "store");
+  }
+
+  async #followControlPlane(sampling: PeriodicWork): Promise<void> {
+    const log = this.#controlPlane = new ControlPlaneLog(this.#subject, this.#view, this.#timers);
+    this.#steps.faultLog.onStates = (states) => log.observe(states);
+    await log.sample();
+    sampling.every(limits.rolePeriodMs, () => log.sample());
+  }
+
+  async #deployBystanders(namespace: string): Promise<void> {
+    const watch = this.#bystanders = new BystanderWatch(this.#view);
+    await watch.deploy(this.#subject, namespace);
+    if (watch.application !== undefined) await this.#steps.awaitReady([watch.application], settleMs);
+    else {this.#caveats.push(
+        "No node takes pods, so no application ran beside the probes, and harm to pods is unknown.",
+      );}
   }
 
   /** Custom resources come last, because a step of `setup` may be what makes one ready. */
@@ -416,7 +467,7 @@ class Run {
           return startWindowedTraffic(traffic, subject, { seed, windowMs, onChecked, abort });
         }
         const doubtedMember = () => this.#steps.faultLog.doubtedMember;
-        return startRegisterTraffic(traffic, subject, seed, { doubtedMember, onOperation });
+        return startRegisterTraffic(traffic, subject, seed, { doubtedMember, onOperation, balancer: this.#balancer });
       }
     }
   }
@@ -482,14 +533,41 @@ class Run {
         this.#stepTimes.endedAtMs = this.#nowMs;
         if (!hasPassed) return;
       }
-      if (this.#variant.steps.at(-1)?.kind === "settle") return;
       await this.#attempt("recovery", async () => {
+        if (this.#variant.steps.at(-1)?.kind === "settle") return await this.#awaitProbes();
         if (this.#view.faults.faults.length === 0) await this.#writers?.awaitOne(platform, this.#signal);
         await this.#awaitTrafficRecovery();
+        await this.#awaitProbes();
       });
     } finally {
       guard.cancel();
     }
+  }
+
+  /**
+   * Ready components do not yet make a control plane that works, so a run waits for its probes too.
+   * @throws CliError if those of the item `controlPlane`, or the bystanders, do not recover once all faults are healed
+   */
+  async #awaitProbes(): Promise<void> {
+    if (!this.#sources.some(({ probes = [] }) => probes.length > 0)) return;
+    const { leaseDurationMs, retryPeriodMs } = this.#timers.leaderElection;
+    const isBroken = this.#view.faults.faults.length > 0;
+    // A leader that has lost its Lease may have to wait for the expiry of its own last renewal.
+    const timeoutMs = isBroken ? 0 : settleMs + leaseDurationMs + 5 * retryPeriodMs + this.#quietMs;
+    const trouble = await this.#awaitQuiet(Math.max(this.#quietMs, limits.baselineMs), timeoutMs);
+    const bystanders = this.#bystanders;
+    if (bystanders === undefined) return;
+    if (trouble !== null && !isBroken) throw notReadyError(`the control plane is not back: ${trouble}`);
+    // The counts are complete only if the run's own watches have caught up, which may have hung with an apiserver.
+    const { nodes, pods } = this.#view;
+    await Promise.all([nodes.caughtUp(), pods.caughtUp()]).catch((error) => {
+      this.#caveats.push(`The last changes of the bystanders could not be read: ${errorMessage(error)}.`);
+    });
+    if (isBroken) return;
+    const harmed = bystanders.lostNodes().filter(({ name }) => !this.#steps.targetedNodes.has(name));
+    // The application need not be whole if steps have taken nodes away from it.
+    const application = this.#steps.targetedNodes.size === 0 ? bystanders.application : undefined;
+    await this.#steps.awaitReady([...harmed, ...application ? [application] : []], timeoutMs);
   }
 
   /** Lost nodes are tainted one after another, so the wait goes on while the pods of the latest may yet be replaced. */
@@ -517,16 +595,16 @@ class Run {
     return (deletion?.atMs ?? -Infinity) + periodMs + quarantineMs + (awaitsVolume ? forceDetachMs : 0);
   }
 
-  async #end(endMs: number): Promise<TrafficRecording[]> {
+  async #end(endMs: number, stalls: readonly Span[]): Promise<TrafficRecording[]> {
     this.#timeline.onEvent = () => {};
     const sinceMs = endMs - this.#quietMs;
     const failing = this.#sources.map((source) => source.troubleSince(sinceMs) !== null);
     await Promise.all(this.#sources.map((source) => source.stop()));
+    const probes = this.#probeRecordings(endMs, stalls);
     const { isShared, platform, cluster } = this.#subject;
-    const hasHistory = this.#variant.traffic.some(({ kind }) => kind === "api" || kind === "store");
     const hasClients = this.#variant.traffic.some(isSentByPod);
     const hadFaults = this.#view.faults.faults.length > 0;
-    if (isShared || hasHistory || hasClients) {
+    if (isShared || this.#hasHistory || hasClients) {
       await this.#attempt("cannot heal", () => this.#steps.healAll());
       const isServing = () => this.#subject.client.raw("/api/v1/namespaces/default").then(() => true, () => false);
       if (cluster.spec.storeOnly) await awaitRecovery(cluster, platform).catch(() => {});
@@ -538,7 +616,7 @@ class Run {
     const finished = await Promise.all(this.#sources.map((source) => source.finish()));
     if (isShared) await this.#attempt("cannot undo the steps", () => this.#restore());
     const originMs = Math.min(this.#originMs, endMs);
-    return finished.map(({ requests: all, firstOkAtMs, lastReadAtMs, ...rest }, i) => {
+    const items = finished.map(({ requests: all, firstOkAtMs, lastReadAtMs, ...rest }, i) => {
       const item = must(this.#variant.traffic[i], "an item for each source");
       const { kind, name, rate } = item;
       if (isSentByPod(item)) {
@@ -554,6 +632,26 @@ class Run {
       const requests = rowsFrom(originMs, all.filter(({ dueMs }) => dueMs >= this.#originMs));
       return { ...rest, kind, name, rate, isFailing: failing[i] ?? false, requests };
     });
+    return [...items, ...probes];
+  }
+
+  /** Returns a traffic for each probe. It is called when the probes have stopped. */
+  #probeRecordings(endMs: number, stalls: readonly Span[]): TrafficRecording[] {
+    const sinceMs = endMs - Math.max(this.#quietMs, limits.baselineMs);
+    return this.#sources.flatMap(({ name: probeOf, probes = [] }) =>
+      probes.map((probe) => ({
+        name: probe.name,
+        kind: "api" as const,
+        rate: 1_000 / probe.intervalMs,
+        probeOf,
+        ...omitUndefined({ probe: probe.ofControlPlane }),
+        isFailing: probeTroubleOf(probe, sinceMs, this.#nowMs) !== null,
+        requests: rowsFrom(
+          Math.min(this.#originMs, endMs),
+          probeRows(probe, this.#nowMs, stalls).filter(({ dueMs }) => dueMs >= this.#originMs),
+        ),
+      }))
+    );
   }
 
   /** @param hadFaults whether faults were healed just now, from which the application has yet to recover */

@@ -1,12 +1,16 @@
 /** Notices when the process that sends a live run's requests does not run, as on a busy machine or after Ctrl-Z. */
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import * as limits from "../limits.ts";
+import type { Span } from "../recording/rows.ts";
 
-const tickMs = 50;
+const tickMs = 20;
+/** A timer that is less late than this was only waiting for its turn. */
+const shortestStallMs = 30;
 
 export class StallMonitor implements Disposable {
   readonly #platform: Pick<Platform, "clock" | "timers">;
-  readonly #stalls: { readonly fromMs: number; readonly toMs: number }[] = [];
+  /** The times are those of the monotonic clock. */
+  readonly stalls: Span[] = [];
   #dueAtMs = Infinity;
   #timer: Timer | undefined;
 
@@ -17,15 +21,17 @@ export class StallMonitor implements Disposable {
 
   #tick(): void {
     const nowMs = this.#platform.clock.monotonic();
-    if (nowMs - this.#dueAtMs >= limits.reportedStallMs) this.#stalls.push({ fromMs: this.#dueAtMs, toMs: nowMs });
+    if (nowMs - this.#dueAtMs >= shortestStallMs) this.stalls.push({ fromMs: this.#dueAtMs, toMs: nowMs });
     this.#dueAtMs = nowMs + tickMs;
     this.#timer = this.#platform.timers.schedule(tickMs, () => this.#tick());
   }
 
-  /** Returns a caveat if the process stalled between these monotonic times. */
-  caveats(originMs: number, endMs: number): string[] {
-    const lengthsMs = this.#stalls.map(({ fromMs, toMs }) => Math.min(toMs, endMs) - Math.max(fromMs, originMs))
-      .filter((ms) => ms > tickMs);
+  /** Returns a caveat if the process stalled for `reportedMs` between these monotonic times. */
+  caveats(originMs: number, endMs: number, reportedMs: number = limits.reportedStallMs): string[] {
+    const lengthsMs = this.stalls.filter(({ fromMs, toMs }) => toMs - fromMs >= reportedMs).map(({ fromMs, toMs }) =>
+      Math.min(toMs, endMs) - Math.max(fromMs, originMs)
+    )
+      .filter((ms) => ms > shortestStallMs);
     if (lengthsMs.length === 0) return [];
     const often = lengthsMs.length === 1 ? "for" : `${lengthsMs.length} times, for up to`;
     const seconds = (lengthsMs.reduce((a, b) => Math.max(a, b)) / 1_000).toFixed(1);

@@ -89,6 +89,8 @@ export class StepRunner {
   readonly #nodeChanges: NodeChanges;
   /** The nodes that faults have hit. */
   readonly hitNodes = new Set<string>();
+  /** The nodes that a fault, a drain or a NoExecute taint was aimed at, whole or in part. */
+  readonly targetedNodes = new Set<string>();
   /** The steps so far. The times are those of the monotonic clock. */
   readonly rows: StepRow[] = [];
   /** The pods that the steps hit, by the indexes of their rows. Only a run with client pods needs them. */
@@ -276,6 +278,13 @@ export class StepRunner {
     const { subject, view, traffic = [] } = this.#context;
     const reach = { ...reachOf(sides, faults, { view, traffic }), ...kept.length > 0 && { podsWithKeptWrites: kept } };
     this.rows.push({ ...must(this.rows.pop(), "a step has begun"), atMs: subject.platform.clock.monotonic(), reach });
+    for (const { nodes, pods, instances } of sides.flat()) {
+      const workers = instances.flatMap(({ worker }) => worker?.node ?? []);
+      for (const name of [...nodes, ...pods.map(({ node }) => node)].map(({ name }) => name)) {
+        this.targetedNodes.add(name);
+      }
+      for (const name of workers) this.targetedNodes.add(name);
+    }
     if (this.#hasClients) this.hits.set(this.rows.length - 1, sides.map((side) => hitSideOf(side, faults, view)));
     return reach;
   }
@@ -502,9 +511,9 @@ export class StepRunner {
     const words = request.targets.join(",");
     const leading = request.options.leader === true
       ? words
-      : /(^|[,|]|machine-of\/)leader\b/.test(words)
+      : /(^|[,|]|machine-of\/)leader(?![\w-])/.test(words)
       ? "leader"
-      : "";
+      : /\b(?:leader|follower)-of\/([\w-]+)/.exec(words)?.[1] ?? "";
     if (leading !== "" && !/[/=]/.test(leading)) {
       const options = { namespace: "default", kindMeans: "leader" } as const;
       const hasLeader = () => resolveTargets(leading, cluster, options).then(() => true, () => false);
@@ -538,7 +547,7 @@ export class StepRunner {
     const { subject, view, timeline } = this.#context;
     const atMs = subject.platform.clock.monotonic();
     const firstEvent = timeline.events.length;
-    this.faultLog.noteHealing();
+    this.faultLog.noteHealing(faults);
     for (const [verb, some] of Map.groupBy(faults, ({ verb }) => verb)) {
       const change = { kind: "heal", owner: this.#owner, verb } as const;
       // A selector may stand for thousands of faults, which one change can end.

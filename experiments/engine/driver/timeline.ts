@@ -8,6 +8,7 @@ import { type ClusterTimers, isReady } from "../../../cluster/model/mod.ts";
 import type { Clock } from "../../../platform/mod.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import * as causes from "../analysis/causes.ts";
+import { isProbeObject } from "../clients/pod_probes.ts";
 import type { EventName, TimelineEvent } from "../recording/rows.ts";
 import { type ClusterView, dnsService, isDnsPod } from "./cluster_view.ts";
 import { objectText } from "../input/objects.ts";
@@ -56,13 +57,13 @@ export class Timeline {
     const initial = new Set(view.nodes.list());
     view.nodes.subscribe({
       added: (node) => {
-        if (initial.delete(node) || !view.nodes.hasSynced) return;
+        if (initial.delete(node) || !view.nodes.hasSynced || isProbeObject(node)) return;
         const isBack = this.#nodeDeletedAtMs.delete(node.metadata?.name ?? "");
         const boot = bootMs > 0 ? `; the autoscaler's machines boot in ${causes.timerText(bootMs)}` : "";
         this.add("registered", objectText("node", node.metadata), `by its kubelet${isBack ? ", again" : ""}${boot}`);
       },
-      updated: (old, node) => this.#nodeChanged(old, node),
-      deleted: (node) => this.#nodeDeleted(node),
+      updated: (old, node) => isProbeObject(node) || this.#nodeChanged(old, node),
+      deleted: (node) => isProbeObject(node) || this.#nodeDeleted(node),
     });
     view.pods.subscribe({
       added: (pod) => this.#podChanged({}, pod),
@@ -153,7 +154,8 @@ export class Timeline {
   }
 
   #podEvent(pod: Readonly<Pod>, event: EventName, cause: string): void {
-    if (!isMirrorPod(pod) && this.#isShown(pod.metadata?.namespace === "kube-system", isDnsPod(pod))) {
+    if (isMirrorPod(pod) || isProbeObject(pod)) return;
+    if (this.#isShown(pod.metadata?.namespace === "kube-system", isDnsPod(pod))) {
       this.add(event, objectText("pod", pod.metadata), cause);
     }
   }

@@ -1,4 +1,5 @@
 import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
+import type { RunningProbe } from "./probe_rows.ts";
 
 /** One item of `traffic` while it runs. Times are those of the monotonic clock. */
 export interface TrafficSource {
@@ -9,6 +10,12 @@ export interface TrafficSource {
   readonly count: number;
   /** The server that last acknowledged a write of a client pod, or "" if it named none. */
   readonly server?: string;
+  /** The probes that run beside the requests. */
+  readonly probes?: readonly RunningProbe[];
+  /** The namespace that traffic to the API has created for itself. */
+  readonly namespace?: string | undefined;
+  /** Is called when a fault has taken effect. */
+  noteFault?(): void;
   /** Returns the requests that have ended since the last call, and forgets them. A run leaves them for `finish`. */
   takeRows(): RequestRow[];
   /** Returns why requests have failed since that time, or null if they all succeeded and at least one was sent. */

@@ -18,7 +18,7 @@ import {
   parseWholeNumber,
 } from "../../../cluster/options/portable.ts";
 import { rateMax } from "../clients/limits.ts";
-import { defaultContainerTimes, maxRetries } from "../limits.ts";
+import { controlPlaneLoad, defaultContainerTimes, maxRetries } from "../limits.ts";
 
 export const experimentFormat = { apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment" } as const;
 
@@ -196,6 +196,11 @@ export const trafficFields = {
       choices: ["bind", "reconcile"],
     },
     ...paceFields,
+  },
+  controlPlane: {
+    controlPlane: rated("probe writes, reads, watches, scheduling and reconciling, beside a load as that of api"),
+    ...paceFields,
+    rate: { ...paceFields.rate, help: "requests per second of the load", default: controlPlaneLoad },
   },
   store: {
     store: rated("read, write and watch keys of the store, and check the history"),

@@ -1,5 +1,6 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
+import { probeNames } from "../clients/probe_paces.ts";
 import { objectText } from "../input/objects.ts";
 import * as limits from "../limits.ts";
 import { readClientPod, readExactTexts } from "./commands.ts";
@@ -14,6 +15,7 @@ export function readTraffic(reader: ConfigBuilder, tree: DocumentNode): Traffic[
   const items = reader.items(tree);
   if (items.length > limits.maxTraffic) reader.refuse(tree, `too many: the limit is ${limits.maxTraffic}`);
   const all = items.slice(0, limits.maxTraffic).flatMap((item) => readItem(reader, item) ?? []);
+  if (all.filter(probesControlPlane).length > 1) reader.refuse(tree, "takes only one item with controlPlane");
   return all.map((each, i) =>
     all.findIndex(({ name }) => name === each.name) === i ? each : { ...each, name: `${each.name}#${i + 1}` }
   );
@@ -88,6 +90,14 @@ function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefine
           ...omitUndefined({ probe: given.probe }),
         };
     }
+    case "controlPlane": {
+      const given = readFields(reader, flattened(tree, kind), trafficFields.controlPlane);
+      return given && {
+        ...common({ ...given, rate: given.controlPlane ?? given.rate }, "control-plane"),
+        kind: "api",
+        probesControlPlane: true,
+      };
+    }
     case "store": {
       const given = readFields(reader, flattened(tree, kind), trafficFields.store);
       return given &&
@@ -139,4 +149,27 @@ function flattened(tree: DocumentNode, kind: string): DocumentNode {
 
 export function checksRegisters(traffic: Traffic): boolean {
   return traffic.kind === "pod" && traffic.check === "registers";
+}
+
+export function probesControlPlane(traffic: Traffic): boolean {
+  return traffic.kind === "api" && traffic.probesControlPlane === true;
+}
+
+/** Returns the probes that an item runs beside its requests. */
+export function probesOf(traffic: Traffic): readonly string[] {
+  if (traffic.kind !== "api") return [];
+  return traffic.probesControlPlane ? probeNames : traffic.probe === undefined ? [] : [traffic.probe];
+}
+
+/** Returns the name under which a probe has its figures, such as `api/bind`. */
+export function probeTrafficName({ name }: Pick<Traffic, "name">, probe: string): string {
+  return `${name}/${probe}`;
+}
+
+/** Returns all that has figures and limits, in the order of a report: the items, and then their probes. */
+export function withProbes(traffic: readonly Traffic[]): Traffic[] {
+  const probes = traffic.flatMap((each) =>
+    probesOf(each).map((probe) => ({ ...each, name: probeTrafficName(each, probe) }))
+  );
+  return [...traffic, ...probes];
 }

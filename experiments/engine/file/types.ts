@@ -18,6 +18,8 @@ export interface Experiment {
 export interface Variant {
   /** Such as `cluster.timers.nodeMonitorGrace=20s`. It is empty without `vary`. */
   readonly name: string;
+  /** The row of the scenario `control-plane` for which it stands. */
+  readonly case?: FailureCase;
   /** Null if the file describes no cluster. */
   readonly cluster: ClusterDescription | null;
   readonly containers: ContainerTimes;
@@ -28,6 +30,11 @@ export interface Variant {
   /** The command for each NAME of `found/NAME`. */
   readonly finders?: ReadonlyMap<string, UserCommand>;
   readonly expect: Expectations;
+}
+
+export interface FailureCase {
+  readonly target: string;
+  readonly fault: "kill" | "pause" | "partition";
 }
 
 export interface ClusterDescription {
@@ -138,6 +145,8 @@ export interface RegisterTraffic extends TrafficBase {
   readonly kind: "api" | "store";
   /** The work that traffic to the API also gives the scheduler or the controller manager. */
   readonly probe?: "bind" | "reconcile" | undefined;
+  /** Whether it is the item `controlPlane`, which goes through the balancer and has all five probes. */
+  readonly probesControlPlane?: true;
   /** Traffic to the store is checked while it runs, in windows of this length, and its history is not kept. */
   readonly windowMs?: number | undefined;
 }

@@ -7,12 +7,19 @@ import {
   planFaults,
   resolveTargets,
 } from "../../../cluster/host/faults/mod.ts";
-import { apiServerPort, type ClusterSpec, instancesOf, runtimeOf } from "../../../cluster/model/mod.ts";
+import {
+  apiServerPort,
+  type ClusterSpec,
+  hasOtherMachines,
+  instancesOf,
+  runtimeOf,
+} from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
 import { hostTarget, parseGroup, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
 import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../file/steps.ts";
+import { probesControlPlane } from "../file/traffic.ts";
 import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
@@ -92,6 +99,9 @@ function checkTraffic(traffic: Traffic, variant: Variant, spec: ClusterSpec, sys
   if (traffic.kind !== "store" && spec.storeOnly) throw usageError("a store alone has no API; use store");
   const subject = variant.cluster?.subject;
   if (subject === "etcd" && "windowMs" in traffic) throw usageError("etcd's history is not checked in windows");
+  if (probesControlPlane(traffic) && (subject === "machines" || hasOtherMachines(spec))) {
+    throw usageError("its probes need a cluster on one machine; use api");
+  }
   if (subject === "machines" && traffic.kind !== "api") throw usageError("machines take only traffic to the API");
   if (traffic.kind === "workload") {
     requireObject(variant, traffic.object.resource, traffic.object.namespace, traffic.object.name);

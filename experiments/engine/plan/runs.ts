@@ -24,6 +24,11 @@ export function groupsOf({ variants }: Experiment, systems: readonly System[]): 
   );
 }
 
+/** Kubernetes's programs share one loopback, on which nothing can come between them. */
+export function canRun({ variant, system }: Group): boolean {
+  return system !== "kubernetes" || variant.case?.fault !== "partition";
+}
+
 /** Interleaves the groups, so that a change in the machine's load meets them all. One repetition's runs share a seed. */
 export function planRuns(
   groups: readonly Group[],

@@ -2,7 +2,8 @@
 import type { TimerName, TimerProfile } from "../../../cluster/model/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
-import type { ProbeRecord } from "../clients/probes.ts";
+import type { ProbeName, ProbePace } from "../clients/probe_paces.ts";
+import type { ProbeRecord } from "../clients/probe_series.ts";
 import type { WatchedEvent, WatchRecord } from "../clients/watchers.ts";
 import type { Step, Traffic } from "../file/types.ts";
 
@@ -23,6 +24,8 @@ export interface RequestRow {
   readonly lostId?: string;
   /** For an operation of a client pod that failed or hung, how long before its end the client was without service. */
   readonly blockedMs?: number;
+  /** For an operation of a control plane's probe that failed or was late, the time from `dueMs` that it stands for. */
+  readonly lastsMs?: number;
 }
 
 export interface LogLine {
@@ -76,6 +79,8 @@ export interface ClientRecording {
 /** The errors of requests that the model tells apart. */
 export const requestErrors = {
   timeout: "timeout",
+  late: "late",
+  unfinished: "not finished when the run ended",
   noEndpoints: "no endpoints",
   noLocalEndpoints: "no endpoints on the node",
   refused: "connection refused",
@@ -113,6 +118,9 @@ export type EventName =
   | "endpoints added"
   | "last renewal"
   | "leader elected"
+  | "excluded"
+  | "disconnected"
+  | "admitted"
   | "recovered";
 
 export interface TimelineEvent {
@@ -225,6 +233,52 @@ export interface TrafficRecording {
   readonly history?: History;
   /** For traffic with `window`, which keeps no history, what the checks found. */
   readonly windows?: WindowChecks;
+  /** For the operations of a probe, the name of the item that ran it. */
+  readonly probeOf?: string;
+  /** For one of the five probes of a control plane, which it is. */
+  readonly probe?: ProbePace & { readonly name: ProbeName };
+}
+
+/** A period of a run. */
+export interface Span {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/** A process of the control plane through a run. */
+export interface ProcessLane {
+  readonly name: string;
+  /** The roles of the process, such as `leader`, `follower`, `standby`, `serving` or `starting`, with the term if it has one. */
+  readonly roles: readonly (Span & { readonly role: string; readonly term?: number })[];
+  /** The faults that were aimed at it, such as `paused` or `partitioned`. */
+  readonly faults: readonly (Span & { readonly what: string })[];
+}
+
+/** An event that can end an outage of the control plane. */
+export interface OutageEnding {
+  readonly atMs: number;
+  /** The probe that it matters to, if it does not matter to all. */
+  readonly probe?: ProbeName;
+  /** A clause that says what happened, and names the timers that decided when. */
+  readonly reason: string;
+  readonly isHealing?: boolean;
+}
+
+export interface ControlPlaneRecording {
+  readonly processes: readonly ProcessLane[];
+  /** They are in the order of their times. */
+  readonly endings: readonly OutageEnding[];
+  /** The periods in which faults were aimed at a majority of the store's members, or at all apiservers. */
+  readonly withoutQuorum: readonly Span[];
+  /** The periods in which an apiserver was under a fault while another had a quorum. */
+  readonly withBadApiServer: readonly Span[];
+}
+
+/** The nodes that no step was aimed at, and the pods of the probes' application on them, to which something happened. */
+export interface Bystanders {
+  readonly nodesNotReady: number;
+  readonly podsUnready: number;
+  readonly podsEvicted: number;
 }
 
 /** The pods of a workload from some time on. */
@@ -300,6 +354,10 @@ export interface RunRecording {
   readonly traffic: readonly TrafficRecording[];
   readonly steps: readonly StepRow[];
   readonly faults?: readonly FaultRecord[];
+  /** Only a run with traffic to the API or the store has it. */
+  readonly controlPlane?: ControlPlaneRecording;
+  /** Only a run with the item `controlPlane` has them. */
+  readonly bystanders?: Bystanders;
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;
   /** For each `nemesis` step that began, ordinary steps that do what it did. */

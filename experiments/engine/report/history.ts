@@ -28,7 +28,7 @@ function failoverSections(name: string, results: readonly TrafficResult[]): Sect
   const gapOf = (fault: FaultTimeline) => first.isProbed ? fault.firstProbeMs : fault.firstAckMs;
   const figures: (readonly [string, Percentiles])[] = [
     [`fault to the next ${first.isProbed ? "finished probe" : "acknowledged write"}`, percentiles(faults.map(gapOf))],
-    ["longest pause between two acknowledged writes", percentiles(faults.map((each) => each.unavailableMs))],
+    ["longest wait for an acknowledged write", percentiles(faults.map((each) => each.unavailableMs))],
     ["fault to a new leader", percentiles(faults.map((each) => each.newLeaderMs))],
     ["fault until all watches have resumed", percentiles(faults.map((each) => each.watchesResumedMs))],
   ];

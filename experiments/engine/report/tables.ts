@@ -14,6 +14,11 @@ import type { Setup, TimelineEvent } from "../recording/rows.ts";
 
 export type Table = string[][];
 
+/** Cells may hold the text of users' objects, which must not be able to begin a line. */
+export function oneLine(text: string): string {
+  return text.replace(/\s+/g, " ");
+}
+
 export function timeText(ms: number): string {
   const size = Math.abs(ms);
   return size < 1_000 ? `${size < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
@@ -171,12 +176,15 @@ const verdictReasons: Readonly<Record<ExperimentVerdict, string>> = {
 };
 
 /** Returns the sentence that follows the verdict. */
-export function verdictReason({ verdict, caveats, runs }: ExperimentReport): string {
+export function verdictReason({ verdict, caveats, runs, expectations }: ExperimentReport): string {
   if (verdict === "inconclusive" && runs.some(({ linearizable }) => linearizable === null)) {
     return "No expectation failed, but a history could not be judged.";
   }
   const isQualified = verdict === "green" && caveats.length > 0;
-  return `${verdictReasons[verdict]}${isQualified ? `, with ${counted(caveats.length, "caveat")}` : ""}.`;
+  const isOfProbes = verdict === "green" && expectations.length === 0 && runs.some(({ availability }) => availability);
+  return `${isOfProbes ? "Every check of the control plane passed" : verdictReasons[verdict]}${
+    isQualified ? `, with ${counted(caveats.length, "caveat")}` : ""
+  }.`;
 }
 
 /** Returns the notes other than the caveats, which stand beside the verdict. */
@@ -243,8 +251,13 @@ export function timelineTable(timeline: readonly TimelineEvent[]): Table {
   ];
 }
 
-/** Returns each variant's run with a problem or a violation, or else with most lost writes, or the longest outage. */
+/** Returns each variant's worst run. */
 export function worstRuns({ runs }: ExperimentReport): RunResult[] {
+  return [...Map.groupBy(runs, ({ variant }) => variant).values()].flatMap((own) => worstFirst(own)[0] ?? []);
+}
+
+/** Sorts runs with a problem or a violation first, then those with most lost writes, and then by their outages. */
+export function worstFirst(runs: readonly RunResult[]): RunResult[] {
   const badness = ({ problems, traffic }: RunResult) =>
     problems.length > 0
       ? Number.MAX_VALUE
@@ -253,9 +266,7 @@ export function worstRuns({ runs }: ExperimentReport): RunResult[] {
     problems.length > 0 || linearizable === false
       ? Number.MAX_VALUE
       : traffic.reduce((sum, { lost }) => sum + (lost ?? 0), 0);
-  return [...Map.groupBy(runs, ({ variant }) => variant).values()].flatMap((own) =>
-    own.toSorted((a, b) => lostIn(b) - lostIn(a) || badness(b) - badness(a))[0] ?? []
-  );
+  return runs.toSorted((a, b) => lostIn(b) - lostIn(a) || badness(b) - badness(a));
 }
 
 export function runTitle({ run, variant, seed }: Pick<RunResult, "run" | "variant" | "seed">): string {
@@ -273,19 +284,22 @@ function passedChecks({ runs }: ExperimentReport): string[] {
   );
 }
 
-/** Returns a labelled line for each checked history, expectation, problem and caveat. */
+const labelOrder: readonly FindingLabel[] = ["FAILED", "unsure", "caveat", "ok"];
+
+/** Returns a labelled line for each checked history, expectation, problem and caveat, the worst first. */
 export function findingsOf(report: ExperimentReport): (readonly [label: FindingLabel, text: string])[] {
   const histories = report.runs.flatMap(({ traffic }) => traffic.flatMap(({ history }) => history ?? []));
   const sound = histories.filter(({ conclusion }) => conclusion === "green");
   const writes = sound.reduce((sum, { acknowledgedWrites }) => sum + acknowledgedWrites, 0);
   const checked =
     `${sound.length} of ${histories.length} histories are linearizable, with none of ${writes} acknowledged writes lost and no watch event missed`;
-  return [
+  const findings: (readonly [FindingLabel, string])[] = [
+    ...report.runs.flatMap((run) => run.problems.map((problem) => ["FAILED", `${runTitle(run)}: ${problem}`] as const)),
+    ...report.interrupted ? [["FAILED", "The experiment was interrupted"] as const] : [],
     ...histories.length > 0 ? [[sound.length === histories.length ? "ok" : "FAILED", checked] as const] : [],
     ...passedChecks(report).map((text) => ["ok", text] as const),
     ...report.expectations.map((each) => [labels[each.verdict], verdictText(each, report)] as const),
-    ...report.runs.flatMap((run) => run.problems.map((problem) => ["FAILED", `${runTitle(run)}: ${problem}`] as const)),
-    ...report.interrupted ? [["FAILED", "The experiment was interrupted"] as const] : [],
     ...report.caveats.map((text) => ["caveat", text] as const),
   ];
+  return findings.sort(([a], [b]) => labelOrder.indexOf(a) - labelOrder.indexOf(b));
 }

@@ -1,19 +1,20 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
+import { answerOf } from "./answer.ts";
 import { assumptionLines } from "./assumptions.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
+import { hasGrid } from "./grid.ts";
+import { gridParagraphs, hanging } from "./grid_text.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
+import { oneLine } from "./tables.ts";
 
 const timelinesMax = 3;
 const timelineRowsMax = 50;
 const outageRowsMax = 20;
 
-/** Cells may hold the text of users' objects, which must not be able to begin a line. */
-export function oneLine(text: string): string {
-  return text.replace(/\s+/g, " ");
-}
+export { oneLine };
 
 export function tableText(
   [head = [], ...rows]: tables.Table,
@@ -32,8 +33,46 @@ function shortTableText(table: tables.Table, rowsMax: number, isRightAligned: (c
     (more > 0 ? `\nand ${more} more rows, which --out writes` : "");
 }
 
+/** The text opens with the answer and the findings. Its last line is the verdict, which programs read. */
 export function experimentText(report: ExperimentReport): string {
-  const setups = new Set(report.variants.map(({ setup }) => tables.setupText(setup)));
+  const isGrid = hasGrid(report);
+  // The grid is all that a report on the probes of a control plane has to show, so its text keeps to the grid's width.
+  const paragraph = (prefix: string, text: string) => isGrid ? hanging(prefix, text) : prefix + oneLine(text);
+  const findings = tables.findingsOf(report).map(([label, text]) => paragraph(`${label.padEnd(6)} `, text)).join("\n");
+  const setups = report.variants.map(({ setup }) => setup);
+  const origin = [
+    ...report.clock === "virtual" ? [virtualNote, ...simulationNotes(setups)] : [],
+    tables.provenanceText(report),
+    ...new Set(setups.map(tables.setupText)),
+  ];
+  return [
+    paragraph("", answerOf(report)),
+    ...isGrid ? [...gridParagraphs(report), findings, ...otherTrafficText(report)] : [findings, ...figuresText(report)],
+    assumptionLines(report.assumptions).map(oneLine).join("\n"),
+    [...tables.otherNotes(report), ...origin].map((text) => paragraph("", text)).join("\n"),
+    `Verdict: ${report.verdict}. ${tables.verdictReason(report)}`,
+  ].filter((part) => part !== "").join("\n\n");
+}
+
+/** Returns what a grid does not show: the figures of the file's other traffic, and the histories that are wrong. */
+function otherTrafficText(report: ExperimentReport): string[] {
+  const own = new Set(
+    report.runs.filter(({ availability }) => availability).flatMap(({ traffic }) =>
+      traffic.flatMap(({ name, probeOf }) => probeOf === undefined ? [] : [name, probeOf])
+    ),
+  );
+  const variants = report.variants.map((each) => ({
+    ...each,
+    traffic: each.traffic.filter(({ name }) => !own.has(name)),
+  }));
+  const table = tables.trafficTable(variants);
+  return [
+    table.length > 1 ? `${tableText(table)}\n${tables.windowText(report)}` : "",
+    ...historySections(report).flatMap((each) => "drawing" in each ? `${oneLine(each.title)}:\n${each.drawing}` : []),
+  ];
+}
+
+function figuresText(report: ExperimentReport): string[] {
   const worst = tables.worstRuns(report).filter(({ timeline }) => timeline.length > 0);
   const timelines = worst.slice(0, timelinesMax).map((run) => {
     const outages = tables.outageTable(run);
@@ -54,31 +93,18 @@ export function experimentText(report: ExperimentReport): string {
   const traffic = tables.trafficTable(report.variants);
   const lostWrites = lostWritesTable(report);
   return [
-    [
-      ...report.clock === "virtual" ? [virtualNote, ...simulationNotes(report.runs.map(({ setup }) => setup))] : [],
-      tables.provenanceText(report),
-      ...setups,
-    ].map(oneLine).join(
-      "\n",
-    ),
+    traffic.length > 1 ? `${tableText(traffic)}\n${tables.windowText(report)}` : "",
+    report.comparisons.length > 0 ? tableText(tables.comparisonTable(report.comparisons)) : "",
+    lostWrites === undefined ? "" : shortTableText(lostWrites, timelineRowsMax, () => false),
     ...timelines,
     worst.length > timelinesMax
       ? `--out writes the timelines of the other ${worst.length - timelinesMax} variants.`
       : "",
-    traffic.length > 1 ? `${tableText(traffic)}\n${tables.windowText(report)}` : "",
-    lostWrites === undefined ? "" : shortTableText(lostWrites, timelineRowsMax, () => false),
     ...tables.worstRuns(report).slice(0, timelinesMax).flatMap(clientOutputs).map(({ title, lines }) =>
       [`${oneLine(title)}:`, ...lines.map((line) => `  ${line}`)].join("\n")
     ),
     ...historySections(report).map((each) =>
       `${oneLine(each.title)}:\n${"table" in each ? tableText(each.table) : each.drawing}`
     ),
-    report.comparisons.length > 0 ? tableText(tables.comparisonTable(report.comparisons)) : "",
-    assumptionLines(report.assumptions).map(oneLine).join("\n"),
-    tables.otherNotes(report).map(oneLine).join("\n"),
-    [
-      ...tables.findingsOf(report).map(([label, text]) => `${label.padEnd(6)} ${oneLine(text)}`),
-      `Verdict: ${report.verdict}. ${tables.verdictReason(report)}`,
-    ].join("\n"),
-  ].filter((part) => part !== "").join("\n\n");
+  ];
 }

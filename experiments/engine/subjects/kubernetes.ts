@@ -1,6 +1,7 @@
 /** The control plane of Kubernetes itself on loopback, with simulated nodes in this process. */
 import { createRestClient, createTransport } from "../../../client/mod.ts";
 import {
+  type ComponentState,
   type FaultableCluster,
   FaultFeed,
   type FaultRequest,
@@ -8,7 +9,17 @@ import {
   impairedComponents,
   namesIn,
 } from "../../../cluster/host/faults/mod.ts";
-import { type ClusterTimers, type Instance, isReady, timersOf, zoneAt, zoneLabel } from "../../../cluster/model/mod.ts";
+import {
+  clientRateLimitOf,
+  type ClusterSpec,
+  type ClusterTimers,
+  type Instance,
+  isReady,
+  memberRole,
+  timersOf,
+  zoneAt,
+  zoneLabel,
+} from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings } from "../../../cluster/operations/lifecycle/mod.ts";
 import { failedError, findOnPath, requireLinux, usageError } from "../../../cluster/system/mod.ts";
@@ -23,6 +34,7 @@ import { apiUsers } from "../clients/api_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { apiServerFlags, Program, writeIdentities } from "./kubernetes_programs.ts";
 import { runIfKilled } from "./live.ts";
+import { startOwnBalancer } from "./own_balancer.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 import { liveFields, simulatedCapacity } from "./virtual.ts";
 
@@ -40,6 +52,7 @@ const followedFields = [
   "zones",
   "timers",
   "timerOverrides",
+  "clientRateLimits",
   "nodes",
   "nodeCpus",
   "nodeMemory",
@@ -92,7 +105,7 @@ export async function kubernetesSubject(
   stack.defer(() => Deno.remove(directory, { recursive: true }));
   const timers = timersOf(spec.timers, spec.timerOverrides);
   const plane = stack.use(
-    new ControlPlane(instances.filter(({ kind }) => kind in programs), directory, timers, platform),
+    new ControlPlane(instances.filter(({ kind }) => kind in programs), directory, spec, platform),
   );
   const { tls = {} } = readKubeconfig(await Deno.readTextFile(await writeIdentities(directory, plane.ports[0] ?? 0)));
   const urls = plane.ports.map((port) => `https://127.0.0.1:${port}`);
@@ -165,6 +178,10 @@ export async function kubernetesSubject(
     isSimulated: () => true,
     changeFaults,
     registers: () => apiUsers(urls, tls, platform),
+    balancer() {
+      const backends = urls.map((url, number) => ({ name: `apiserver-${number}`, url }));
+      return startOwnBalancer({ backends, tls, timers: timers.balancer }, platform);
+    },
     drive: (work) => work(),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };
@@ -186,22 +203,32 @@ function nodeFaults(feed: FaultFeed, instances: readonly Instance[]): SimulatedF
   };
 }
 
+/** Without the setting, Kubernetes keeps its own limits. It has no flag that removes them, so `none` sets high ones. */
+function rateLimitFlags(spec: ClusterSpec, client: "scheduler" | "controller"): string[] {
+  if (spec.clientRateLimits === undefined) return [];
+  const { qps, burst } = clientRateLimitOf(spec, client) ?? { qps: 5_000, burst: 5_000 };
+  return [`--kube-api-qps=${qps}`, `--kube-api-burst=${burst}`];
+}
+
 class ControlPlane implements AsyncDisposable {
   readonly ports: readonly number[];
   readonly #instances: readonly Instance[];
   readonly #directory: string;
+  readonly #spec: ClusterSpec;
   readonly #timers: ClusterTimers;
   readonly #platform: Platform;
   readonly #etcd: ReturnType<typeof etcdMembers>;
   readonly #running = new Map<string, Program>();
+  readonly #etcdRoles = new Map<number, Pick<ComponentState, "role" | "detail">>();
   /** The programs that must stay down, are stopped, or are stopped because they have no power. */
   #held = { down: new Set<string>(), stopped: new Set<string>(), off: new Set<string>() };
   #isClosed = false;
 
-  constructor(instances: readonly Instance[], directory: string, timers: ClusterTimers, platform: Platform) {
+  constructor(instances: readonly Instance[], directory: string, spec: ClusterSpec, platform: Platform) {
     this.#instances = instances;
     this.#directory = directory;
-    this.#timers = timers;
+    this.#spec = spec;
+    const timers = this.#timers = timersOf(spec.timers, spec.timerOverrides);
     this.#platform = platform;
     const count = instances.filter(({ kind }) => kind === "store").length;
     const { tickMs, electionTicks } = timers.store;
@@ -228,6 +255,7 @@ class ControlPlane implements AsyncDisposable {
       `--leader-elect-lease-duration=${lease.leaseDurationMs}ms`,
       `--leader-elect-renew-deadline=${lease.renewDeadlineMs}ms`,
       `--leader-elect-retry-period=${lease.retryPeriodMs}ms`,
+      ...rateLimitFlags(this.#spec, kind === "scheduler" ? "scheduler" : "controller"),
     ];
     return kind === "scheduler" ? common : [
       ...common,
@@ -298,18 +326,26 @@ class ControlPlane implements AsyncDisposable {
       const program = this.#running.get(name);
       const pid = program?.hasEnded === false ? program.pid : null;
       const isStopped = this.#held.stopped.has(name);
-      const leads = pid !== null && !isStopped &&
-        (kind === "store" ? await this.#isEtcdLeader(number) : program?.hasAcquiredLease);
-      return { name, pid, role: leads ? "leader" : "", state: isStopped ? "paused" : "ready" };
+      if (pid === null) return { name, pid, role: "", state: "down" };
+      if (isStopped) return { name, pid, role: "", state: "paused" };
+      if (kind === "store") return { name, pid, state: "ready", ...await this.#etcdRole(number) };
+      return { name, pid, role: program?.hasAcquiredLease ? "leader" : "", state: "ready" };
     }));
   }
 
-  async #isEtcdLeader(number: number): Promise<boolean> {
+  async #etcdRole(number: number): Promise<Pick<ComponentState, "role" | "detail">> {
     const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(500) };
     const status = await fetch(`${this.#etcd[number]?.url}/v3/maintenance/status`, request).then((response) =>
       response.json()
     ).catch(() => null);
-    return status?.leader !== undefined && status.leader === status.header?.member_id;
+    // A busy member answers late, and is taken to be as it last said.
+    if (status?.header === undefined) return this.#etcdRoles.get(number) ?? { role: "no leader" };
+    const known = {
+      role: memberRole({ memberId: status.header.member_id, leaderId: status.leader ?? "" }),
+      detail: `term ${status.raftTerm}, commit ${status.raftIndex}`,
+    };
+    this.#etcdRoles.set(number, known);
+    return known;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

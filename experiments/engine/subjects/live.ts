@@ -26,6 +26,7 @@ import { storeUsers } from "../clients/store_users.ts";
 import { connectMembers } from "../clients/live_members.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import { withOwnFaultTable } from "./earlier_release.ts";
+import { liveBalancer } from "./live_balancer.ts";
 import { readMemberLogEvents } from "./member_log.ts";
 import type { CommandAccess, Dial, Subject } from "./subject.ts";
 import { HttpClient } from "./http_client.ts";
@@ -61,6 +62,7 @@ export function liveSubject(spec: ClusterSpec, platform: Platform): Subject {
       kind === "api"
         ? apiUsers(reachableApiUrls(spec), adminTls(spec), platform)
         : storeUsers(connectMembers(spec, platform), platform),
+    balancer: async () => liveBalancer(spec, platform),
     connectStore: () => connectMembers(spec, platform),
     memberLog: (sinceWallMs) => readMemberLogEvents(spec, sinceWallMs),
     drive: (work) => work(),

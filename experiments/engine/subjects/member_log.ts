@@ -22,8 +22,7 @@ export async function readMemberLogEvents(
   const notes: MemberLogEvent[] = [];
   for (const { name, kind } of processesOf(spec)) {
     if (kind !== "store") continue;
-    const text = await readTextIfPresent(`${directory}/${clusterPaths.logs}/${name}.log`) ?? "";
-    for (const line of text.slice(-limits.maxLogTailBytes).split("\n")) {
+    for (const line of await readLogTail(directory, name)) {
       const note = parseRoleChange(line);
       if (note === null) continue;
       const atMs = note.wallMs - sinceWall;
@@ -32,6 +31,12 @@ export async function readMemberLogEvents(
     }
   }
   return notes.sort((a, b) => a.atMs - b.atMs);
+}
+
+/** Returns the last lines of a component's log, of which the first may be truncated. */
+export async function readLogTail(directory: string, component: string): Promise<string[]> {
+  const text = await readTextIfPresent(`${directory}/${clusterPaths.logs}/${component}.log`) ?? "";
+  return text.slice(-limits.maxLogTailBytes).split("\n");
 }
 
 /** Parses a "role changed" log line, or returns null for any other line. Exported for its test. */

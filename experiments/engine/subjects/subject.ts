@@ -2,7 +2,8 @@ import type { PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
-import type { RestClient, Transport } from "../../../client/mod.ts";
+import type { ClosableTransport, RestClient, Transport } from "../../../client/mod.ts";
+import type { BackendChange } from "../../../cluster/host/balancer/mod.ts";
 import type {
   Fault,
   FaultableCluster,
@@ -49,6 +50,21 @@ export interface ProgramModel {
   ): { readonly error: string; readonly latencyMs: number } | undefined;
 }
 
+export interface BalancerChange {
+  /** The time on the wall clock. */
+  readonly wallMs: number;
+  readonly apiServer: string;
+  readonly change: BackendChange;
+}
+
+/** The way by which users reach the API. Disposal ends what was started for it. */
+export interface Balancer extends Disposable {
+  /** Returns a transport with a connection of its own. */
+  connect(): ClosableTransport;
+  /** Returns the changes of its apiservers' health since it was asked for. */
+  changes(): Promise<readonly BalancerChange[]>;
+}
+
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
 export interface Subject extends AsyncDisposable {
   readonly system: System;
@@ -88,6 +104,8 @@ export interface Subject extends AsyncDisposable {
   changeFaults(change: FaultChange | null): Promise<PublishResult>;
   /** Returns new clients for traffic to the API or the store. */
   registers(kind: "api" | "store"): RegisterUsers;
+  /** Returns the balancer in front of the apiservers. Only a whole cluster on one machine has it. */
+  balancer?(): Promise<Balancer>;
   /** Connects to the members of Sauropod's store, if they can be reached. */
   connectStore?(): StoreConnections;
   /** Returns the changes of role that the members of the store have logged since a time of the wall clock. */

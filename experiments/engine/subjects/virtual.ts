@@ -13,6 +13,7 @@ import {
   memberDetail,
   memberRole,
   storeClientAddresses,
+  timersOf,
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/portable.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
@@ -40,6 +41,7 @@ import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { isStoreNemesis } from "../file/steps.ts";
 import { simulatedNodeSize } from "../limits.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
+import { startOwnBalancer } from "./own_balancer.ts";
 import { inProcessFaults, type ProgramModel, type Subject } from "./subject.ts";
 import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
 import type { ContainerModel } from "../../../kubelet/portable.ts";
@@ -231,6 +233,11 @@ export async function virtualSubject(
       kind === "api"
         ? apiUsers(apiServerUrls(spec), tls, platform)
         : storeUsers(connectAddresses(storeClientAddresses(spec), platform), platform),
+    balancer() {
+      const apiServers = cluster.instances.filter(({ kind }) => kind === "apiserver");
+      const backends = apiServers.map(({ name, address }) => ({ name, url: address }));
+      return startOwnBalancer({ backends, tls, timers: timersOf(spec.timers, spec.timerOverrides).balancer }, platform);
+    },
     connectStore: () => connectAddresses(storeClientAddresses(spec), platform),
     drive,
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),

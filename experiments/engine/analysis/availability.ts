@@ -1,0 +1,139 @@
+/** The outages of a control plane's five probes, each with the event that ended it. */
+import { silentApiServerMs } from "../../../client/limits.ts";
+import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { rolePeriodMs } from "../limits.ts";
+import type { Bystanders, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
+import type { Caveat } from "./caveats.ts";
+import { timerText, unexplained } from "./causes.ts";
+import { type OutageEdge, outagesOf } from "./outages.ts";
+
+export interface ProbeOutage extends Span {
+  /** The share of the operations in this time that failed or were late. */
+  readonly share: number;
+  /** The election, timer or health check that ended it, or null if the run saw none. */
+  readonly reason: string | null;
+}
+
+export interface ProbeAvailability extends ProbePace {
+  /** The sum of the outages' lengths, not weighted by their shares. */
+  readonly downMs: number;
+  readonly outages: readonly ProbeOutage[];
+  /** False if the last outage had not ended when the run did. */
+  readonly hasRecovered: boolean;
+}
+
+export type Availability = Readonly<Record<ProbeName, ProbeAvailability>>;
+
+/** A change of role is seen up to one sample late, and that sample takes time too. */
+const sightingMs = 1.5 * rolePeriodMs;
+
+/** Returns undefined for a run without the probes. */
+export function availabilityOf(recording: RunRecording): Availability | undefined {
+  const entries = recording.traffic.flatMap((traffic) =>
+    traffic.probe === undefined ? [] : [[traffic.probe.name, ofProbe(traffic, traffic.probe, recording)] as const]
+  );
+  // The cast is safe, because a run has all five probes or none.
+  return entries.length === 0 ? undefined : Object.fromEntries(entries) as Availability;
+}
+
+function ofProbe(
+  { requests, isFailing }: TrafficRecording,
+  probe: ProbePace & { readonly name: ProbeName },
+  recording: RunRecording,
+): ProbeAvailability {
+  const found = outagesOf(requests, recording.steps);
+  const outages = found.map(({ outage: { startMs, endMs, failed, requests }, last }, i) => {
+    const span = { fromMs: startMs, toMs: endMs };
+    const hasEnded = !isFailing || i < found.length - 1;
+    const share = Math.round(1_000 * failed / requests) / 1_000;
+    return { ...span, share, reason: hasEnded ? reasonOf({ ...span, share }, last, probe, recording) : null };
+  });
+  return {
+    intervalMs: probe.intervalMs,
+    lateMs: probe.lateMs,
+    downMs: outages.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0),
+    outages,
+    hasRecovered: !isFailing || outages.length === 0,
+  };
+}
+
+/** Returns the last event before the end of an outage that can explain it. */
+function reasonOf(
+  { fromMs, toMs, share }: Omit<ProbeOutage, "reason">,
+  last: OutageEdge,
+  probe: ProbePace & { readonly name: ProbeName },
+  { controlPlane, setup }: RunRecording,
+): string | null {
+  // The last operation that hung ends with the outage, unless it has timed out later. In a partial outage, the next
+  // operation on its connection would have come a few intervals after it.
+  const latestMs = toMs + resolutionOf(probe) + (1 / share - 1) * probe.intervalMs;
+  const endMs = Math.max(toMs, Math.min(last.dueMs + last.latencyMs, latestMs));
+  const ending = controlPlane?.endings.findLast(({ atMs, probe: only }) =>
+    (only ?? probe.name) === probe.name && atMs >= fromMs && atMs <= endMs + sightingMs
+  );
+  const isClose = ending !== undefined && endMs - ending.atMs <= sightingMs;
+  const component = { schedule: "scheduler", reconcile: "controller manager" }[probe.name as string];
+  const hasMoved = setup.system !== "kubernetes" && component !== undefined &&
+    controlPlane?.withBadApiServer.some((span) =>
+      span.fromMs <= endMs && endMs <= Math.min(span.toMs, span.fromMs + silentApiServerMs + sightingMs)
+    );
+  if (hasMoved && !isClose && ending?.probe === undefined) {
+    return `the ${component} moved to another apiserver, which takes it up to ${timerText(silentApiServerMs)}`;
+  }
+  if (ending === undefined) return null;
+  const awaitedQuorum = controlPlane?.withoutQuorum.some((span) =>
+    span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
+  );
+  const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
+  return (awaitedQuorum ? afterHealing : ending.reason) + unexplained(endMs - ending.atMs, 0);
+}
+
+export function isHarmed({ nodesNotReady, podsUnready, podsEvicted }: Bystanders): boolean {
+  return nodesNotReady + podsUnready + podsEvicted > 0;
+}
+
+/** Returns a text such as `2 nodes NotReady, 1 pod evicted`, which is empty without harm. */
+export function harmText({ nodesNotReady, podsUnready, podsEvicted }: Bystanders): string {
+  const counts = [[nodesNotReady, "node", "NotReady"], [podsUnready, "pod", "unready"], [
+    podsEvicted,
+    "pod",
+    "evicted",
+  ]];
+  return counts.filter(([count]) => count !== 0)
+    .map(([count, noun, state]) => `${count} ${noun}${count === 1 ? "" : "s"} ${state}`).join(", ");
+}
+
+/** Harm is a problem unless faults took the quorum away, without which no node can send a heartbeat. */
+export function bystanderProblems(recording: RunRecording): string[] {
+  const { bystanders } = recording;
+  if (bystanders === undefined || !isHarmed(bystanders) || lostQuorum(recording)) return [];
+  return [`a fault that left a quorum harmed bystanders: ${harmText(bystanders)}`];
+}
+
+export function lostQuorum({ controlPlane }: RunRecording): boolean {
+  return (controlPlane?.withoutQuorum.length ?? 0) > 0;
+}
+
+/** Says what the figures of the probes leave open. */
+export function availabilityCaveats(availability: Availability | undefined, recording: RunRecording): Caveat[] {
+  const { bystanders } = recording;
+  const open = Object.entries(availability ?? {}).flatMap(([name, { outages, hasRecovered }]) =>
+    outages.slice(0, hasRecovered ? undefined : -1).filter(({ reason }) => reason === null)
+      .map(({ fromMs, toMs }) => ({ name, lengthMs: toMs - fromMs }))
+  );
+  const texts = [];
+  if (open.length > 0) {
+    const longestMs = open.reduce((longest, { lengthMs }) => Math.max(longest, lengthMs), 0);
+    const hint = recording.setup.system === "virtual" ? "" : " A busy machine causes such outages.";
+    texts.push(
+      `No election, health check or healing explains ${
+        open.length === 1 ? "an outage" : `${open.length} outages`
+      } of ` +
+        `${[...new Set(open.map(({ name }) => name))].join(", ")}, of up to ${timerText(longestMs)}.${hint}`,
+    );
+  }
+  if (bystanders !== undefined && isHarmed(bystanders) && lostQuorum(recording)) {
+    texts.push(`Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`);
+  }
+  return texts.map((text) => ({ text, inconclusive: [] }));
+}

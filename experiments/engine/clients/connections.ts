@@ -1,0 +1,68 @@
+/** The connections over which probes reach the API. */
+import { serverInstanceHeader } from "../../../api/instance.ts";
+import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../../../client/mod.ts";
+import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
+import * as limits from "./limits.ts";
+
+export interface Connections {
+  /** The clients that keep their connections, and open a new one only when it is closed. */
+  readonly kept: readonly RestClient[];
+  /** Runs one operation of a series, whose operations take turns on the connections. */
+  use<T>(turn: number, operation: (client: RestClient) => Promise<T>): Promise<T>;
+}
+
+/** Returns the connections of a client that has only one. */
+export function singleConnection(client: RestClient): Connections {
+  return { kept: [client], use: (_, operation) => operation(client) };
+}
+
+/**
+ * Returns a transport with one HTTP/2 connection. Like client-go, it stays on a silent connection for 45 s, so that a
+ * probe measures when the cluster moves its clients, and not when our own client would give up.
+ */
+export function passiveTransport(url: string, tls: Partial<TlsIdentity>, platform: Platform): ClosableTransport {
+  const timeouts = { requestTimeoutMs: limits.requestTimeoutMs, probeTimeoutMs: limits.silentConnectionMs };
+  return createTransport({ endpoints: [url], tls, http2: "only", ...timeouts }, platform);
+}
+
+export function restClientOver(transport: ClosableTransport): RestClient {
+  return createRestClient(transport, { encoding: "json", userAgent: "sauropod-chaos" });
+}
+
+/**
+ * Opens a connection to each apiserver behind a balancer. Operations take turns on those and on one that is opened for
+ * the operation alone.
+ */
+export async function balancedConnections(
+  connect: () => ClosableTransport,
+  apiServers: number,
+): Promise<Connections & Disposable> {
+  const transports = await connectToEach(connect, apiServers);
+  const kept = transports.map(restClientOver);
+  return {
+    kept,
+    async use(turn, operation) {
+      const client = kept[turn % (kept.length + 1)];
+      if (client !== undefined) return await operation(client);
+      const transport = connect();
+      return await operation(restClientOver(transport)).finally(transport.close);
+    },
+    [Symbol.dispose]: () => transports.forEach((transport) => transport.close()),
+  };
+}
+
+/** The balancer hands connections out in turn, but other clients take turns too, so an apiserver may come twice. */
+async function connectToEach(connect: () => ClosableTransport, count: number): Promise<ClosableTransport[]> {
+  const transports: ClosableTransport[] = [];
+  const reached = new Set<string>();
+  for (let triesLeft = limits.triesPerApiServer * count; transports.length < count; triesLeft--) {
+    const transport = connect();
+    // Kubernetes sends no such header, but there the probes are the balancer's only clients.
+    const instance = await transport("/version", { method: "GET", headers: {} })
+      .then(({ headers }) => headers.get(serverInstanceHeader), () => null);
+    if (instance !== null && reached.has(instance) && triesLeft > 0) transport.close();
+    else transports.push(transport);
+    if (instance !== null) reached.add(instance);
+  }
+  return transports;
+}

@@ -1,0 +1,154 @@
+/** The probes of the scheduler and the controller manager. No container is started for either. */
+import type { Pod } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { nodes, pods, replicaSets } from "../../../api/resources.ts";
+import { formatTime } from "../../../api/time.ts";
+import type { RestClient } from "../../../client/types.ts";
+import type { Clock, Timers } from "../../../platform/mod.ts";
+import { errorTextOf } from "./api_registers.ts";
+import type { Connections } from "./connections.ts";
+import * as limits from "./limits.ts";
+import { endOperation, type Probe, type ProbeRecord, startProbe } from "./probe_series.ts";
+
+export type PodProbeKind = "bind" | "reconcile";
+
+export interface PodProbeConfig {
+  readonly kind: PodProbeKind;
+  /** The namespace of the pods. The Node that they are bound to has the same name. */
+  readonly namespace: string;
+  readonly intervalMs: number;
+}
+
+interface Time {
+  readonly clock: Clock;
+  readonly timers: Timers;
+}
+
+const heartbeatMs = 500;
+/** The probes' Node and pods have this label. */
+const probeLabel = "sauropod.dev/chaos";
+
+/** Whether a Node or a pod exists only for a probe, so that its fate says nothing about the cluster. */
+export function isProbeObject({ metadata }: Readonly<KubeObject>): boolean {
+  return metadata?.labels?.[probeLabel] !== undefined;
+}
+
+/**
+ * Creates a pod or a ReplicaSet at each interval, and records when the pod is bound or the ReplicaSet has its pod. The
+ * first connection whose watch shows that ends the operation. Pods are bound to a temporary Node without a kubelet.
+ */
+export async function startPodProbe(
+  { kind, namespace, intervalMs }: PodProbeConfig,
+  connections: Connections,
+  time: Time,
+): Promise<Probe> {
+  const { clock, timers } = time;
+  const stopped = new AbortController();
+  const awaited = new Map<string, ProbeRecord>();
+  const finished: string[] = [];
+  const inBackground = new Set<Promise<unknown>>();
+  if (kind === "bind") await connections.use(0, (client) => createNode(namespace, client, clock));
+
+  function runInBackground(work: Promise<unknown>): void {
+    const quiet = work.catch(() => {}).finally(() => inBackground.delete(quiet));
+    inBackground.add(quiet);
+  }
+
+  function onPodChange({ metadata, spec }: Pod, client: RestClient): void {
+    const name = (kind === "bind" ? metadata?.name : metadata?.ownerReferences?.[0]?.name) ?? "";
+    const record = awaited.get(name);
+    if (record === undefined || kind === "bind" && !spec?.nodeName) return;
+    awaited.delete(name);
+    endOperation(record, null, clock);
+    const oldest = finished.push(name) > limits.keptProbeObjects ? finished.shift() : undefined;
+    if (oldest === undefined) return;
+    runInBackground(
+      kind === "bind"
+        ? client.delete(pods, oldest, namespace, { gracePeriodSeconds: 0 })
+        : client.delete(replicaSets, oldest, namespace, { propagationPolicy: "Background" }),
+    );
+  }
+
+  async function watch(client: RestClient): Promise<void> {
+    const selected = { namespace, labelSelector: `${probeLabel}=${kind}` };
+    const { signal } = stopped;
+    while (!signal.aborted) {
+      try {
+        // A pod that was bound while the watch was down counts as bound when the list shows it.
+        const { items, metadata: { resourceVersion = "" } } = await client.list<Pod>(pods, selected);
+        for (const pod of items) onPodChange(pod, client);
+        for await (const change of client.watch<Pod>(pods, { ...selected, resourceVersion, signal })) {
+          if (change.type === "ERROR") break;
+          if (change.type === "ADDED" || change.type === "MODIFIED") onPodChange(change.object, client);
+        }
+      } catch {
+        // The apiserver that served the watch is down.
+      }
+      await timers.sleep(limits.watchRetryMs, signal).catch(() => {});
+    }
+  }
+
+  function create(client: RestClient, name: string): Promise<unknown> {
+    const labels = { [probeLabel]: kind, probe: name };
+    const spec = {
+      // The Node may be tainted as unreachable during a fault, which must not look like an outage of the scheduler.
+      tolerations: [{ operator: "Exists" }],
+      containers: [{ name: "none", image: "none" }],
+      terminationGracePeriodSeconds: 0,
+    };
+    if (kind === "bind") {
+      const nodeSelector = { [probeLabel]: namespace };
+      return client.create<Pod>(pods, { metadata: { name, namespace, labels }, spec: { ...spec, nodeSelector } });
+    }
+    // No scheduler has this name, so the ReplicaSet's pod costs none of them any work.
+    const template = { metadata: { labels }, spec: { ...spec, schedulerName: "sauropod-chaos-none" } };
+    return client.create<KubeObject & { spec: unknown }>(replicaSets, {
+      metadata: { name, namespace },
+      spec: { replicas: 1, selector: { matchLabels: labels }, template },
+    });
+  }
+
+  const watching = connections.kept.map(watch);
+  const turnsPerHeartbeat = Math.ceil(heartbeatMs / intervalMs);
+  const probe = startProbe(intervalMs, (record, turn) => {
+    const name = `${kind}-${turn}`;
+    awaited.set(name, record);
+    return connections.use(turn, async (client) => {
+      await create(client, name).catch((error) => endOperation(record, errorTextOf(error), clock));
+      if (kind !== "bind" || turn % turnsPerHeartbeat !== 0) return;
+      await sendHeartbeat(namespace, client, clock).catch(() => {});
+    });
+  }, time);
+  return {
+    records: probe.records,
+    async stop() {
+      await probe.stop().finally(() => stopped.abort());
+      await Promise.all(watching);
+      await Promise.all(inBackground);
+    },
+  };
+}
+
+function readyCondition(clock: Clock): unknown {
+  const now = formatTime(clock.now());
+  return { type: "Ready", status: "True", reason: "Chaos", lastHeartbeatTime: now, lastTransitionTime: now };
+}
+
+async function createNode(name: string, client: RestClient, clock: Clock): Promise<void> {
+  const amounts = { cpu: "1000", memory: "1000Gi", pods: "100000" };
+  // The node controller stops evicting when all nodes are lost, and this one must not make it think otherwise.
+  const labels = { [probeLabel]: name, "kubernetes.io/hostname": name, "node.kubernetes.io/exclude-disruption": "" };
+  await client.create<KubeObject & { spec: unknown }>(nodes, {
+    metadata: { name, labels },
+    spec: { taints: [{ key: probeLabel, effect: "NoSchedule" }] },
+  });
+  await client.patch(nodes, { name, subresource: "status" }, "merge", {
+    status: { capacity: amounts, allocatable: amounts, conditions: [readyCondition(clock)] },
+  });
+}
+
+/** Sends a heartbeat, so that the node controller keeps the Node Ready. */
+async function sendHeartbeat(name: string, client: RestClient, clock: Clock): Promise<void> {
+  const status = { conditions: [readyCondition(clock)] };
+  await client.patch(nodes, { name, subresource: "status" }, "merge", { status });
+}

@@ -1,0 +1,31 @@
+/** The five probes of a control plane, and how often each asks. */
+import type { TimerProfile } from "../../../cluster/model/mod.ts";
+
+export const probeNames = ["write", "read", "watch", "schedule", "reconcile"] as const;
+export type ProbeName = typeof probeNames[number];
+
+export interface ProbePace {
+  /** The time between two operations. */
+  readonly intervalMs: number;
+  /** An operation that takes longer counts as failed. */
+  readonly lateMs: number;
+}
+
+/**
+ * Slower timers make longer outages and runs, for which fewer operations suffice. With `upstream`, the probes must also
+ * stay well below the rate limit of Kubernetes's controllers, which is 20 requests a second.
+ */
+const paces: Readonly<Record<TimerProfile, { readonly request: ProbePace; readonly pod: ProbePace }>> = {
+  fast: { request: { intervalMs: 20, lateMs: 100 }, pod: { intervalMs: 200, lateMs: 250 } },
+  network: { request: { intervalMs: 50, lateMs: 150 }, pod: { intervalMs: 250, lateMs: 300 } },
+  upstream: { request: { intervalMs: 100, lateMs: 250 }, pod: { intervalMs: 500, lateMs: 500 } },
+};
+
+export function probePaceOf(probe: ProbeName, profile: TimerProfile): ProbePace {
+  return paces[profile][probe === "schedule" || probe === "reconcile" ? "pod" : "request"];
+}
+
+/** Returns the length of the shortest total outage that a probe is sure to notice. */
+export function resolutionOf({ intervalMs, lateMs }: ProbePace): number {
+  return intervalMs + lateMs;
+}

@@ -1,0 +1,77 @@
+/** Turns the operations of a probe into the rows of a traffic. */
+import { probeTroubleMs } from "../clients/limits.ts";
+import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import type { ProbeRecord } from "../clients/probe_series.ts";
+import { requestErrors, type RequestRow, type Span } from "../recording/rows.ts";
+
+/** A probe that runs beside an item of traffic. */
+export interface RunningProbe {
+  /** The name under which it has its figures. */
+  readonly name: string;
+  readonly records: readonly ProbeRecord[];
+  readonly intervalMs: number;
+  /** An operation that takes longer is a sign that the cluster has not recovered. */
+  readonly timeoutMs: number;
+  /** Only the five probes of a control plane count late operations as failed. */
+  readonly ofControlPlane?: ProbePace & { readonly name: ProbeName };
+}
+
+export function controlPlaneProbe(
+  name: string,
+  records: readonly ProbeRecord[],
+  pace: ProbePace & { readonly name: ProbeName },
+): RunningProbe {
+  return { name, records, intervalMs: pace.intervalMs, timeoutMs: probeTroubleMs, ofControlPlane: pace };
+}
+
+/** Returns why the operations that were due since a time show no recovery, or null if they do. */
+export function probeTroubleOf({ records, timeoutMs }: RunningProbe, sinceMs: number, nowMs: number): string | null {
+  const recent = records.slice(records.findLastIndex(({ dueAt }) => dueAt < sinceMs) + 1);
+  const failed = recent.findLast(({ failure }) => failure !== undefined)?.failure;
+  if (failed !== undefined) return failed.error;
+  if (recent.some(({ dueAt, doneAt }) => (doneAt ?? nowMs) - dueAt > timeoutMs)) return requestErrors.timeout;
+  return recent.some(({ doneAt }) => doneAt !== null) ? null : "no response";
+}
+
+/**
+ * @param endMs when the wait for the last operations ended
+ * @param stalls the periods in which this process did not run, in their order. They make no operation late
+ */
+export function probeRows(
+  { records, timeoutMs, ofControlPlane: pace }: RunningProbe,
+  endMs: number,
+  stalls: readonly Span[],
+): RequestRow[] {
+  const stalledUntil = cumulativeStall(stalls);
+  return records.map(({ dueAt: dueMs, doneAt, failure }) => {
+    const latencyMs = (doneAt ?? failure?.at ?? endMs) - dueMs;
+    const row = {
+      dueMs,
+      latencyMs,
+      pod: "",
+      error: failure?.error ?? (doneAt === null ? requestErrors.unfinished : ""),
+    };
+    if (pace === undefined) {
+      return row.error === "" && latencyMs > timeoutMs ? { ...row, error: requestErrors.timeout } : row;
+    }
+    if (row.error !== "") return { ...row, lastsMs: pace.intervalMs };
+    if (latencyMs - (stalledUntil(dueMs + latencyMs) - stalledUntil(dueMs)) <= pace.lateMs) return row;
+    // If the next operation was in time, the service was back within the resolution, whenever this one ended.
+    return { ...row, error: requestErrors.late, lastsMs: Math.min(latencyMs, resolutionOf(pace)) };
+  });
+}
+
+/** Returns a function that says for how long the process had stalled in all, up to a time. */
+function cumulativeStall(stalls: readonly Span[]): (atMs: number) => number {
+  const sums = [0];
+  for (const { fromMs, toMs } of stalls) sums.push((sums.at(-1) ?? 0) + toMs - fromMs);
+  return (atMs) => {
+    let ended = 0;
+    for (let end = stalls.length; ended < end;) {
+      const middle = (ended + end) >> 1;
+      if ((stalls[middle]?.toMs ?? 0) <= atMs) ended = middle + 1;
+      else end = middle;
+    }
+    return (sums[ended] ?? 0) + Math.max(0, atMs - (stalls[ended]?.fromMs ?? Infinity));
+  };
+}

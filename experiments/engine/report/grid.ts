@@ -1,0 +1,167 @@
+/** The grid of a report on the probes of a control plane: a row for each variant, and a column for each probe. */
+import { harmText, isHarmed, type ProbeAvailability, type ProbeOutage } from "../analysis/availability.ts";
+import type { ExperimentReport } from "../analysis/report.ts";
+import type { RunResult } from "../analysis/run_result.ts";
+import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
+import { counted, timeText } from "./tables.ts";
+
+export interface GridCell {
+  /** The median of the runs' `downMs`, and their least and greatest. */
+  readonly downMs: number;
+  readonly rangeMs: readonly [least: number, most: number];
+  /** The share of the operations that failed during the outages of all runs. */
+  readonly share: number;
+  readonly hasRecovered: boolean;
+}
+
+export interface GridRow {
+  readonly variant: string;
+  /** The variant, or for the second row of a case only the system. */
+  readonly label: string;
+  /** The run that stands for the row: one with a problem, or else the median one. */
+  readonly run: RunResult | undefined;
+  /** It is null if no run measured anything. */
+  readonly cells: Readonly<Record<ProbeName, GridCell>> | null;
+  readonly checks: "ok" | "FAILED" | "harmed" | "not measured";
+}
+
+export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
+  return runs.some((run) => run.availability !== undefined || run.case !== undefined);
+}
+
+export function gridOf({ runs, notMeasured = [], expectations }: ExperimentReport): GridRow[] {
+  return [...Map.groupBy(runs, ({ variant }) => variant)].flatMap(([variant, own]) => {
+    const measured = own.filter(({ availability }) => availability !== undefined);
+    const totalOf = ({ availability }: RunResult) =>
+      Object.values(availability ?? {}).reduce((sum, { downMs }) => sum + downMs, 0);
+    const median = measured.toSorted((a, b) => totalOf(a) - totalOf(b))[measured.length >> 1];
+    const troubled = own.find(({ problems }) => problems.length > 0);
+    const harmed = own.find(({ bystanders }) => bystanders !== undefined && isHarmed(bystanders));
+    const isFailed = troubled !== undefined || expectations.some((each) => each.variant === variant && !each.ok);
+    const cellOf = (probe: ProbeName) => summaryOf(measured.flatMap(({ availability }) => availability?.[probe] ?? []));
+    const failure = own[0]?.case;
+    const isPeer = failure !== undefined && own[0]?.setup.system === "kubernetes";
+    const row: GridRow = {
+      variant,
+      label: isPeer ? peerLabel : failure === undefined ? variant || "this run" : `${failure.target} ${failure.fault}`,
+      run: troubled ?? harmed ?? median,
+      cells: measured.length === 0 ? null : {
+        write: cellOf("write"),
+        read: cellOf("read"),
+        watch: cellOf("watch"),
+        schedule: cellOf("schedule"),
+        reconcile: cellOf("reconcile"),
+      },
+      checks: isFailed ? "FAILED" : harmed === undefined ? "ok" : "harmed",
+    };
+    const skipped = notMeasured.filter((each) =>
+      each.case.target === failure?.target && each.case.fault === failure.fault
+    );
+    return [
+      row,
+      ...skipped.map(({ variant }): GridRow => ({
+        variant,
+        label: peerLabel,
+        run: undefined,
+        cells: null,
+        checks: "not measured",
+      })),
+    ];
+  });
+}
+
+const peerLabel = "  on Kubernetes";
+
+function summaryOf(results: readonly ProbeAvailability[]): GridCell {
+  const sorted = results.map(({ downMs }) => downMs).sort((a, b) => a - b);
+  const middle = sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1);
+  const outages = results.flatMap(({ outages }) => outages);
+  const sumOf = (weight: (outage: ProbeOutage) => number) =>
+    outages.reduce((sum, each) => sum + weight(each) * (each.toMs - each.fromMs), 0);
+  return {
+    downMs: middle.reduce((a, b) => a + b, 0) / middle.length,
+    rangeMs: [sorted[0] ?? 0, sorted.at(-1) ?? 0],
+    share: sumOf(({ share }) => share) / (sumOf(() => 1) || 1),
+    hasRecovered: results.every(({ hasRecovered }) => hasRecovered),
+  };
+}
+
+/** An outage in which fewer operations failed is a partial one. */
+const totalShare = 0.95;
+
+export function isPartial(share: number): boolean {
+  return share < totalShare;
+}
+
+export function cellText({ downMs, share, hasRecovered }: GridCell): string {
+  if (downMs === 0 && hasRecovered) return "0";
+  return `${hasRecovered ? "" : ">"}${timeText(downMs)}${isPartial(share) ? ` ${Math.round(100 * share)}%` : ""}`;
+}
+
+/** Returns the sentences that say how to read the grid. */
+export function gridLegend({ runs, repeat }: ExperimentReport): string {
+  const resolutions = (probe: ProbeName) =>
+    [
+      ...new Set(runs.flatMap(({ availability }) => availability ? timeText(resolutionOf(availability[probe])) : [])),
+    ].join(" or ");
+  return `A cell is the time for which a probe was down${repeat > 1 ? `, as the median of ${repeat} runs` : ""}. ` +
+    "A percentage marks a partial outage, and is the share of operations that failed or were late. " +
+    (runs.some(({ availability }) => availability)
+      ? `The resolution is ${resolutions("write")}, and ${resolutions("schedule")} for schedule and reconcile.`
+      : "");
+}
+
+/** The outages of one run that have the same reason. */
+export interface ExplainedOutages {
+  readonly variant: string;
+  readonly probes: readonly ProbeName[];
+  readonly longestMs: number;
+  readonly reason: string;
+}
+
+export function reasonText({ reason }: ProbeOutage, hasEnded: boolean): string {
+  return reason ?? (hasEnded ? "no event of the run explains its end" : "it had not ended when the run did");
+}
+
+/** Returns the outages of each row's run by their reasons, the longest first. */
+export function explainedOutages(rows: readonly GridRow[]): ExplainedOutages[] {
+  return rows.flatMap(({ variant, run }) => {
+    const all = probeNames.flatMap((probe) => {
+      const { outages = [], hasRecovered = true } = run?.availability?.[probe] ?? {};
+      return outages.map((outage, i) => ({
+        probe,
+        lengthMs: outage.toMs - outage.fromMs,
+        reason: reasonText(outage, hasRecovered || i < outages.length - 1),
+      }));
+    });
+    return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, own]) => ({
+      variant,
+      probes: [...new Set(own.map(({ probe }) => probe))],
+      longestMs: own.reduce((longest, { lengthMs }) => Math.max(longest, lengthMs), 0),
+      reason,
+    }));
+  }).sort((a, b) => b.longestMs - a.longestMs);
+}
+
+/** Returns the answer of a report whose checks have passed: the costliest cell. */
+export function costliestText(rows: readonly GridRow[]): string {
+  const own = rows.filter(({ label }) => label !== peerLabel);
+  const withQuorum = own.filter(({ run }) => run?.lostQuorum !== true);
+  const compared = withQuorum.length > 0 ? withQuorum : own;
+  const [worst] = compared.flatMap(({ label, cells }) =>
+    cells === null ? [] : probeNames.map((probe) => ({ label, probe, ...cells[probe] }))
+  ).sort((a, b) => b.downMs - a.downMs);
+  const harm = own.flatMap(({ run }) => run?.bystanders && isHarmed(run.bystanders) ? [run.bystanders] : []);
+  const checks = harm[0] === undefined
+    ? "no write was lost, and no bystander harmed"
+    : `no write was lost, but the loss of the quorum left ${harmText(harm[0])}`;
+  if (worst === undefined || worst.downMs === 0) {
+    return `no probe had an outage in ${counted(compared.length, "case")}; ${checks}`;
+  }
+  const cost = `${worst.probe} was ${isPartial(worst.share) ? "partly " : ""}down for ${
+    worst.hasRecovered ? "" : "over "
+  }${timeText(worst.downMs)}`;
+  if (own.length === 1) return `${cost}; ${checks}`;
+  const among = compared.length < own.length ? " that leaves a quorum" : "";
+  return `the costliest case${among} is ${worst.label}, in which ${cost}; ${checks}`;
+}

@@ -1,0 +1,54 @@
+/** The grid of a control plane's probes as text, which fits 100 columns. */
+import { wrapWords } from "../../../base/text_table.ts";
+import type { ExperimentReport } from "../analysis/report.ts";
+import { probeNames } from "../clients/probe_paces.ts";
+import { cellText, explainedOutages, gridLegend, gridOf, type GridRow } from "./grid.ts";
+import { oneLine, timeText } from "./tables.ts";
+
+export const textWidth = 100;
+const labelWidth = 28;
+const cellWidth = 12;
+const reasonsMax = 40;
+
+/** Returns the paragraphs of the grid, its legend and the reasons of its outages. */
+export function gridParagraphs(report: ExperimentReport): string[] {
+  const rows = gridOf(report);
+  const head = line(report.runs[0]?.case ? "CASE" : "VARIANT", probeNames.map((name) => name.toUpperCase()), "CHECKS");
+  const explained = explainedOutages(rows);
+  const reasons = explained.slice(0, reasonsMax).map(({ variant, probes, longestMs, reason }) => {
+    const what = probes.length === probeNames.length ? "all probes" : probes.join(", ");
+    const text = `${variant === "" ? "" : `${variant}: `}${what}: ${reason}`;
+    return hanging(`${timeText(longestMs).padStart(7)}  `, text);
+  });
+  const more = explained.length - reasonsMax;
+  return [
+    [head, ...rows.flatMap(rowLines)].join("\n"),
+    hanging("", gridLegend(report)),
+    ...reasons.length === 0 ? [] : [
+      [
+        `What ended each outage${report.repeat > 1 ? " in one run of each row" : ""}, the longest first:`,
+        ...reasons,
+        ...more > 0 ? [`and ${more} more, which --out writes`] : [],
+      ].join("\n"),
+    ],
+  ];
+}
+
+/** Wraps a text, and indents all its lines as far as the prefix of the first. */
+export function hanging(prefix: string, text: string): string {
+  return prefix + wrapWords(oneLine(text), textWidth - prefix.length).join(`\n${" ".repeat(prefix.length)}`);
+}
+
+function line(label: string, cells: readonly string[], checks: string): string {
+  return `${label.padEnd(labelWidth)}${cells.map((cell) => ` ${cell}`.padStart(cellWidth)).join("")}  ${checks}`;
+}
+
+/** A label that is too long for its column gets a line of its own. */
+function rowLines({ label, cells, checks }: GridRow): string[] {
+  const fits = label.length <= labelWidth && !/[^\S ]/.test(label);
+  const own = fits ? label : "";
+  const figures = cells === null
+    ? `${own.padEnd(labelWidth)}${"not measured".padStart(cellWidth + 4)}${checks === "FAILED" ? ": FAILED" : ""}`
+    : line(own, probeNames.map((name) => cellText(cells[name])), checks);
+  return fits ? [figures] : [hanging("", label), figures];
+}
