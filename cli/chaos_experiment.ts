@@ -59,11 +59,16 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
     { ...read, seed, repeat },
     { virtual, fullSimulation, against, name, out },
     options,
-    (report) => ({
-      json: report,
-      code: report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated,
-    }),
+    wholeReport,
   );
+}
+
+/** Returns the outcome of a command whose JSON is report.json. */
+export function wholeReport(report: ExperimentReport): Outcome {
+  return {
+    json: report,
+    code: report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated,
+  };
 }
 
 /** Runs an experiment, and prints and writes its report. @return the exit code */
@@ -117,10 +122,14 @@ function onProgress(progress: ExperimentProgress): void {
   } else if (progress.kind === "checked") {
     printNote(`${checksText(progress.checks)}, ${Math.round(residentBytes(Deno.pid) / 2 ** 20)} MB`);
   } else if (progress.kind === "finished") {
-    const { traffic, problems } = progress.result;
+    const { traffic, problems, availability } = progress.result;
     const failed = traffic.reduce((sum, each) => sum + each.failed, 0);
     const lost = traffic.reduce((sum, each) => sum + (each.lost ?? 0), 0);
-    const figures = `${failed} requests failed${lost === 0 ? "" : `, and ${lost} acknowledged writes are lost`}`;
+    const downMs = Math.max(0, ...Object.values(availability ?? {}).map(({ downMs }) => downMs));
+    const ofProbes = downMs === 0 ? "no probe was down" : `a probe was down for ${timeText(downMs)}`;
+    const figures = `${availability ? ofProbes : `${failed} requests failed`}${
+      lost === 0 ? "" : `, and ${lost} acknowledged writes are lost`
+    }`;
     (problems.length === 0 ? ok : printFailure)(
       oneLine(`${runTitle(progress.result)} of ${progress.runs}: ${problems[0] ?? figures}`),
     );

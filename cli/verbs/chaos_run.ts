@@ -1,8 +1,9 @@
 import { parseChoice, ValueError } from "../../base/values/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { rateMax } from "../../experiments/engine/clients/limits.ts";
+import { parseCases } from "../../experiments/chaos/failure_cases.ts";
 import { scenarios } from "../../experiments/chaos/scenarios.ts";
-import { maxRounds } from "../../experiments/engine/limits.ts";
+import { controlPlaneLoad, maxRounds } from "../../experiments/engine/limits.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
@@ -14,10 +15,17 @@ function rate(text: string): number {
   return positiveIntegerParser(rateMax)(text.replace(/\s*(rps|\/s)\s*$/i, ""));
 }
 
-const builtIn = [...scenarios, "machine-loss", "nemesis"] as const;
+const builtIn = ["control-plane", ...scenarios, "machine-loss", "nemesis"] as const;
 
 /** The flags that only the built-in scenarios take, with the field of a file that replaces each. */
-const fileFields = { load: "traffic", on: "traffic", timers: "cluster.timers", bug: "subject.bug", for: "steps" };
+const fileFields = {
+  load: "traffic",
+  on: "traffic",
+  timers: "cluster.timers",
+  bug: "subject.bug",
+  for: "steps",
+  cases: "vary",
+};
 
 export const chaosRun = defineVerb({
   name: "run",
@@ -34,17 +42,18 @@ export const chaosRun = defineVerb({
     },
     repeat: {
       value: "<n>",
-      help: `how often to run an experiment file, or how many faults a scenario injects; at most ${maxRounds}`,
+      help:
+        `how often to run an experiment file or a case of control-plane, or how many faults another scenario injects; at most ${maxRounds}`,
       parse: positiveIntegerParser(maxRounds),
       default: 5,
-      defaultText: "the file's repeat, or 1; for a scenario, 5",
+      defaultText: "the file's repeat, or 1; for a scenario, 5, but 1 for control-plane",
     },
     load: {
       value: "<rate>",
       help: `operations per second, e.g. 200rps; at most ${rateMax}`,
       parse: rate,
       default: 100,
-      defaultText: "100rps",
+      defaultText: `100rps; for control-plane, ${controlPlaneLoad}rps`,
     },
     seed: {
       value: "<n>",
@@ -65,15 +74,22 @@ export const chaosRun = defineVerb({
     },
     against: {
       value: "<whom>",
-      help: "for comparison, also run a scenario on real etcd, or an experiment file on the real Kubernetes",
+      help:
+        "for comparison, also run a scenario on real etcd, or control-plane or an experiment file on the real Kubernetes",
       choices: ["etcd", "kubernetes"],
     },
     for: {
       value: "<duration>",
-      help: "duration of the nemesis scenario",
+      help: "duration of the nemesis scenario, or of each fault of control-plane",
       parse: duration,
       default: 60_000,
-      defaultText: "60s",
+      defaultText: "60s; for control-plane, as long as its timers need",
+    },
+    cases: {
+      value: "<list>",
+      help: "run only these cases of control-plane, e.g. apiserver,quorum/kill or pause",
+      parse: parseCases,
+      defaultText: "all 19",
     },
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
@@ -83,9 +99,10 @@ export const chaosRun = defineVerb({
   flagGroups: {
     "Common": ["virtual", "fullSimulation", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
     "The manifests of an experiment file": manifestFlagNames,
-    "The built-in scenarios only": ["load", "for", "timers", "on", "bug"],
+    "The built-in scenarios only": ["load", "for", "cases", "timers", "on", "bug"],
   },
   examples: [
+    "deno task cluster chaos run control-plane --out report",
     "deno task cluster chaos run examples/experiments/zone.yaml --virtual --out report",
     "deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html",
   ],
@@ -114,8 +131,23 @@ export const chaosRun = defineVerb({
     }
     const stray = manifestFlagNames.find((flag) => sources.has(flag));
     if (stray !== undefined) throw usageError(`--${stray} is for an experiment file; a scenario has no manifests`);
+    if (scenario === "control-plane") {
+      const ifGiven = <T>(flag: string, value: T) => sources.has(flag) ? value : undefined;
+      return (await import("../chaos_control_plane.ts")).chaosControlPlane({
+        ...given,
+        virtual,
+        out,
+        against,
+        name: ifGiven("name", given.name),
+        repeat: ifGiven("repeat", given.repeat) ?? 1,
+        rate: ifGiven("load", load) ?? controlPlaneLoad,
+        forMs: ifGiven("for", forMs),
+        hasTimers: sources.get("timers") === "flag",
+      });
+    }
+    if (given.cases !== undefined) throw usageError("--cases is for the scenario control-plane");
     if (against === "kubernetes") {
-      throw usageError("--against kubernetes needs an experiment file", {
+      throw usageError("--against kubernetes needs the scenario control-plane, or an experiment file", {
         hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",
       });
     }

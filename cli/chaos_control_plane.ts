@@ -1,0 +1,45 @@
+/** Implements `chaos run control-plane`. */
+import { checkClusterName, readSpec } from "../cluster/directory/mod.ts";
+import { cliPlatform } from "../cluster/host/access/mod.ts";
+import { usageError } from "../cluster/system/mod.ts";
+import { controlPlaneExperiment, type ControlPlaneSettings } from "../experiments/chaos/control_plane.ts";
+import { failureCases } from "../experiments/chaos/failure_cases.ts";
+import { maxRuns } from "../experiments/engine/limits.ts";
+import { type OutputOptions, runAndReport, wholeReport } from "./chaos_experiment.ts";
+
+export interface ControlPlaneOptions extends Omit<ControlPlaneSettings, "seed" | "cases">, OutputOptions {
+  readonly cases: ControlPlaneSettings["cases"] | undefined;
+  readonly seed: number | undefined;
+  /** The cluster to use if it exists, and otherwise the name of the temporary ones. */
+  readonly name: string | undefined;
+  readonly virtual: boolean;
+  readonly against: "etcd" | "kubernetes" | undefined;
+  /** Whether `--timers` was given. */
+  readonly hasTimers: boolean;
+  /** These two flags belong to other scenarios. */
+  readonly on: string | undefined;
+  readonly bug: string | undefined;
+}
+
+/** @return the exit code */
+export async function chaosControlPlane(options: ControlPlaneOptions): Promise<number> {
+  const { virtual, out, name, against, cases = failureCases, repeat } = options;
+  if (options.on === "store" || options.bug !== undefined || against === "etcd") {
+    throw usageError("control-plane is judged through the API: leave out --on store, --bug and --against etcd");
+  }
+  if (virtual && name !== undefined) throw usageError("--virtual simulates a cluster of its own: leave out --name");
+  if (repeat * cases.length > maxRuns) {
+    throw usageError(`Too many runs: ${cases.length} cases, ${repeat} times each, exceed ${maxRuns}`);
+  }
+  if (options.forMs === 0) throw usageError("--for must be longer than 0");
+  const existing = name === undefined ? null : await readSpec(checkClusterName(name));
+  if (existing !== null && (against !== undefined || options.hasTimers && options.timers !== existing.timers)) {
+    const flag = against === undefined ? "--timers" : "--against";
+    throw usageError(`${flag} needs clusters that are made for the runs, but "${name}" exists`, {
+      hint: "leave out --name",
+    });
+  }
+  const seed = options.seed ?? cliPlatform().random.int(2 ** 31 - maxRuns);
+  const experiment = await controlPlaneExperiment({ ...options, cases, seed }, existing);
+  return await runAndReport(experiment, { virtual, out, against, name }, options, wholeReport);
+}

@@ -1,0 +1,119 @@
+/** The scenario `control-plane`: an experiment file with a variant for each failure of the control plane. */
+import { must } from "../../base/assert.ts";
+import {
+  type ClusterSpec,
+  type ClusterTimers,
+  hasOtherMachines,
+  instancesOf,
+  type TimerProfile,
+  timersOf,
+} from "../../cluster/model/mod.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { experimentFormat } from "../engine/file/fields.ts";
+import { readExperiment } from "../engine/file/read.ts";
+import type { Experiment, FailureCase } from "../engine/file/types.ts";
+import { caseName, type failureCases } from "./failure_cases.ts";
+
+export interface ControlPlaneSettings {
+  readonly cases: readonly typeof failureCases[number][];
+  /** The runs of each case. */
+  readonly repeat: number;
+  readonly seed: number;
+  /** The operations per second of the load beside the probes. */
+  readonly rate: number;
+  /** How long each fault lasts. By default that follows from the timers. */
+  readonly forMs: number | undefined;
+  /** The timers of the cluster that each run creates. */
+  readonly timers: TimerProfile;
+}
+
+/** @param existing the cluster to use, or null for one of each run's own @throws CliError if it is not fit for this */
+export async function controlPlaneExperiment(
+  settings: ControlPlaneSettings,
+  existing: ClusterSpec | null,
+): Promise<Experiment> {
+  if (existing !== null) requireRedundancy(existing);
+  const experiment = await readExperiment(controlPlaneFile(settings, existing), "control-plane");
+  const variants = experiment.variants.map((variant, i) => {
+    const failure: FailureCase = must(settings.cases[i], "each variant has a case");
+    return { ...variant, name: caseName(failure), case: failure };
+  });
+  return { ...experiment, variants };
+}
+
+function controlPlaneFile(
+  { cases, timers, rate, ...settings }: ControlPlaneSettings,
+  existing: ClusterSpec | null,
+): string {
+  const forMs = settings.forMs ?? faultMsOf(timersOf(existing?.timers ?? timers, existing?.timerOverrides));
+  const planes = existing === null ? [0, 1, 2] : controlPlaneNumbers(existing);
+  const steps = cases.map((each) => `{ ${each.fault}: ${targetOf(each, planes)}, for: ${forMs / 1_000}s }`);
+  const rateLimits = timers === "upstream" ? ", clientRateLimits: upstream" : "";
+  return [
+    "# Each failure of the control plane, against the five probes.",
+    `apiVersion: ${experimentFormat.apiVersion}`,
+    `kind: ${experimentFormat.kind}`,
+    ...existing === null
+      ? [`cluster: { controlPlanes: 3, workers: 3, runtime: hollow, timers: ${timers}${rateLimits}, wait: 90s }`]
+      : [],
+    "traffic:",
+    `  - { controlPlane: true, rate: ${rate}rps, timeout: 5s }`,
+    "steps:",
+    `  - ${steps[0]}`,
+    "  - { settle: 1s }",
+    "vary:",
+    ...cases.map((each, i) => `  - steps.0: ${steps[i]} # ${caseName(each)}`),
+    `repeat: ${settings.repeat}`,
+    `seed: ${settings.seed}`,
+    "",
+  ].join("\n");
+}
+
+/** A fault must outlast a Lease, so that a standby takes over, and a node's grace period, so that harm can show. */
+export function faultMsOf({ leaderElection: lease, node }: ClusterTimers): number {
+  // A candidate that polls may be late for the last renewal and for the expiry, each by up to 2.2 periods.
+  const takeoverMs = lease.leaseDurationMs + (lease.waitsForExpiry ? 5 : 1.5) * lease.retryPeriodMs;
+  return Math.max(takeoverMs, node.monitorGraceMs + 2 * node.monitorPeriodMs);
+}
+
+function targetOf({ target, fault }: typeof failureCases[number], planes: readonly number[]): string {
+  switch (target) {
+    case "store-leader":
+      return "leader";
+    case "store-follower":
+      return "follower-of/store";
+    case "apiserver":
+      return "one-of/apiserver";
+    case "scheduler":
+    case "controller-manager":
+      return `leader-of/${target}`;
+    case "control-plane":
+      return "machine-of/leader";
+    case "quorum": {
+      // Each item of a partition is a side. Two control planes that were cut off together would keep their quorum.
+      const hit = fault === "partition" ? planes : planes.slice(0, Math.ceil(planes.length / 2));
+      return `[${hit.map((number) => `control-plane-${number}`).join(", ")}]`;
+    }
+  }
+}
+
+function controlPlaneNumbers(spec: ClusterSpec): number[] {
+  return instancesOf(spec).filter(({ kind }) => kind === "store").map(({ number }) => number);
+}
+
+function requireRedundancy(spec: ClusterSpec): void {
+  const count = (kind: string) => instancesOf(spec).filter((each) => each.kind === kind).length;
+  const problem = spec.allInOne === true
+    ? "runs in one process: nothing of it can be broken by itself"
+    : spec.store !== undefined
+    ? "keeps its objects in a real etcd: it has no store members to break"
+    : hasOtherMachines(spec)
+    ? "spans several machines, whose faults cannot be injected from one"
+    : ["store", "apiserver", "scheduler", "controller-manager"].some((kind) => count(kind) < 3)
+    ? "has fewer than three whole control planes, so nothing could take over"
+    : null;
+  if (problem === null) return;
+  throw usageError(`Cluster "${spec.name}" ${problem}`, {
+    hint: "leave out --name, and each run gets a cluster of its own",
+  });
+}
