@@ -46,6 +46,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,
   "soak:federation-users": oneSeed,
+  "soak:outages": { args: ["1"], prints: /^1 seeds: 0 with/m },
   "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },
   // The shortest run of this task starts two browsers, so it only loads its jobs and refuses another.
   "soak:browsers": { args: ["none"], prints: /There is no job "none".*survey/s, exitCodes: [2] },
