@@ -1,6 +1,6 @@
 /** Records what happens to nodes and pods by watching the store's members directly, so that no fault hides or delays it. */
 import { findCondition } from "../../../api/conditions.ts";
-import type { Node, Pod } from "../../../api/gen/types.ts";
+import type { Lease, Node, Pod } from "../../../api/gen/types.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { parseObject } from "../../../apiserver/watchcache/splice.ts";
 import { fromUtf8, prefixEnd, utf8 } from "../../../base/bytes.ts";
@@ -19,6 +19,8 @@ const prefix = utf8("/registry/");
 
 export class History {
   readonly changes: Change[] = [];
+  /** The `leaseTransitions` of each Lease in kube-system, by its name. */
+  readonly transitions = new Map<string, number>();
   readonly #cluster: SimCluster;
   readonly #watched = new WeakSet<Member>();
   readonly #pods = new Map<string, Pod>();
@@ -54,6 +56,9 @@ export class History {
     const key = fromUtf8(kv.key);
     const name = key.slice(key.lastIndexOf("/") + 1);
     if (key.startsWith("/registry/leases/kube-node-lease/")) this.#add({ kind: "heartbeat", node: name });
+    if (key.startsWith("/registry/leases/kube-system/") && type === "put") {
+      this.transitions.set(name, (parseObject(kv.value) as Lease).spec?.leaseTransitions ?? 0);
+    }
     if (key.startsWith("/registry/minions/") && type === "put") this.#recordNode(name, parseObject(kv.value) as Node);
     if (key.startsWith("/registry/pods/")) this.#recordPod(name, type === "put" ? parseObject(kv.value) as Pod : null);
   }

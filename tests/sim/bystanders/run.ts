@@ -1,8 +1,9 @@
 /** One seed of a whole cluster, with its kubelets and a profile's unchanged timers, whose faults must spare the healthy. */
+import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { diskClasses } from "../../../api/local_classes.ts";
 import { isPodReady } from "../../../api/pods.ts";
-import { storageClasses } from "../../../api/resources.ts";
+import { nodes, pods, storageClasses } from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { type ClusterTimers, type TimerProfile, timersOf } from "../../../cluster/model/mod.ts";
 import { type SimCluster, startSimCluster } from "../../../cluster/sim/mod.ts";
@@ -27,6 +28,7 @@ export interface BystandersReport {
 
 const episodesPerSeed = 2;
 const databases = 2;
+const image = "sauropod.dev/pause:1";
 
 export interface BystandersOptions {
   readonly onLog?: (line: string) => void;
@@ -87,7 +89,7 @@ function applications(replicas: number, timers: ClusterTimers): KubeObject[] {
       selector: { matchLabels: { app: name } },
       template: {
         metadata: { labels: { app: name } },
-        spec: { containers: [{ name, image: "sauropod.dev/pause:1" }], ...podSpec },
+        spec: { containers: [{ name, image }], ...podSpec },
       },
     },
   });
@@ -117,7 +119,7 @@ class Run {
   readonly faults: string[] = [];
   readonly #cluster: SimCluster;
   readonly #timers: ClusterTimers;
-  readonly #podCount: number;
+  #podCount: number;
 
   constructor(cluster: SimCluster, timers: ClusterTimers, podCount: number) {
     this.#cluster = cluster;
@@ -132,7 +134,9 @@ class Run {
     const { node, leaderElection } = this.#timers;
     const startMs = cluster.clock.nowMs;
     let healedAtMs: number | undefined;
+    const before = this.#terms();
     if (workers !== undefined) await this.#hold(workers);
+    for (const name of workers?.machines ?? []) await this.#addPodForNewLabel(name);
     if (gapMs !== undefined) {
       cluster.chaos.heal();
       healedAtMs = cluster.clock.nowMs;
@@ -149,19 +153,46 @@ class Run {
     // A new controller manager would take this long to blame a node.
     await this.wait(leaderElection.leaseDurationMs + node.monitorGraceMs + 2 * node.monitorPeriodMs);
     const unrecovered = await this.recover();
-    return [...judge(episode, this.history.changes, this.#timers), ...unrecovered];
+    const hidden = this.#terms().filter(({ leader, transitions }, i) =>
+      leader !== before[i]?.leader && transitions === before[i]?.transitions
+    );
+    return [
+      ...judge(episode, this.history.changes, this.#timers),
+      ...unrecovered,
+      ...hidden.map(({ kind }) => `the ${kind}'s Lease does not show that another process leads`),
+    ];
+  }
+
+  #terms() {
+    return (["scheduler", "controller-manager"] as const).map((kind) => {
+      const process = this.#cluster.machines.find((each) => each.kind === kind && each.leads);
+      const transitions = this.history.transitions.get(`kube-${kind}`);
+      return { kind, leader: `${process?.name} ${process?.starts}`, transitions };
+    });
+  }
+
+  /** Gives a node that is cut off a label and a pod that needs it. Its kubelet learns of the two in any order. */
+  async #addPodForNewLabel(nodeName: string): Promise<void> {
+    const { client } = this.#cluster;
+    const name = `labelled-${++this.#podCount}`;
+    const labels = { [name]: "true" };
+    await client.patch(nodes, { name: nodeName }, "merge", { metadata: { labels } });
+    await client.create<Pod>(pods, {
+      metadata: { name, namespace: "default" },
+      spec: { nodeName, nodeSelector: labels, tolerations: [{ operator: "Exists" }], containers: [{ name, image }] },
+    });
   }
 
   /** Waits until every node and pod is ready, and returns the problem if that takes too long. */
   async recover(): Promise<string[]> {
     const { history } = this;
     const unready = () => {
-      const nodes = this.#cluster.machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
+      const workers = this.#cluster.machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
       const last = (node: string, suffix: string) =>
         history.changes.findLast((each) => each.node === node && each.kind.endsWith(suffix))?.kind;
       const missing = this.#podCount - history.pods.length;
       return [
-        ...nodes.filter((node) => last(node, "Ready") !== "Ready" || last(node, "tainted") !== "untainted"),
+        ...workers.filter((node) => last(node, "Ready") !== "Ready" || last(node, "tainted") !== "untainted"),
         ...history.pods.filter((pod) => !isPodReady(pod)).map(({ metadata }) => metadata?.name),
         ...missing > 0 ? [`${missing} missing pods`] : [],
       ];
