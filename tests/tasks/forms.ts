@@ -35,8 +35,9 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   },
   "soak:failover": oneSeed,
   "soak:bystanders": oneSeed,
-  // The shortest run of this task starts a whole cluster, so it is only loaded, and refuses an argument.
+  // The shortest runs of these two tasks start a whole cluster, so they are only loaded, and refuse an argument.
   "soak:counters": { args: ["--faults", "0"], prints: /Usage: deno task soak:counters/, exitCodes: [2] },
+  "soak:bystanders-real": { args: ["--faults", "0"], prints: /Usage: deno task soak:bystanders-real/, exitCodes: [2] },
   "soak:scheduling": oneSeed,
   "soak:pods": oneSeed,
   "soak:pod-life": { args: ["1", "2"], prints: /^0 of 2 lives of pods differ/m },
