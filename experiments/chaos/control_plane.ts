@@ -23,11 +23,11 @@ export interface ControlPlaneSettings {
   readonly rate: number;
   /** How long each fault lasts. By default that follows from the timers. */
   readonly forMs: number | undefined;
-  /** The timers of the cluster that each run creates. */
+  /** The timers of the cluster that is created. */
   readonly timers: TimerProfile;
 }
 
-/** @param existing the cluster to use, or null for one of each run's own @throws CliError if it is not fit for this */
+/** @param existing the cluster to use, or null for a temporary one @throws CliError if it is not fit for this */
 export async function controlPlaneExperiment(
   settings: ControlPlaneSettings,
   existing: ClusterSpec | null,
@@ -38,7 +38,8 @@ export async function controlPlaneExperiment(
     const failure: FailureCase = must(settings.cases[i], "each variant has a case");
     return { ...variant, name: caseName(failure), case: failure };
   });
-  return { ...experiment, variants };
+  // New processes are slow until their code is compiled, which on a small machine would show as outages.
+  return { ...experiment, variants, reusesCluster: true };
 }
 
 function controlPlaneFile(
@@ -114,6 +115,6 @@ function requireRedundancy(spec: ClusterSpec): void {
     : null;
   if (problem === null) return;
   throw usageError(`Cluster "${spec.name}" ${problem}`, {
-    hint: "leave out --name, and each run gets a cluster of its own",
+    hint: "leave out --name, and a cluster is made for the runs and removed again",
   });
 }

@@ -122,10 +122,21 @@ export async function runPipeline(
     onProgress({ kind: "finished", runs: planned.length, result });
   }
 
-  async function runLive(each: PlannedRun): Promise<void> {
+  /** Takes runs from the queue for one subject: one, or all of its system while they leave it in good order. */
+  async function runOnNewSubject(queue: PlannedRun[]): Promise<void> {
+    const { group } = must(queue[0], "a run is left");
+    if (group.system === "live") await fetchImages(group.variant.cluster?.images ?? []);
+    await using subject = await liveSubjectOf(group, existing, { name: options.name, signal });
+    if (!experiment.reusesCluster) return await runLive(must(queue.shift(), "a run is left"), subject);
+    const reused = { ...subject, isShared: true };
+    while (queue[0]?.group.system === group.system && !signal.aborted) {
+      await runLive(must(queue.shift(), "a run is left"), reused);
+      if (finished.at(-1)?.result.problems.length) return;
+    }
+  }
+
+  async function runLive(each: PlannedRun, subject: Subject): Promise<void> {
     const { run, seed, group: { name: variant, variant: description, system } } = each;
-    if (system === "live") await fetchImages(description.cluster?.images ?? []);
-    await using subject = await liveSubjectOf(each.group, existing, { name: options.name, signal });
     // Only the running cluster shows which runtime and proxy it has.
     const problems = await problemsOf(description, subject.cluster, system);
     if (problems.length > 0) throw experimentError(experiment.file, problems);
@@ -168,7 +179,10 @@ export async function runPipeline(
   const jobs = virtual.map((each) => ({ ...each, variant: each.group.variant, isFull: options.fullSimulation }));
   await runAllVirtually(jobs, signal, finish);
   try {
-    for (const each of planned) if (each.group.system !== "virtual" && !signal.aborted) await runLive(each);
+    const live = planned.filter(({ group }) => group.system !== "virtual");
+    // A cluster that waited for its next turn would disturb the other system's run.
+    const queue = experiment.reusesCluster ? [...Map.groupBy(live, ({ group }) => group.system).values()].flat() : live;
+    while (queue.length > 0 && !signal.aborted) await runOnNewSubject(queue);
   } catch (error) {
     // A variant that cannot start must not cost the report of the runs before it.
     if (finished.length > 0) await conclude(true);

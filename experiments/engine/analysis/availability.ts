@@ -1,6 +1,6 @@
 /** The outages of a control plane's five probes, each with the event that ended it. */
 import { silentApiServerMs } from "../../../client/limits.ts";
-import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { type ProbeName, probeNames, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
 import { rolePeriodMs } from "../limits.ts";
 import type { Bystanders, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
 import type { Caveat } from "./caveats.ts";
@@ -27,13 +27,18 @@ export type Availability = Readonly<Record<ProbeName, ProbeAvailability>>;
 /** A change of role is seen up to one sample late, and that sample takes time too. */
 const sightingMs = 1.5 * rolePeriodMs;
 
-/** Returns undefined for a run without the probes. */
+/** A new process goes on compiling its code for about this long after it is ready. */
+const warmUpMs = 1_000;
+
+/** Returns undefined for a run without the probes, or one that ended before they were recorded. */
 export function availabilityOf(recording: RunRecording): Availability | undefined {
   const entries = recording.traffic.flatMap((traffic) =>
-    traffic.probe === undefined ? [] : [[traffic.probe.name, ofProbe(traffic, traffic.probe, recording)] as const]
+    traffic.probe === undefined || traffic.requests.length === 0
+      ? []
+      : [[traffic.probe.name, ofProbe(traffic, traffic.probe, recording)] as const]
   );
-  // The cast is safe, because a run has all five probes or none.
-  return entries.length === 0 ? undefined : Object.fromEntries(entries) as Availability;
+  // The cast is safe, because each of the five names has an entry.
+  return entries.length < probeNames.length ? undefined : Object.fromEntries(entries) as Availability;
 }
 
 function ofProbe(
@@ -80,12 +85,23 @@ function reasonOf(
   if (hasMoved && !isClose && ending?.probe === undefined) {
     return `the ${component} moved to another apiserver, which takes it up to ${timerText(silentApiServerMs)}`;
   }
-  if (ending === undefined) return null;
+  if (ending === undefined) return setup.system === "virtual" ? null : startText({ fromMs, toMs }, controlPlane);
   const awaitedQuorum = controlPlane?.withoutQuorum.some((span) =>
     span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
   );
   const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
   return (awaitedQuorum ? afterHealing : ending.reason) + unexplained(endMs - ending.atMs, 0);
+}
+
+/** A live cluster's processes share the machine's cores, and one that starts takes much of them. */
+function startText({ fromMs, toMs }: Span, controlPlane: ControlPlaneRecording | undefined): string | null {
+  const starts = (controlPlane?.processes ?? []).flatMap(({ name, roles }) =>
+    roles.filter(({ role }) => role === "starting").map((span) => ({ name, ...span }))
+  );
+  const last = starts.sort((a, b) => b.toMs - a.toMs).find((start) =>
+    start.fromMs - sightingMs <= toMs && start.fromMs - sightingMs <= fromMs + warmUpMs && toMs <= start.toMs + warmUpMs
+  );
+  return last === undefined ? null : `it fell into the restart of ${last.name}, which competes for the machine's cores`;
 }
 
 export function isHarmed({ nodesNotReady, podsUnready, podsEvicted }: Bystanders): boolean {

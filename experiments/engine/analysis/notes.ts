@@ -49,7 +49,7 @@ export function notesOf(runs: readonly RunResult[]): string[] {
   // The cases of a scenario have the same timers, so one note serves them all.
   const byVariant = [...Map.groupBy(runs, (run) => run.case === undefined ? run.variant : "").values()];
   const upstream = byVariant.flatMap((own) => upstreamNote(own).map((note) => ({ note, variant: own[0]?.variant })));
-  const isShared = runs.length > 1 && runs.some(({ setup }) => setup.isShared);
+  const isShared = runs.length > 1 && runs.some((run) => run.setup.isShared && run.case === undefined);
   return [
     ...isModelled ? [modelNote] : [],
     ...new Set(runs.flatMap(({ notes }) => notes)),

@@ -30,8 +30,8 @@ export function restClientOver(transport: ClosableTransport): RestClient {
 }
 
 /**
- * Opens a connection to each apiserver behind a balancer. Operations take turns on those and on one that is opened for
- * the operation alone.
+ * Opens a connection to each apiserver behind a balancer. Operations take turns on those, and now and then one gets
+ * a new connection for itself.
  */
 export async function balancedConnections(
   connect: () => ClosableTransport,
@@ -42,8 +42,9 @@ export async function balancedConnections(
   return {
     kept,
     async use(turn, operation) {
-      const client = kept[turn % (kept.length + 1)];
-      if (client !== undefined) return await operation(client);
+      const { turnsPerNewConnection: period } = limits;
+      const client = kept[(turn - Math.floor(turn / period)) % kept.length];
+      if (client !== undefined && turn % period < period - 1) return await operation(client);
       const transport = connect();
       return await operation(restClientOver(transport)).finally(transport.close);
     },

@@ -38,6 +38,8 @@ export const keptProbeObjects = 100;
 export const probeTroubleMs = 1_000;
 /** client-go sends a PING after 30 s of silence, and closes the connection 15 s later. */
 export const silentConnectionMs = 45_000;
+/** One in this many operations of a probe opens a connection. A handshake costs as much as several requests. */
+export const turnsPerNewConnection = 10;
 /** The connections that are opened for each apiserver, at most, until one has reached it. */
 export const triesPerApiServer = 10;
 /** The time after a fault at which a slow load sends extra writes. A killed process has closed its connections by then. */

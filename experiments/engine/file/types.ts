@@ -12,6 +12,8 @@ export interface Experiment {
   readonly seed: number;
   readonly repeat: number;
   readonly variants: readonly Variant[];
+  /** Whether live runs follow each other on one temporary cluster. All variants must then describe the same one. */
+  readonly reusesCluster?: true;
 }
 
 /** The experiment with one combination of the values of `vary`. */

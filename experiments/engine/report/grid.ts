@@ -158,7 +158,7 @@ export function costliestText(rows: readonly GridRow[]): string {
   if (worst === undefined || worst.downMs === 0) {
     return `no probe had an outage in ${counted(compared.length, "case")}; ${checks}`;
   }
-  const cost = `${worst.probe} was ${isPartial(worst.share) ? "partly " : ""}down for ${
+  const cost = `the probe ${worst.probe} was ${isPartial(worst.share) ? "partly " : ""}down for ${
     worst.hasRecovered ? "" : "over "
   }${timeText(worst.downMs)}`;
   if (own.length === 1) return `${cost}; ${checks}`;

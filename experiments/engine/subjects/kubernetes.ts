@@ -26,7 +26,7 @@ import { failedError, findOnPath, requireLinux, usageError } from "../../../clus
 import { simulatedFaultsOf } from "../../../cluster/wiring/mod.ts";
 import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
 import { type SimulatedFaults, startHollowNodes } from "../../../kubelet/mod.ts";
-import { poll, pollUntil } from "../../../platform/async/mod.ts";
+import { poll, pollUntil, raceTimeout } from "../../../platform/async/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
@@ -60,6 +60,7 @@ const followedFields = [
 const startTimeoutMs = 300_000;
 /** The pause before a program that has ended is started again. */
 const restartMs = 500;
+const statusTimeoutMs = 500;
 
 /** @throws CliError if a program is missing */
 export async function requireKubernetesPrograms(): Promise<void> {
@@ -119,6 +120,7 @@ export async function kubernetesSubject(
       async (response) => await response.text() === "ok",
       () => false,
     );
+  plane.isServing = isServing;
   await plane.start(
     ["store", "apiserver"],
     async () => (await Promise.all(urls.map((_, i) => isServing(i)))).every(Boolean),
@@ -212,6 +214,8 @@ function rateLimitFlags(spec: ClusterSpec, client: "scheduler" | "controller"): 
 
 class ControlPlane implements AsyncDisposable {
   readonly ports: readonly number[];
+  /** Asks an apiserver whether it is ready. */
+  isServing: (number: number) => Promise<boolean | undefined> = async () => false;
   readonly #instances: readonly Instance[];
   readonly #directory: string;
   readonly #spec: ClusterSpec;
@@ -220,6 +224,8 @@ class ControlPlane implements AsyncDisposable {
   readonly #etcd: ReturnType<typeof etcdMembers>;
   readonly #running = new Map<string, Program>();
   readonly #etcdRoles = new Map<number, Pick<ComponentState, "role" | "detail">>();
+  /** The apiservers that have been ready since their start. */
+  readonly #started = new WeakSet<Program>();
   /** The programs that must stay down, are stopped, or are stopped because they have no power. */
   #held = { down: new Set<string>(), stopped: new Set<string>(), off: new Set<string>() };
   #isClosed = false;
@@ -284,6 +290,7 @@ class ControlPlane implements AsyncDisposable {
       true,
     );
     this.#running.set(name, program);
+    if (kind === "store") this.#etcdRoles.delete(instance.number);
     void program.ended.then(() =>
       this.#isClosed || this.#platform.timers.schedule(restartMs, () => this.#spawn(instance))
     );
@@ -328,18 +335,27 @@ class ControlPlane implements AsyncDisposable {
       const isStopped = this.#held.stopped.has(name);
       if (pid === null) return { name, pid, role: "", state: "down" };
       if (isStopped) return { name, pid, role: "", state: "paused" };
-      if (kind === "store") return { name, pid, state: "ready", ...await this.#etcdRole(number) };
+      if (kind === "store") {
+        const known = await this.#etcdRole(number);
+        return { name, pid, role: "", state: known === undefined ? "starting" : "ready", ...known };
+      }
+      if (kind === "apiserver" && program !== undefined && !this.#started.has(program)) {
+        const isReady = await raceTimeout(this.#platform.timers, statusTimeoutMs, this.isServing(number), () => false);
+        if (!isReady) return { name, pid, role: "", state: "starting" };
+        this.#started.add(program);
+      }
       return { name, pid, role: program?.hasAcquiredLease ? "leader" : "", state: "ready" };
     }));
   }
 
-  async #etcdRole(number: number): Promise<Pick<ComponentState, "role" | "detail">> {
-    const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(500) };
+  /** Returns undefined until a new process has responded. */
+  async #etcdRole(number: number): Promise<Pick<ComponentState, "role" | "detail"> | undefined> {
+    const request = { method: "POST", body: "{}", signal: AbortSignal.timeout(statusTimeoutMs) };
     const status = await fetch(`${this.#etcd[number]?.url}/v3/maintenance/status`, request).then((response) =>
       response.json()
     ).catch(() => null);
     // A busy member answers late, and is taken to be as it last said.
-    if (status?.header === undefined) return this.#etcdRoles.get(number) ?? { role: "no leader" };
+    if (status?.header === undefined) return this.#etcdRoles.get(number);
     const known = {
       role: memberRole({ memberId: status.header.member_id, leaderId: status.leader ?? "" }),
       detail: `term ${status.raftTerm}, commit ${status.raftIndex}`,
