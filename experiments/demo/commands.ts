@@ -54,8 +54,13 @@ export function commandOf(step: Step): string | null {
       return `kubectl rollout restart ${reference(step.object)}`;
     case "rollback":
       return `kubectl rollout undo ${reference(step.object)}`;
-    case "delete":
-      return `kubectl delete ${reference(step.object)}`;
+    case "delete": {
+      const seconds = step.gracePeriodSeconds;
+      const grace = seconds === undefined ? "" : ` --grace-period ${seconds}${seconds === 0 ? " --force" : ""}`;
+      if ("object" in step) return `kubectl delete ${reference(step.object)}${grace}`;
+      const { labelSelector, namespace, isOne } = step.pods;
+      return isOne ? null : `kubectl delete pod -l ${shownWord(labelSelector)} -n ${namespace}${grace}`;
+    }
     case "run":
     case "exec":
     case "settle":

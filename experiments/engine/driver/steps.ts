@@ -2,9 +2,12 @@
 import { rolloutHistory } from "../../../addons/dashboard/core/rollout.ts";
 import type { Deployment, Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
+import { omitUndefined } from "../../../base/objects.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { nullIfNotFound } from "../../../client/mod.ts";
 import type { Fault, FaultRequest, FaultTable } from "../../../cluster/host/faults/mod.ts";
 import {
   addition,
@@ -22,11 +25,11 @@ import { applyObjects } from "../../../cluster/operations/lifecycle/portable.ts"
 import { drain } from "../../../cluster/operations/reshape/portable.ts";
 import { parseTarget } from "../../../cluster/sim/readiness.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import { randomTarget } from "../file/references.ts";
 import { namespaceOfRequest } from "../file/steps.ts";
-import type { ContainerTimes, ObjectName, Step, Traffic } from "../file/types.ts";
+import type { ContainerTimes, ObjectName, PodSelection, Step, Traffic } from "../file/types.ts";
 import { chooseComponents } from "../plan/component_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
@@ -59,6 +62,7 @@ import type { UserCommands } from "./user_commands.ts";
 import { objectText } from "../input/objects.ts";
 
 const pollMs = 250;
+const concurrentDeletions = 64;
 const acknowledgeMs = 10_000;
 /** A status lags behind a fault or a change, so `wait` needs its object to stay ready for this long. */
 const steadyMs = 1_000;
@@ -134,7 +138,7 @@ export class StepRunner {
       ...step.kind === "apply" && step.missed !== undefined && { missed: step.missed },
     });
     if (
-      this.#hasClients &&
+      this.#hasClients && "object" in step &&
       (step.kind === "delete" || step.kind === "restart" || step.kind === "scale" || step.kind === "rollback")
     ) {
       this.hits.set(this.rows.length - 1, [{
@@ -201,8 +205,7 @@ export class StepRunner {
         announce(`to ${step.replicas}`);
         return await this.#patch(step.object, { spec: { replicas: step.replicas } });
       case "delete":
-        announce(nameText(step.object));
-        return void await client.delete(resources.pods, step.object.name, step.object.namespace);
+        return await this.#delete(step);
       case "rollback":
         announce();
         return await this.#rollBack(step.object);
@@ -236,7 +239,7 @@ export class StepRunner {
       const recalled = this.#recalled(step)?.map(({ name }) => name).join(",");
       return { ...step, target: recalled ?? this.#targets.placed(step.target) };
     }
-    if (step.kind !== "delete" || step.object.resource === "pods") return step;
+    if (step.kind !== "delete" || !("object" in step) || step.object.resource === "pods") return step;
     const [name] = this.#context.view.podsOf(step.object).map(({ metadata }) => metadata?.name ?? "").sort();
     if (name === undefined) throw notReadyError(`${nameText(step.object)} has no pod`);
     return { ...step, object: { ...step.object, resource: "pods", name } };
@@ -359,6 +362,30 @@ export class StepRunner {
       .find(({ state }) => state?.waiting)?.state?.waiting;
     const why = waiting?.message ?? waiting?.reason ?? status?.conditions?.find((each) => each.message)?.message;
     return why === undefined ? "" : `: ${objectText("pod", metadata)}: ${why}`;
+  }
+
+  async #delete(step: Step & { kind: "delete" }): Promise<void> {
+    const { subject: { client }, timeline } = this.#context;
+    const pods = "object" in step ? [step.object] : await this.#choosePods(step.pods);
+    timeline.add("step", step.text, pods.length > 3 ? `${pods.length} pods` : pods.map(nameText).join(", "));
+    const options = omitUndefined({ gracePeriodSeconds: step.gracePeriodSeconds });
+    await mapLimit(pods, concurrentDeletions, async ({ name, namespace }) => {
+      const deletion = client.delete(resources.pods, name, namespace, options);
+      // A selected pod may have gone by itself since it was listed.
+      await ("object" in step ? deletion : deletion.catch(nullIfNotFound));
+    });
+  }
+
+  /** Client pods are never chosen. @throws CliError if no other pod matches */
+  async #choosePods({ namespace, labelSelector, isOne }: PodSelection): Promise<ObjectName[]> {
+    const { items } = await this.#context.subject.client.list<Pod>(resources.pods, { namespace, labelSelector });
+    const matching = items.filter((pod) =>
+      !isClientPod(pod) && !(isOne && (isPodTerminal(pod) || pod.metadata?.deletionTimestamp !== undefined))
+    );
+    if (matching.length === 0) throw notReadyError(`No pod in namespace "${namespace}" matches ${labelSelector}`);
+    const chosen = isOne ? matching.splice(this.#random.int(matching.length), 1) : matching;
+    if (this.#hasClients) this.hits.set(this.rows.length - 1, [{ objects: chosen, hasComponents: false }]);
+    return chosen.map(({ metadata }) => ({ resource: "pods", namespace, name: metadata?.name ?? "" }));
   }
 
   /** The controller must have seen the last update, or the rollback would go back one revision too far. */

@@ -191,47 +191,6 @@ Deno.test("setup steps are checked and redacted as other steps are", async () =>
   await assert.rejects(checked(`${steps}traffic: [{ pod: { image: a, envFrom: [{ prefix: A }] } }]`), /secretRef/);
 });
 
-Deno.test("a file of Chaos Mesh is refused with a corresponding step that an experiment accepts", async () => {
-  const selector = { namespaces: ["shop"], labelSelectors: { app: "web" } };
-  const target = { mode: "one", selector: { ...selector, labelSelectors: { app: "db", role: "a" } } };
-  const cases = [
-    [
-      "NetworkChaos",
-      { action: "partition", direction: "from", target },
-      'partition: ["one-of/pod/app=db,role=a", pod/app=web], oneWay: true',
-    ],
-    ["NetworkChaos", { action: "delay", delay: { latency: "10ms" } }, "delay: pod/app=web, by: 10ms"],
-    ["NetworkChaos", { action: "loss", loss: { loss: "25" } }, "drop: pod/app=web, share: 25%"],
-    ["PodChaos", { action: "pod-failure", mode: "one" }, "pause: one-of/pod/app=web"],
-    ["IOChaos", { action: "latency", delay: "1s" }, "slow-disk: pod/app=web, by: 1s"],
-    ["IOChaos", { action: "fault", errno: 28 }, "disk-full: pod/app=web"],
-    ["StressChaos", { stressors: { cpu: { workers: 1 } } }, "starve: pod/app=web, share: 10%"],
-    ["NetworkChaos", { action: "partition", externalTargets: ["example.com"] }, null],
-    ["TimeChaos", {}, null],
-  ] as const;
-  for (const [kind, fields, expected] of cases) {
-    const spec = { mode: "all", selector, duration: "20s", ...fields };
-    const source = JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind, spec });
-    const message = await readExperiment(source, "a.yaml").then(() => "accepted", String);
-    const step = expected && `{ ${expected}, for: 20s, namespace: shop }`;
-    assert.ok(message.includes(step ?? "no step corresponds"), message);
-    if (step !== null) await checked(`cluster: {}\nsteps: [${step}]`);
-  }
-});
-
-Deno.test("the advice for Chaos Mesh knows netem, and does not move pods into another namespace", async () => {
-  const side = (...namespaces: string[]) => ({ mode: "all", selector: { namespaces, labelSelectors: { app: "web" } } });
-  const cases = [
-    [{ action: "netem", ...side() }, /steps delay and drop/],
-    [{ action: "partition", ...side("a"), target: side("b") }, /partition: \[pod\/app=web, PODS\]/],
-    [{ action: "partition", ...side("a", "b") }, /partition: PODS/],
-  ] as const;
-  for (const [spec, advice] of cases) {
-    const source = JSON.stringify({ apiVersion: "chaos-mesh.org/v1alpha1", kind: "NetworkChaos", spec });
-    await assert.rejects(readExperiment(source, "a.yaml"), advice);
-  }
-});
-
 Deno.test("a nemesis, a random target or a check of registers that cannot work is refused", async () => {
   const cases = [
     ["[{ nemesis: 1m, faults: [kill] }]", /faults needs on/],

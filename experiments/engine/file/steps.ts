@@ -1,3 +1,4 @@
+import { parseSelector, SelectorError } from "../../../api/labels.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { parseChoice, trimSpaceAndQuotes, ValueError } from "../../../base/values/mod.ts";
 import {
@@ -12,6 +13,7 @@ import {
   type FaultVerb,
   faultVerbs,
   parseFaultDuration,
+  parseGracePeriod,
 } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
 import { duration, parseWholeNumber } from "../../../cluster/options/portable.ts";
@@ -19,7 +21,7 @@ import * as limits from "../limits.ts";
 import { readCommand } from "./commands.ts";
 import { namespaceField, readFields } from "./fields.ts";
 import { parseAnyReference, parseObjectReference, workloadResources } from "./references.ts";
-import type { Action, NemesisAim, ObjectName, Step, Variant } from "./types.ts";
+import type { Action, NemesisAim, ObjectName, PodSelection, Step, Variant } from "./types.ts";
 
 const timeout = {
   value: "<duration>",
@@ -92,7 +94,12 @@ export const stepFields = {
   restart: { restart: text("begin a rolling restart of a workload"), namespace: namespaceField },
   rollback: { rollback: text("return a Deployment to its previous revision"), namespace: namespaceField },
   delete: {
-    delete: text("delete pod/NAME, or with pod-of/OBJECT one pod of a workload or Service"),
+    delete: text("delete pod/NAME, pod-of/OBJECT, all pods of pod/SELECTOR, or one-of/pod/SELECTOR"),
+    gracePeriod: {
+      value: "<duration>",
+      help: "replaces the pods' own; 0s deletes them by force",
+      parse: parseGracePeriod,
+    },
     namespace: namespaceField,
   },
 } as const satisfies Record<string, Flags>;
@@ -152,6 +159,24 @@ function readFault(
     return void reader.refuse(value, "needs a target, such as worker-2");
   }
   return options && { kind: "fault", request: { verb, targets, options } };
+}
+
+/** @throws ValueError */
+function parseDeleted(words: string, namespace: string): { object: ObjectName } | { pods: PodSelection } {
+  const [, one, labelSelector] = /^(one-of\/)?(?:(?:pods?|po)\/)?(.*[=(].*)$/s.exec(words) ?? [];
+  if (labelSelector === undefined) {
+    const [, owner] = words.split(/^pod-of\//);
+    const allowed = owner === undefined ? ["pods" as const] : [...workloadResources, "services" as const];
+    return {
+      object: parseObjectReference(owner ?? words, namespace, allowed, " A selector such as pod/app=web works too."),
+    };
+  }
+  try {
+    parseSelector(labelSelector);
+  } catch (error) {
+    throw error instanceof SelectorError ? new ValueError(`Not a label selector: ${error.message}`) : error;
+  }
+  return { pods: { namespace, labelSelector, isOne: one !== undefined } };
 }
 
 function readAction(
@@ -245,15 +270,9 @@ function readAction(
     }
     case "delete": {
       const given = readFields(reader, item, stepFields.delete);
-      const object = given && reader.value(value, (text) => {
-        const [, owner] = text.trim().split(/^pod-of\//);
-        return parseObjectReference(
-          owner ?? text.trim(),
-          given.namespace,
-          owner === undefined ? ["pods"] : [...workloadResources, "services"],
-        );
-      });
-      return object && { kind, object };
+      const deleted = given && reader.value(value, (text) => parseDeleted(text.trim(), given.namespace));
+      const graceMs = given?.gracePeriod;
+      return deleted && { kind, ...deleted, ...graceMs !== undefined && { gracePeriodSeconds: graceMs / 1_000 } };
     }
     case "restart": {
       const object = objectOf(readFields(reader, item, stepFields.restart), ...workloadResources);

@@ -217,8 +217,16 @@ export type Action =
   | Input & { readonly kind: "apply"; readonly path: string; readonly missed?: string }
   | { readonly kind: "scale"; readonly object: ObjectName; readonly replicas: number }
   | { readonly kind: "restart" | "rollback"; readonly object: ObjectName }
-  /** Deletes a pod, or one pod of a workload. */
-  | { readonly kind: "delete"; readonly object: ObjectName };
+  /** Deletes a pod, one pod of a workload, or the pods of a selector. */
+  | { readonly kind: "delete"; readonly gracePeriodSeconds?: number }
+    & ({ readonly object: ObjectName } | { readonly pods: PodSelection });
+
+export interface PodSelection {
+  readonly namespace: string;
+  readonly labelSelector: string;
+  /** Only one of the pods is meant, which the run's seed chooses. */
+  readonly isOne: boolean;
+}
 
 export type Step = Action & {
   readonly line: number;

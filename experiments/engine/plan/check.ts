@@ -40,6 +40,7 @@ export function expectedCluster(request: UpRequest, system: System): Pick<Faulta
     controlPlanes,
     workers,
     ...request.workerNames && { workerNames: request.workerNames },
+    ...request.controlPlaneWorkers && { controlPlaneWorkers: request.controlPlaneWorkers },
     hollowNodes,
     timers,
     proxyMode: "nft",

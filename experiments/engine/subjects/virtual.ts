@@ -155,6 +155,7 @@ export async function virtualSubject(
       schedulerProfiles,
       snapshotEntries,
       workerNames: request.workerNames,
+      controlPlaneWorkers: request.controlPlaneWorkers,
       cloud: readCloudRequest(request),
     }),
     workerOptions: Object.fromEntries(nodes.flatMap(({ options }, i) => options ? [[i + 1, options]] : [])),
