@@ -1,0 +1,68 @@
+/**
+ * `deno task soak:probe-peer [CASES]`: a client that is written with client-go measures each case of `control-plane`
+ * beside the scenario's own probes. A cell in which the two differ by more than both resolutions fails the task.
+ */
+import { createInterface } from "node:readline";
+import { Readable } from "node:stream";
+import { setTimeout as delay } from "node:timers/promises";
+import { caseName, failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
+import { probeNames, resolutionOf } from "../../experiments/engine/clients/probe_paces.ts";
+import type { ExperimentReport } from "../../experiments/mod.ts";
+import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+
+type PeerFigures = Readonly<Record<string, { readonly downMs: number; readonly resolutionMs: number }>>;
+
+/** Starts the peer in a new namespace and Node, so that its connections are spread over the apiservers anew. */
+async function startPeer(program: string, kubeconfig: string, name: string) {
+  const peer = new Deno.Command(program, { args: [kubeconfig, name], stdin: "piped", stdout: "piped" }).spawn();
+  const lines = createInterface({ input: Readable.from(peer.stdout) })[Symbol.asyncIterator]();
+  const input = peer.stdin.getWriter();
+  if ((await lines.next()).value !== "ready") throw new Error("The peer did not start");
+  return {
+    async takeFigures(): Promise<PeerFigures> {
+      await input.write(Uint8Array.of(10));
+      return JSON.parse((await lines.next()).value);
+    },
+    async [Symbol.asyncDispose](): Promise<void> {
+      await input.close();
+      await peer.status;
+    },
+  };
+}
+
+async function compare(cases: typeof failureCases): Promise<number> {
+  await using test = await TestHome.make();
+  const program = `${test.home}/peer`;
+  // The example operator's module has client-go.
+  const build = ["build", "-o", program, `${root}/tests/probe_peer/probes.go`];
+  succeeded(await run(`${root}/.ci/go`, build, { cwd: `${root}/examples/operator`, timeoutMs: 900_000 }));
+  await test.clusterOk("up", "--runtime", "hollow");
+  let differing = 0;
+  for (const [i, each] of cases.entries()) {
+    await using peer = await startPeer(program, test.kubeconfig, `peer-${i}`);
+    const scenario = ["chaos", "run", "control-plane", "--name", "default", "--cases", caseName(each), "--load", "1"];
+    const running = test.cluster([...scenario, "-o", "json"], { timeoutMs: 300_000 });
+    // The start of the command takes a core for a moment, and its run measures nothing yet.
+    await delay(2_500);
+    await peer.takeFigures();
+    const { runs: [result] }: ExperimentReport = JSON.parse((await running).stdout);
+    const theirs = await peer.takeFigures();
+    const cells = probeNames.map((name) => {
+      const ours = result?.availability?.[name];
+      const peers = theirs[name];
+      const agrees = ours !== undefined && peers !== undefined &&
+        Math.abs(ours.downMs - peers.downMs) <= resolutionOf(ours) + peers.resolutionMs;
+      if (!agrees) differing++;
+      return `${name} ${ours?.downMs} and ${peers?.downMs} ms${agrees ? "" : " DIFFER"}`;
+    });
+    console.log(`${caseName(each)}: ${[...cells, ...result?.problems ?? []].join(", ")}`);
+  }
+  console.log(`${cases.length * probeNames.length} cells: ${differing} differ`);
+  return differing === 0 ? 0 : 1;
+}
+
+if (Deno.args.length > 1 || Deno.args[0]?.startsWith("-")) {
+  console.error("Usage: deno task soak:probe-peer [CASES]");
+  Deno.exit(2);
+}
+Deno.exit(await compare(Deno.args[0] === undefined ? failureCases : parseCases(Deno.args[0])));
