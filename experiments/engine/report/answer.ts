@@ -44,5 +44,7 @@ function trafficText(report: ExperimentReport): string {
   return `the longest downtime was that of ${name}${where}: ${hasRecovered ? most : "over "}${
     timeText(outageSumMs.max)
   } in ` +
-    `${most}${counted(outageCount.max, "outage")}, with ${shareText(failedShare)} of its requests failed${losses}`;
+    `${outageCount.max > 1 ? most : ""}${counted(outageCount.max, "outage")}, with ${
+      shareText(failedShare)
+    } of its requests failed${losses}`;
 }

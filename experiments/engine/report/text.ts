@@ -1,6 +1,7 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
+import { probeNames } from "../clients/probe_paces.ts";
 import { answerOf } from "./answer.ts";
 import { assumptionLines } from "./assumptions.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
@@ -36,7 +37,7 @@ function shortTableText(table: tables.Table, rowsMax: number, isRightAligned: (c
 /** The text opens with the answer and the findings. Its last line is the verdict, which programs read. */
 export function experimentText(report: ExperimentReport): string {
   const isGrid = hasGrid(report);
-  // The grid is all that a report on the probes of a control plane has to show, so its text keeps to the grid's width.
+  // The sentences around a grid keep to its width.
   const paragraph = (prefix: string, text: string) => isGrid ? hanging(prefix, text) : prefix + oneLine(text);
   const findings = tables.findingsOf(report).map(([label, text]) => paragraph(`${label.padEnd(6)} `, text)).join("\n");
   const setups = report.variants.map(({ setup }) => setup);
@@ -54,22 +55,11 @@ export function experimentText(report: ExperimentReport): string {
   ].filter((part) => part !== "").join("\n\n");
 }
 
-/** Returns what a grid does not show: the figures of the file's other traffic, and the histories that are wrong. */
+/** Returns what a grid does not show: the usual figures if the file has other traffic, and the histories that are wrong. */
 function otherTrafficText(report: ExperimentReport): string[] {
-  const own = new Set(
-    report.runs.filter(({ availability }) => availability).flatMap(({ traffic }) =>
-      traffic.flatMap(({ name, probeOf }) => probeOf === undefined ? [] : [name, probeOf])
-    ),
-  );
-  const variants = report.variants.map((each) => ({
-    ...each,
-    traffic: each.traffic.filter(({ name }) => !own.has(name)),
-  }));
-  const table = tables.trafficTable(variants);
-  return [
-    table.length > 1 ? `${tableText(table)}\n${tables.windowText(report)}` : "",
-    ...historySections(report).flatMap((each) => "drawing" in each ? `${oneLine(each.title)}:\n${each.drawing}` : []),
-  ];
+  const hasOthers = report.runs.some(({ traffic }) => traffic.length > 1 + probeNames.length);
+  if (hasOthers) return figuresText(report);
+  return historySections(report).flatMap((each) => "drawing" in each ? `${oneLine(each.title)}:\n${each.drawing}` : []);
 }
 
 function figuresText(report: ExperimentReport): string[] {
