@@ -38,10 +38,23 @@ export function drawControlPlaneFault(random: Prng, { machines }: SimCluster): F
 }
 
 /** Returns a partition of one worker, of some or of all. */
-export function drawWorkerPartition(random: Prng, { machines }: SimCluster): Fault {
-  const workers = machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
+export function drawWorkerPartition(random: Prng, cluster: SimCluster): Fault {
+  const workers = workersOf(cluster);
   const count = pick(random, [1, 1 + random.int(workers.length), workers.length]);
   return { verb: "partition", machines: workers.slice(0, count) };
+}
+
+/** Returns whether a partition has a working API on its far side, so that it is the workers that are cut off. */
+export function cutsWorkersOff({ verb, machines: hit }: Fault, { machines }: SimCluster): boolean {
+  const shareOf = (kind: SimKind) => {
+    const all = machines.filter((each) => each.kind === kind);
+    return all.filter(({ name }) => hit.includes(name)).length / all.length;
+  };
+  return verb === "partition" && shareOf("store") > 0.5 && shareOf("apiserver") > 0;
+}
+
+export function workersOf({ machines }: SimCluster): string[] {
+  return machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
 }
 
 /** Begins a fault. A pause ends by itself after `durationMs`, and the others with {@linkcode endFaults}. */

@@ -8,7 +8,7 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { type ClusterTimers, type TimerProfile, timersOf } from "../../../cluster/model/mod.ts";
 import { type SimCluster, startSimCluster } from "../../../cluster/sim/mod.ts";
 import { pick } from "../failover/helpers.ts";
-import { beginFault, endFaults } from "./faults.ts";
+import { beginFault, cutsWorkersOff, endFaults, workersOf } from "./faults.ts";
 import { History } from "./history.ts";
 import { describe, type Episode, judge, recoveryMs, seconds } from "./judge.ts";
 import { drawPlan, type Plan, type TimedFault, tolerationMs } from "./plan.ts";
@@ -144,10 +144,11 @@ class Run {
     }
     if (controlPlane !== undefined) await this.#hold(controlPlane);
     await endFaults(cluster, controlPlane);
+    const areAllCutOff = controlPlane !== undefined && cutsWorkersOff(controlPlane, cluster);
     const episode: Episode = {
       startMs,
-      cutOff: workers?.machines ?? [],
-      healedAtMs: healedAtMs ?? cluster.clock.nowMs,
+      cutOff: areAllCutOff ? workersOf(cluster) : workers?.machines ?? [],
+      healedAtMs: areAllCutOff ? cluster.clock.nowMs : healedAtMs ?? cluster.clock.nowMs,
       hitControlPlane: controlPlane !== undefined,
     };
     // A new controller manager would take this long to blame a node.
@@ -187,7 +188,7 @@ class Run {
   async recover(): Promise<string[]> {
     const { history } = this;
     const unready = () => {
-      const workers = this.#cluster.machines.filter(({ kind }) => kind === "worker").map(({ name }) => name);
+      const workers = workersOf(this.#cluster);
       const last = (node: string, suffix: string) =>
         history.changes.findLast((each) => each.node === node && each.kind.endsWith(suffix))?.kind;
       const missing = this.#podCount - history.pods.length;

@@ -15,7 +15,7 @@ Deno.test("an apiserver that falls silent as a tainted node returns harms neithe
     gapMs: 0,
     controlPlane: { verb: "pause", machines: [`apiserver-${number}`], forMs: 4_500 },
   }));
-  const report = await runBystandersSeed(1, { script: { profile: "fast", controlPlanes: 3, workers: 3, plans } });
+  const report = await runBystandersSeed(1, { script: { profile: "fast", controlPlanes: 3, workers: 5, plans } });
   assert.deepEqual([report.notReady, report.evicted], [3, 0]);
 });
 
