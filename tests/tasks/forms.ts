@@ -43,6 +43,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:pod-life": { args: ["1", "2"], prints: /^0 of 2 lives of pods differ/m },
   // The shortest run of this task takes half a minute, so it is only loaded.
   "soak:pod-life-real": onlyLoaded,
+  // tests/long replays the recorded seeds of this task, so it is only loaded, and refuses an argument.
+  "soak:kubelet": { args: ["0"], prints: /Usage: deno task soak:kubelet/, exitCodes: [2] },
+  // One history takes ten seconds, because kube-proxy drops connections.
+  "soak:kube-proxy": onlyLoaded,
   "soak:service-flows": { args: ["--filter", "userspace"], env: { SERVICE_SEEDS: "1" }, prints: passed },
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,

@@ -101,15 +101,20 @@ function podOfStory(name: string, story: PodStory): PodObject {
   });
 }
 
-function containerOf({ name, role, restartsOn, probes, preStopMs, ...story }: ContainerStory, port: number): Container {
+/** Returns the container's own restart policy and rules. */
+export function restartFieldsOf({ role, restartsOn, ...story }: ContainerStory): Partial<Container> {
   const restartPolicy = role === "sidecar" ? "Always" : story.restartPolicy;
   const rule = { action: "Restart", exitCodes: { operator: "In", values: [restartsOn ?? 0] } };
+  return { ...restartPolicy && { restartPolicy }, ...restartsOn === undefined ? {} : { restartPolicyRules: [rule] } };
+}
+
+function containerOf(story: ContainerStory, port: number): Container {
+  const { name, probes, preStopMs } = story;
   return {
     name,
     image: "old",
     imagePullPolicy: "IfNotPresent",
-    ...restartPolicy && { restartPolicy },
-    ...restartsOn === undefined ? {} : { restartPolicyRules: [rule] },
+    ...restartFieldsOf(story),
     ...preStopMs === undefined ? {} : { lifecycle: { preStop: { exec: { command: ["preStop"] } } } },
     ...Object.fromEntries(Object.entries(probes).map(([kind, probe]) => [`${kind}Probe`, probeOf(kind, port, probe)])),
   };
