@@ -37,6 +37,8 @@ export const evictionIntervalFraction = 0.2;
 export const startupGraceFactor = 1.2;
 /** The pod garbage collector's period, in node monitor periods (upstream: 20 s and 5 s). */
 export const monitorPeriodsPerPodGc = 4;
+/** A check of the pod garbage collector may be late by this share of its period, and still count as on time. */
+export const podGcLatenessFraction = 0.05;
 /** How long a Node must be missing before its pods are deleted, as a fraction of the node grace period (40 s of 50 s). */
 export const quarantineFraction = 0.8;
 /** How long an apiserver may batch watch events for the cloud controllers. */

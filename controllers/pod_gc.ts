@@ -22,6 +22,13 @@ export function podGarbageCollector(
   const { nodes, pods } = informers;
   /** The monotonic time at which each node was first found missing. */
   const missingSince = new Map<string, number>();
+  /** As upstream, the checks are a period apart from the first of the term on. One without work is left out. */
+  let firstCheckAt: number | undefined;
+
+  function untilNextCheckMs(): number {
+    const now = clock.monotonic();
+    return timers.periodMs - (now - (firstCheckAt ?? now)) % timers.periodMs;
+  }
 
   /** Returns whether a pod may need collecting. Other pods are skipped. */
   function isCandidate(pod: Readonly<Pod>): boolean {
@@ -39,7 +46,8 @@ export function podGarbageCollector(
     for (const name of referencedNodes) {
       if (nodes.get(name) !== undefined) continue;
       const since = missingSince.getOrInsert(name, now);
-      if (now - since < timers.quarantineMs) continue;
+      // A quarantine of whole periods must not last one more because its first check came a little late.
+      if (now - since < timers.quarantineMs - limits.podGcLatenessFraction * timers.periodMs) continue;
       // A node whose lookup fails is not known to be gone, and is looked up again in the next period.
       if (await getLiveObject(client, nodesInfo, name).then((node) => node === undefined, () => false)) {
         absent.add(name);
@@ -53,13 +61,12 @@ export function podGarbageCollector(
     workers: 1,
     keys: () => [singletonKey],
     subscribe(enqueue) {
-      const enqueueAll = () => enqueue(singletonKey, timers.periodMs);
-      // Upstream checks at fixed times, so a quarantine starts anywhere within a period after the deletion.
-      const enqueueAtNextCheck = () => enqueue(singletonKey, timers.periodMs - clock.monotonic() % timers.periodMs);
-      onLatestState(nodes, (node) => isOutOfService(node) && enqueueAll(), enqueueAtNextCheck);
-      onAnyChange(pods, (pod) => isCandidate(pod) && enqueueAll());
+      const enqueueAtNextCheck = () => enqueue(singletonKey, untilNextCheckMs());
+      onLatestState(nodes, (node) => isOutOfService(node) && enqueueAtNextCheck(), enqueueAtNextCheck);
+      onAnyChange(pods, (pod) => isCandidate(pod) && enqueueAtNextCheck());
     },
     async sync(_key, context) {
+      firstCheckAt ??= clock.monotonic();
       const absent = await absentNodes(pods.list().filter(isCandidate));
       const decision = garbageCollectPods({
         nodes: nodes.list(),
@@ -69,7 +76,7 @@ export function podGarbageCollector(
       }, context.now);
       // The period also bounds the back-off, which one pod that cannot be deleted would raise for all.
       const isDone = missingSince.size === 0 && decision.actions.length === 0;
-      await context.execute(isDone ? decision : { ...decision, requeueAfterMs: timers.periodMs });
+      await context.execute(isDone ? decision : { ...decision, requeueAfterMs: untilNextCheckMs() });
     },
   };
 }

@@ -55,3 +55,24 @@ Deno.test("the loop sleeps while all its binds hang, and goes on when they end",
   assert.equal(await where(`p${maxConcurrentBinds}`), "n");
   await stop(scheduler);
 });
+
+Deno.test("a pod that only a nomination kept off a node is tried again when a more important pod displaces that", async () => {
+  const { time, api, start, stop, addNode, addPod, where } = setUp();
+  const withPort = (
+    cpu: string,
+  ) => [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }], resources: { requests: { cpu } } }];
+  await addNode("n");
+  await addPod("victim", { requests: { cpu: "3" }, spec: { nodeName: "n" } });
+  const scheduler = start();
+  await addPod("middle", { spec: { priority: 10, containers: withPort("3") } });
+  await time.advance(2_000);
+  await addPod("small", { spec: { containers: withPort("0") } });
+  await time.advance(1_000);
+  assert.equal(await where("small"), "");
+  await addPod("high", { requests: { cpu: "3" }, spec: { priority: 20 } });
+  await time.advance(1_000);
+  await api.client.delete(resources.pods, "victim", "default", { gracePeriodSeconds: 0 });
+  await time.advance(10_000);
+  assert.deepEqual([await where("high"), await where("small")], ["n", "n"]);
+  await stop(scheduler);
+});

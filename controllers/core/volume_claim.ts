@@ -35,15 +35,19 @@ export function reconcileClaim(view: ClaimView): Decision {
   if ((claim.spec?.volumeName ?? "") !== "") return reconcileNamed(view);
   const makeEvent = eventsFor(persistentVolumeClaims, claim);
   const { storageClass, selectedNode, waitingPods } = view;
-  const waits = waitsForConsumer(storageClass) && selectedNode === undefined;
-  const volume = bestMatchingVolume(claim, view.candidates, waits ? "later" : selectedNode ?? null);
+  const isDelayed = waitsForConsumer(storageClass);
+  const volume = bestMatchingVolume(claim, view.candidates, selectedNode ?? (isDelayed ? "later" : null));
   if (volume !== undefined) return makeDecision(bind(volume, claim));
   const className = storageClassNameOf(claim);
   if (className === undefined && view.defaultClass !== undefined) {
     const patch = { spec: { storageClassName: view.defaultClass } };
     return makeDecision([{ kind: "patch", info: persistentVolumeClaims, object: claim, patch }]);
   }
-  if (waits) {
+  // A claim whose selected Node is gone goes to its provisioner too, which alone may ask for another node.
+  if (
+    isDelayed && selectedNode === undefined &&
+    claim.metadata?.annotations?.[bindingAnnotations.selectedNode] === undefined
+  ) {
     const [reason, message] = waitingPods.length === 0
       ? ["WaitForFirstConsumer", "waiting for first consumer to be created before binding"]
       : ["WaitForPodScheduled", `waiting for pod${waitingPods.length > 1 ? "s" : ""} ${waitingPods} to be scheduled`];

@@ -1,7 +1,7 @@
 import { volumeCapability } from "../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim } from "../../api/gen/types.ts";
 import { hasFinalizer, isBeingDeleted } from "../../api/meta.ts";
-import { persistentVolumeClaims as claimsInfo, persistentVolumes } from "../../api/resources.ts";
+import { nodes as nodesInfo, persistentVolumeClaims as claimsInfo, persistentVolumes } from "../../api/resources.ts";
 import {
   bindingAnnotations,
   localProvisioner,
@@ -26,6 +26,7 @@ import {
 } from "../core/storage/provision.ts";
 import { contentNameOf } from "../core/storage/snapshot.ts";
 import { topologiesByNode } from "../core/storage/topology.ts";
+import { getLiveObject } from "../look_up.ts";
 import type { Controller } from "../runner.ts";
 import { createChangeEnqueuer, runDriverOperation, type StorageContext } from "./context.ts";
 import type { Driver } from "./drivers.ts";
@@ -55,6 +56,7 @@ export function provisioner(storage: StorageContext): Controller {
       enqueueOn(others.csiDrivers, keys);
       enqueueOn(others.csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
       enqueueOn(others.volumeAttributesClasses, keys);
+      others.nodes.subscribe({ deleted: () => keys().forEach((key) => enqueue(key)) });
     },
     async sync(key, context) {
       const claim = claims.get(key);
@@ -64,6 +66,8 @@ export function provisioner(storage: StorageContext): Controller {
       if (waits || volumes.get(volumeNameFor(claim)) !== undefined || !storage.drivers.serves(provisionerOf(claim))) {
         return await context.execute(makeDecision(finalizerActions(claim, false)));
       }
+      const rescheduling = isUnwanted(claim) ? [] : await reschedulingOf(storage, claim);
+      if (rescheduling.length > 0) return await context.execute(makeDecision(rescheduling));
       if (dataSourceOf(claim)?.kind === "snapshot") storage.requireListed();
       await runDriverOperation(context, () => provision(storage, claim), (message, error) => {
         const text = `failed to provision volume with StorageClass "${storageClassNameOf(claim)}": ${message}`;
@@ -76,6 +80,20 @@ export function provisioner(storage: StorageContext): Controller {
       });
     },
   };
+}
+
+/**
+ * Returns the actions that make the scheduler pick another node, if the claim's selected Node is deleted. A live read
+ * confirms that, since the cache may only lack a new Node.
+ * @see kubernetes-sigs/sig-storage-lib-external-provisioner provisionClaimOperation
+ */
+async function reschedulingOf({ informers, client }: StorageContext, claim: Claim): Promise<Action[]> {
+  const name = claim.metadata?.annotations?.[bindingAnnotations.selectedNode];
+  if (!name || (informers.nodes.get(name) ?? await getLiveObject(client, nodesInfo, name)) !== undefined) return [];
+  return [
+    eventAction(claimsInfo, claim, "Warning", "ProvisioningFailed", `node "${name}" not found`),
+    annotate(claimsInfo, claim, { [bindingAnnotations.selectedNode]: null }),
+  ];
 }
 
 function finalizerActions(claim: Claim, wanted: boolean): Action[] {

@@ -66,7 +66,7 @@ export class ClusterView {
     this.release(pod.uid, now, node);
     for (const { uid, priority } of nominations.on(node)) {
       if (priority >= pod.priority) continue;
-      nominations.delete(uid);
+      this.release(uid, now);
       this.#queue.activate(uid);
     }
     nominations.set(nomination);

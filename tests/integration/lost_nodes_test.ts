@@ -146,3 +146,26 @@ Deno.test("a toleration runs from the pod's arrival on a tainted node, and goes 
   await world.pass(400);
   assert.equal(await isStaying(), false);
 });
+
+Deno.test("the pod garbage collector checks at fixed times, whenever a pod of an out-of-service node is deleted", async () => {
+  const periodMs = 4_000;
+  await using world = await World.begin({}, {}, { podGc: { periodMs, quarantineMs: 2 * periodMs } });
+  const spec = { taints: [{ key: "node.kubernetes.io/out-of-service", effect: "NoSchedule" }] };
+  await world.client.create<Node>(nodes, { metadata: { name: "lost" }, spec });
+  const phases = new Set<number>();
+  const stepMs = 500;
+  for (const pauseMs of [5_000, 6_000, 7_000]) {
+    const containers = [{ name: "c", image: "a" }];
+    const metadata = { name: "p", namespace: "default" };
+    await world.client.create<Pod>(pods, {
+      metadata,
+      spec: { nodeName: "lost", containers, tolerations: [{ operator: "Exists" }] },
+    });
+    await world.pass(pauseMs);
+    await world.client.delete(pods, "p", "default");
+    for (let ms = 0; ms <= periodMs && (await world.list(pods)).length > 0; ms += stepMs) await world.pass(stepMs);
+    assert.deepEqual(await world.list(pods), []);
+    phases.add(world.server.time.monotonic() % periodMs);
+  }
+  assert.equal(phases.size, 1);
+});

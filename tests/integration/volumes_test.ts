@@ -97,6 +97,25 @@ Deno.test("a local volume is provisioned and deleted on its pod's machine, even 
   assert.deepEqual([done, world.volumes.size, await volumes()], [["make", "remove"], 0, []]);
 });
 
+Deno.test("a claim loses its selected node if that Node does not exist, so that the scheduler chooses again", async () => {
+  await using world = await World.begin();
+  await world.client.create<StorageClass>(storageClasses, {
+    metadata: { name: "near" },
+    provisioner: localProvisioner,
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  await world.client.create<PersistentVolumeClaim>(persistentVolumeClaims, {
+    metadata: { name: "data", namespace: "default", annotations: { [bindingAnnotations.selectedNode]: "gone" } },
+    spec: { ...spec, storageClassName: "near" },
+  });
+  await world.pass(1_000);
+  const [claim] = await world.list<PersistentVolumeClaim>(persistentVolumeClaims);
+  assert.deepEqual([claim?.metadata?.annotations?.[bindingAnnotations.selectedNode], world.volumes.size], [
+    undefined,
+    0,
+  ]);
+});
+
 Deno.test("the local volume provisioner rejects a kubelet's reply that gives an unrelated path such as /etc", async () => {
   const fetch = () => Promise.resolve(Response.json({ result: "/etc" }));
   await assert.rejects(connectLocalVolumes("https://away", { fetch }, createTimers()).make("pvc-1"), /not the path/);

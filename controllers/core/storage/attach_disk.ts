@@ -1,10 +1,9 @@
 /** Decides which node may use a local volume that behaves like a cloud's disk. */
 import type { Node, PersistentVolume, Pod } from "../../../api/gen/types.ts";
-import { isPodTerminal } from "../../../api/pods.ts";
 import { persistentVolumes } from "../../../api/resources.ts";
 import { diskAnnotation, diskNodeAnnotation, uniqueDiskName } from "../../../api/volume_binding.ts";
 import { type Decision, makeDecision } from "../action.ts";
-import { waitBeforeDetach } from "./attach_detach.ts";
+import { needsVolumes, waitBeforeDetach } from "./attach_detach.ts";
 
 export interface DiskView {
   readonly volume: Readonly<PersistentVolume>;
@@ -27,11 +26,11 @@ export function holderOf(volume: Readonly<PersistentVolume>): string | undefined
 }
 
 export function needsDisk(pod: Readonly<Pod>): boolean {
-  return Boolean(pod.spec?.nodeName) && !isPodTerminal(pod);
+  return Boolean(pod.spec?.nodeName) && needsVolumes(pod);
 }
 
 /**
- * A node keeps the disk until its pods have ended, also a lost node, from which Kubernetes does not detach it either. A
+ * A node keeps the disk while its pods need it, also a lost node, from which Kubernetes does not detach it either. A
  * pod that was deleted by force may still run, so a Node that lists the disk as in use keeps it as it would a CSI volume.
  */
 export function attachDisk(view: DiskView): Decision {

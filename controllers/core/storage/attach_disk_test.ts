@@ -27,3 +27,18 @@ Deno.test("attachDisk() takes a disk that is in use only from a deleted, out-of-
   assert.equal(decided(["b"], { ...using("Unknown"), spec: { taints } }), true);
   assert.equal(decided(["b"], undefined), true);
 });
+
+Deno.test("attachDisk() takes a disk from a deleted pod that never started, but not from one that runs", () => {
+  const volume = { metadata: { name: "disk", annotations: { [diskNodeAnnotation]: "a" } } };
+  const running = { name: "c", image: "", imageID: "", ready: true, restartCount: 0, state: { running: {} } };
+  const moves = [[], [running]].map((containerStatuses) => {
+    const evicted = {
+      metadata: { deletionTimestamp: "2026-01-01T00:00:00Z" },
+      spec: { containers: [], nodeName: "a" },
+      status: { containerStatuses },
+    };
+    const pods = [evicted, { spec: { containers: [], nodeName: "b" } }];
+    return attachDisk({ volume, pods, node: {}, unwantedMs: 0 }).actions.length > 0;
+  });
+  assert.deepEqual(moves, [true, false]);
+});
