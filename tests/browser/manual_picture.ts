@@ -22,8 +22,10 @@ async function saveRange(first: Locator, last = first): Promise<void> {
 }
 
 const pictures: Readonly<Record<string, () => Promise<void>>> = {
-  experiment: () => saveRange(plot(/requests a second/), page.locator("table", { hasText: "outage of" }).first()),
+  experiment: () => saveRange(plot(/requests a second/)),
   bench: () => saveRange(plot(/nodes in use/i), plot(/GPU.* allocated/i)),
+  "control-plane-grid": async () => void await page.locator("table.grid").screenshot({ path }),
+  "control-plane-timeline": () => saveRange(page.locator("h2:has-text('apiserver pause') + figure")),
   backfill: () => saveRange(plot(/wait/i)),
   async demo() {
     await page.setViewportSize({ width: 1280, height: 720 });

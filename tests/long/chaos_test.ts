@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { ScenarioReport } from "../../experiments/chaos/scenario_json.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import type { ExperimentReport } from "../../experiments/mod.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 import { assertShape, scenarioShape } from "../sim/scenario_shapes.ts";
 
@@ -84,4 +85,21 @@ Deno.test("an interrupted chaos run heals the network partition that it injected
       await test.until("the node is as before", async () => await nodeSpec() === before);
     },
   );
+});
+
+Deno.test("chaos run control-plane finds the balancer's reason for a hung apiserver's outage, and cleans up", async () => {
+  await using test = await TestHome.make();
+  const flags = ["--cases", "apiserver/pause", "--timers", "network", "--for", "4s", "--load", "1", "-o", "json"];
+  const ran = await test.cluster(["chaos", "run", "control-plane", ...flags], { timeoutMs: 120_000 });
+  assert.equal(ran.code, 0, ran.stdout + ran.stderr);
+  const { runs: [run] }: ExperimentReport = JSON.parse(ran.stdout);
+  assert.deepEqual(run?.case, { target: "apiserver", fault: "pause" });
+  assert.deepEqual(run.bystanders, { nodesNotReady: 0, podsUnready: 0, podsEvicted: 0 });
+  assert.ok(run.availability?.write.outages.some(({ share }) => share < 1), JSON.stringify(run.availability));
+  assert.match(run.timeline.find(({ event }) => event === "disconnected")?.cause ?? "", /balancerHealthTimeout 1s/);
+  const leaders = run.processes?.filter(({ roles }) => roles[0]?.role === "leader").map(({ name }) =>
+    name.slice(0, -2)
+  );
+  assert.deepEqual(leaders, ["store", "scheduler", "controller-manager"]);
+  assert.equal((await test.cluster(["list", "-o", "json"])).stdout.trim(), "[]", "the temporary cluster is gone");
 });

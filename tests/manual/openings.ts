@@ -7,6 +7,7 @@
 export const tutorials: readonly string[] = [
   "how-it-works.md",
   "federation-tutorial.md",
+  "control-plane-tutorial.md",
   "failover-tutorial.md",
   "bench-tutorial.md",
   "backfill-tutorial.md",
@@ -43,6 +44,7 @@ export const runOnTutorialCluster: readonly string[] = [
 
 /** The first command of these pages is, word for word, a command of a tutorial. */
 export const runByTutorial: readonly string[] = [
+  "control-plane.md",
   "experiments.md",
   "federation.md",
   "safety.md",

@@ -21,7 +21,7 @@ async function startPeer(program: string, kubeconfig: string, name: string) {
   return {
     async takeFigures(): Promise<PeerFigures> {
       await input.write(Uint8Array.of(10));
-      return JSON.parse((await lines.next()).value);
+      return JSON.parse((await lines.next()).value ?? "");
     },
     async [Symbol.asyncDispose](): Promise<void> {
       await input.close();

@@ -51,7 +51,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:machine-seeds": oneSeed,
   "soak:federation": oneSeed,
   "soak:federation-users": oneSeed,
-  // Its shortest run builds a Go program and needs quiet cores.
+  // The shortest run of this task builds a Go program and needs quiet cores.
   "soak:probe-peer": { args: ["--help"], prints: /Usage: deno task soak:probe-peer/, exitCodes: [2] },
   "soak:outages": { args: ["1"], prints: /^1 seeds: 0 with/m },
   "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },

@@ -1,4 +1,5 @@
 /** Makes examples/sacct.txt and the pictures of the manual from real runs. */
+import { must } from "../../base/assert.ts";
 import { succeeded } from "../../tests/e2e/harness.ts";
 import { chromium, inBrowser, noChromium, serveDashboard } from "../../tests/long/browser.ts";
 import { serveDirectory } from "../../tests/long/static_server.ts";
@@ -22,6 +23,13 @@ const samples: Readonly<Record<string, (scratch: string) => Promise<void>>> = {
     for (const report of sampleReports.filter(({ name }) => ["experiment", "bench", "backfill"].includes(name))) {
       await writeReport(report, scratch);
       await screenshot(report.name, `${server.origin}/${report.name}/report.html`);
+    }
+  },
+  async "control-plane"(scratch) {
+    await using server = serveDirectory(scratch);
+    await writeReport(must(sampleReports.find(({ name }) => name === "control-plane"), "it is a sample"), scratch);
+    for (const name of ["control-plane-grid", "control-plane-timeline"]) {
+      await screenshot(name, `${server.origin}/control-plane/report.html`);
     }
   },
   async demo(scratch) {

@@ -19,6 +19,11 @@ export const sampleReports: readonly SampleReport[] = [
     command: "chaos run examples/experiments/zone.yaml --virtual",
   },
   {
+    name: "control-plane",
+    title: "The control plane: what does each failure cost?",
+    command: "chaos run control-plane --virtual --seed 1",
+  },
+  {
     name: "scenario",
     title: "A scenario: the store's leader is killed",
     command: "chaos run leader-kill --repeat 3 --virtual",

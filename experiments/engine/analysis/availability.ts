@@ -2,7 +2,7 @@
 import { silentApiServerMs } from "../../../client/limits.ts";
 import { type ProbeName, probeNames, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
 import { rolePeriodMs } from "../limits.ts";
-import type { Bystanders, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
+import type { Bystanders, ControlPlaneRecording, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
 import type { Caveat } from "./caveats.ts";
 import { timerText, unexplained } from "./causes.ts";
 import { type OutageEdge, outagesOf } from "./outages.ts";
