@@ -90,7 +90,7 @@ function reasonOf(
     span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
   );
   const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
-  return (awaitedQuorum ? afterHealing : ending.reason) + unexplained(endMs - ending.atMs, 0);
+  return (awaitedQuorum ? afterHealing : ending.reason) + unexplained(toMs - ending.atMs, 0);
 }
 
 /** A live cluster's processes share the machine's cores, and one that starts takes much of them. */

@@ -118,11 +118,18 @@ export class ControlPlaneLog {
       name: apiServer,
       role: change === "admitted" ? null : "excluded",
     }));
+    // A health check that began during a fault may fail after it, when that no longer helps any client.
+    const isAfterHealing = (atMs: number) => {
+      const begun = faults.filter(({ fromMs }) => fromMs <= atMs);
+      return begun.length > 0 && begun.every(({ fromMs, toMs }) => fromMs < toMs && toMs <= atMs);
+    };
     const endings = [
       ...this.#storeElections(faults, withoutQuorum),
       ...this.#leaseEndings(elections),
       ...this.#restarts(),
-      ...ofBalancer.filter(({ change }) => change !== "admitted").map(({ atMs, apiServer, change }) => ({
+      ...ofBalancer.filter(({ change, atMs }) => change !== "admitted" && !isAfterHealing(atMs)).map((
+        { atMs, apiServer, change },
+      ) => ({
         atMs,
         reason: causes.ofBalancerChange(this.#timers, apiServer, change),
       })),
