@@ -8,10 +8,19 @@ export async function readAnswers(path: string): Promise<Answers> {
   return JSON.parse(await Deno.readTextFile(path)) as Answers;
 }
 
-/** Kubernetes removes the instances of init containers in a new sandbox, and may then count their restarts from zero. */
-function withoutInitRestarts(outcome: Outcome = {}): Outcome {
-  const facts = outcome["power loss"]?.filter((fact) => !/^. init-\d+ is Completed 0 after/.test(fact));
-  return { ...outcome, ...facts && { "power loss": facts } };
+/** Leaves out of an outcome what Kubernetes has forgotten by a race in its own, because it had removed an instance. */
+function withoutForgotten(outcome: Outcome = {}, theirs: Outcome = {}): Outcome {
+  // In a new sandbox, it may count the restarts of init containers and sidecars from zero.
+  const isCount = (fact: string) => /^. (init-\d+ is Completed 0|sidecar-\d+ is running) after/.test(fact);
+  // It may remove an evicted pod's container before it has reported the exit.
+  const lost = (theirs.eviction ?? []).flatMap((fact) => /^\+ (\S+) is ContainerStatusUnknown/.exec(fact)?.[1] ?? []);
+  const isLost = (fact: string) => lost.some((name) => fact.startsWith(`+ ${name} is `));
+  const { "power loss": afterPowerLoss, eviction } = outcome;
+  return {
+    ...outcome,
+    ...afterPowerLoss && { "power loss": afterPowerLoss.filter((fact) => !isCount(fact)) },
+    ...eviction && { eviction: eviction.filter((fact) => !isLost(fact)) },
+  };
 }
 
 /** Returns the first step in which two outcomes differ, with the facts that only one has, or null. */
@@ -33,7 +42,10 @@ function firstDifference(theirs: Outcome, ours: Outcome): string | null {
 
 export function differencesOf(seeds: readonly number[], theirs: Answers, ours: Answers): string[] {
   return seeds.flatMap((seed) => {
-    const difference = firstDifference(withoutInitRestarts(theirs[seed]), withoutInitRestarts(ours[seed]));
+    const difference = firstDifference(
+      withoutForgotten(theirs[seed], theirs[seed]),
+      withoutForgotten(ours[seed], theirs[seed]),
+    );
     return difference === null ? [] : [`seed ${seed} differs ${difference}`];
   });
 }

@@ -85,6 +85,8 @@ async function isNodeReady(client: RestClient): Promise<boolean> {
 
 async function playSteps(players: readonly PodPlayer[], node: NodeUnderTest, home: TestHome): Promise<void> {
   const all = (step: (player: PodPlayer) => Promise<void>) => Promise.all(players.map((each) => each.attempt(step)));
+  // On a busy machine, the apiserver would drop some of a burst of new connections.
+  for (const player of players) await player.create();
   await all((player) => player.start());
   await node.restartKubelet(() => all((player) => player.updateObjects()));
   await all((player) => player.afterKubeletRestart());

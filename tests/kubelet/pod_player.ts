@@ -53,10 +53,13 @@ export class PodPlayer implements Disposable {
     });
   }
 
-  /** Creates the pod, and ends its containers one by one as their runs say. */
-  async start(): Promise<void> {
+  async create(): Promise<void> {
     await this.#createFiles();
     await this.#createObjects();
+  }
+
+  /** Ends the pod's containers one by one, as their runs say. */
+  async start(): Promise<void> {
     await this.#record("start");
     for (let next = this.#nextToEnd(); next !== undefined; next = this.#nextToEnd()) await this.#endRun(next);
     for (const name of this.#runningNames()) {
