@@ -28,6 +28,8 @@ export interface FlowNetwork {
   readonly endpoints: readonly Pick<EndpointStory, "ip" | "nodeName">[];
   /** Whether flows outlive the proxy. */
   readonly keepsFlows: boolean;
+  /** Whether all endpoints are in one slice. kube-proxy may act between two writes, while an endpoint is in neither. */
+  readonly hasOneSlice?: boolean;
   clusterIPOf(seed: number): string;
   /** Resolves once the proxy has applied all changes. */
   settle(): Promise<void>;
@@ -65,7 +67,8 @@ export async function compareHistory(seed: number, network: FlowNetwork): Promis
     } else {
       state = generateState(pick, network, state);
       network.objects.put(services, serviceOf(state, clusterIP, nodePort));
-      network.objects.put(endpointSlices, ...slicesOf(state, clusterIP));
+      const slices = network.hasOneSlice ? [state.slices.flat()] : state.slices;
+      network.objects.put(endpointSlices, ...slicesOf({ ...state, slices }, clusterIP));
     }
     await network.settle();
     for (const frontend of ["clusterIP", "nodePort"] as const) {

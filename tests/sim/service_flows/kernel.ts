@@ -86,6 +86,7 @@ export async function compareInKernel({ start, isKubeProxy }: KernelProxy, seeds
     objects,
     endpoints: pods.map(({ ip, node }) => ({ ip, nodeName: node })),
     keepsFlows: true,
+    hasOneSlice: isKubeProxy,
     clusterIPOf: (seed) => world.at(`${200 + (seed >> 8) % 50}.${seed & 255}`),
     async settle() {
       await awaitMarker();
