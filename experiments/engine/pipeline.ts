@@ -122,14 +122,14 @@ export async function runPipeline(
     onProgress({ kind: "finished", runs: planned.length, result });
   }
 
-  /** Takes runs from the queue for one subject: one, or all of its system while they leave it in good order. */
+  /** Takes runs from the queue for one subject: one, or those of one repetition while they leave it in good order. */
   async function runOnNewSubject(queue: PlannedRun[]): Promise<void> {
-    const { group } = must(queue[0], "a run is left");
+    const { group, seed } = must(queue[0], "a run is left");
     if (group.system === "live") await fetchImages(group.variant.cluster?.images ?? []);
     await using subject = await liveSubjectOf(group, existing, { name: options.name, signal });
     if (!experiment.reusesCluster) return await runLive(must(queue.shift(), "a run is left"), subject);
     const reused = { ...subject, isShared: true };
-    while (queue[0]?.group.system === group.system && !signal.aborted) {
+    while (queue[0]?.group.system === group.system && queue[0].seed === seed && !signal.aborted) {
       await runLive(must(queue.shift(), "a run is left"), reused);
       if (finished.at(-1)?.result.problems.length) return;
     }

@@ -2,7 +2,10 @@ import assert from "node:assert/strict";
 import { nodes, pods } from "../../api/resources.ts";
 import { controlPlaneExperiment } from "../../experiments/chaos/control_plane.ts";
 import { failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
+import { reportOf } from "../../experiments/engine/analysis/report.ts";
 import { resultOf, type RunResult } from "../../experiments/engine/analysis/run_result.ts";
+import { recordingOf } from "../../experiments/engine/analysis/testing.ts";
+import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
 import { driveRun } from "../../experiments/engine/driver/run.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
@@ -98,7 +101,7 @@ async function withHarm(step: object, node: string): Promise<RunResult> {
 }
 
 Deno.test("harm is a problem, unless a step was aimed at the node, or only a caveat after a loss of the quorum", async () => {
-  const spared = await withHarm({ pause: "worker-1" }, "worker-2");
+  const spared = await withHarm({ delay: ["store-0", "store-1"], by: "1ms" }, "worker-2");
   assert.deepEqual([spared.bystanders?.nodesNotReady, spared.bystanders?.podsEvicted], [1, 1]);
   assert.match(
     spared.problems.join(),
@@ -109,4 +112,20 @@ Deno.test("harm is a problem, unless a step was aimed at the node, or only a cav
   const withoutQuorum = await withHarm({ pause: ["store-0", "store-1"] }, "worker-2");
   assert.deepEqual(withoutQuorum.problems, []);
   assert.match(withoutQuorum.caveats.map(({ text }) => text).join(), /Bystanders were harmed.*1 node NotReady/);
+});
+
+Deno.test("the grid shows an outage that the median of several runs hides, and so does the opening sentence", () => {
+  const pace = { intervalMs: 20, lateMs: 100 };
+  const finished = [0, 5_400, 0].map((outageMs, i) => {
+    const recording = recordingOf(outageMs, { error: outageMs === 0 ? "" : "late" });
+    const traffic = recording.traffic.flatMap((each) =>
+      probeNames.map((name) => ({ ...each, name, probe: { name, ...pace } }))
+    );
+    return { result: resultOf({ run: i + 1, variant: "", seed: i }, { ...recording, traffic }), latenciesMs: [] };
+  });
+  const origin = { file: "a", source: "", seed: 0, repeat: 3, version: "", cores: 1, loadAverage: 0 };
+  const text = experimentText(
+    reportOf({ ...origin, clock: "live", interrupted: false, assumptions: [] }, [], finished),
+  );
+  assert.match(text, /^The probe write was down for up to 5\.4 s.*^this run +0 .*^ +the longest of 3 +5\.4 s/ms);
 });

@@ -119,10 +119,18 @@ export function harmText({ nodesNotReady, podsUnready, podsEvicted }: Bystanders
     .map(([count, noun, state]) => `${count} ${noun}${count === 1 ? "" : "s"} ${state}`).join(", ");
 }
 
+/** Returns whether all harm began during a loss of the quorum, or as long after one as its consequences can take. */
+function isHarmExcused({ harmedAtMs = [], controlPlane, setup: { timersMs } }: RunRecording): boolean {
+  const afterMs = timersMs.leaseDuration + timersMs.nodeMonitorGrace + timersMs.podEviction;
+  return harmedAtMs.every((atMs) =>
+    controlPlane?.withoutQuorum.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + afterMs)
+  );
+}
+
 /** Harm is a problem unless faults took the quorum away, without which no node can send a heartbeat. */
 export function bystanderProblems(recording: RunRecording): string[] {
   const { bystanders } = recording;
-  if (bystanders === undefined || !isHarmed(bystanders) || lostQuorum(recording)) return [];
+  if (bystanders === undefined || !isHarmed(bystanders) || isHarmExcused(recording)) return [];
   return [`a fault that left a quorum harmed bystanders: ${harmText(bystanders)}`];
 }
 
@@ -148,8 +156,18 @@ export function availabilityCaveats(availability: Availability | undefined, reco
         `${[...new Set(open.map(({ name }) => name))].join(", ")}, of up to ${timerText(longestMs)}.${hint}`,
     );
   }
-  if (bystanders !== undefined && isHarmed(bystanders) && lostQuorum(recording)) {
+  if (bystanders !== undefined && isHarmed(bystanders) && isHarmExcused(recording)) {
     texts.push(`Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`);
   }
-  return texts.map((text) => ({ text, inconclusive: [] }));
+  return [...texts.map((text) => ({ text, inconclusive: [] })), ...stallCaveats(recording)];
+}
+
+/** A limit that the unobserved time exceeds is inconclusive. The probes share one sentence, which a report prints once. */
+function stallCaveats({ traffic }: RunRecording): Caveat[] {
+  const longestMs = Math.max(0, ...traffic.map(({ unobservedMs = 0 }) => unobservedMs));
+  const text = `For ${timerText(longestMs)} in all, operations were slow while the probes' own process stalled, and ` +
+    "were not counted as late. An outage in that time may have been missed.";
+  return traffic.flatMap(({ name, unobservedMs: durationMs = 0 }) =>
+    durationMs === 0 ? [] : [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }]
+  );
 }

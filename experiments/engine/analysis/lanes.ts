@@ -14,6 +14,9 @@ export interface FaultSpan extends Span {
   readonly components: readonly string[];
   /** Such as `killed`, `paused` or `partitioned`. */
   readonly what: string;
+  /** The components that cannot work at all while it lasts, and the links that it cuts. */
+  readonly stopped: readonly string[];
+  readonly cuts: readonly { readonly from: string; readonly to: string }[];
 }
 
 export interface LaneSources {
@@ -63,8 +66,8 @@ export function lanesOf({ names, run, faults, changes, overrides }: LaneSources)
   });
 }
 
-/** Returns the periods in which the components under a fault meet a condition. */
-export function spansWhere(faults: readonly FaultSpan[], holds: (hit: ReadonlySet<string>) => boolean): Span[] {
+/** Returns the periods in which the faults that last meet a condition. */
+export function spansWhere(faults: readonly FaultSpan[], holds: (lasting: readonly FaultSpan[]) => boolean): Span[] {
   // A fault without a length begins before it ends, and a fault that follows another begins after that has ended.
   const edges = faults.flatMap((fault) => [
     { atMs: fault.fromMs, order: 1, fault },
@@ -76,7 +79,7 @@ export function spansWhere(faults: readonly FaultSpan[], holds: (hit: ReadonlySe
   for (const { atMs, order, fault } of edges) {
     if (order === 1) lasting.add(fault);
     else lasting.delete(fault);
-    const isMet = holds(new Set(lasting.values().flatMap(({ components }) => components)));
+    const isMet = holds([...lasting]);
     if (isMet) fromMs ??= atMs;
     else if (fromMs !== undefined) spans.push({ fromMs, toMs: atMs });
     if (!isMet) fromMs = undefined;

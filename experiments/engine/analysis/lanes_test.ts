@@ -2,11 +2,11 @@ import assert from "node:assert/strict";
 import { lanesOf, spansWhere } from "./lanes.ts";
 
 function fault(name: string, fromMs: number, toMs: number) {
-  return { components: [name], what: "killed", fromMs, toMs };
+  return { components: [name], what: "killed", stopped: [name], cuts: [], fromMs, toMs };
 }
 
 Deno.test("spansWhere() finds faults that overlap or have no length, but not those that follow each other", () => {
-  const both = (hit: ReadonlySet<string>) => hit.size === 2;
+  const both = (lasting: readonly unknown[]) => lasting.length === 2;
   assert.deepEqual(spansWhere([fault("a", 0, 10), fault("b", 5, Infinity)], both), [{ fromMs: 5, toMs: 10 }]);
   assert.deepEqual(spansWhere([fault("a", 5, 5), fault("b", 5, 5)], both), [{ fromMs: 5, toMs: 5 }]);
   assert.deepEqual(spansWhere([fault("a", 0, 5), fault("b", 5, 10)], both), []);

@@ -89,7 +89,7 @@ export interface RunResult extends Partial<RegistersResult> {
   /** These two are those of the item `controlPlane`. */
   readonly availability?: Availability;
   readonly bystanders?: Bystanders;
-  /** Whether its faults were aimed at a majority of the store's members, or at all apiservers. */
+  /** Whether its faults left no majority of the store that an apiserver and its clients could reach. */
   readonly lostQuorum?: true;
   /** For traffic to the API or the store, the roles of the control plane's processes. */
   readonly processes?: readonly ProcessLane[];

@@ -3,9 +3,10 @@ import type { Deployment, Pod } from "../../../api/gen/types.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { deployments } from "../../../api/resources.ts";
 import { isReady } from "../../../cluster/model/mod.ts";
+import type { Clock } from "../../../platform/mod.ts";
 import { isProbeObject } from "../clients/pod_probes.ts";
 import type { ObjectName } from "../file/types.ts";
-import type { Bystanders } from "../recording/rows.ts";
+import type { RunRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 
@@ -19,10 +20,14 @@ export class BystanderWatch {
   /** The node of each pod that was hit, by the pod's UID. */
   readonly #unready = new Map<string, string>();
   readonly #evicted = new Map<string, string>();
+  /** Each harm with its node, at a time of the monotonic clock. */
+  readonly #harms: { readonly node: string; readonly atMs: number }[] = [];
+  readonly #clock: Clock;
   /** The application, if the cluster has a node that takes pods. */
   application: ObjectName | undefined;
 
-  constructor(view: ClusterView) {
+  constructor(view: ClusterView, clock: Clock) {
+    this.#clock = clock;
     this.#view = view;
   }
 
@@ -51,7 +56,9 @@ export class BystanderWatch {
   begin(): void {
     this.#view.nodes.subscribe({
       updated: (old, node) => {
-        if (isReady(old) && !isReady(node) && !isProbeObject(node)) this.#notReady.add(node.metadata?.name ?? "");
+        if (!isReady(old) || isReady(node) || isProbeObject(node)) return;
+        this.#notReady.add(node.metadata?.name ?? "");
+        this.#harms.push({ node: node.metadata?.name ?? "", atMs: this.#clock.monotonic() });
       },
     });
     this.#view.pods.subscribe({
@@ -65,22 +72,30 @@ export class BystanderWatch {
 
   #note(hit: Map<string, string>, { metadata, spec }: Readonly<Pod>): void {
     const isOwn = metadata?.namespace === this.application?.namespace && metadata?.labels?.["sauropod.dev/bystander"];
-    if (isOwn) hit.set(metadata?.uid ?? "", spec?.nodeName ?? "");
+    // A pod that terminates is updated several times.
+    if (!isOwn || hit === this.#evicted && hit.has(metadata?.uid ?? "")) return;
+    hit.set(metadata?.uid ?? "", spec?.nodeName ?? "");
+    this.#harms.push({ node: spec?.nodeName ?? "", atMs: this.#clock.monotonic() });
   }
 
-  /** Returns the nodes that have become NotReady and still are. */
+  /** Returns the nodes that have become NotReady at some time, and still exist. */
   lostNodes(): ObjectName[] {
     return [...this.#notReady].filter((name) => this.#view.nodes.get(name) !== undefined)
       .map((name) => ({ resource: "nodes", namespace: "default", name }));
   }
 
-  /** @param targeted the nodes that steps were aimed at, which are no bystanders */
-  counts(targeted: ReadonlySet<string>): Bystanders {
+  /** @param targeted the nodes that steps were aimed at, which are no bystanders @param originMs the start of the run */
+  recording(
+    targeted: ReadonlySet<string>,
+    originMs: number,
+  ): Required<Pick<RunRecording, "bystanders" | "harmedAtMs">> {
     const count = (nodes: Iterable<string>) => [...nodes].filter((node) => !targeted.has(node)).length;
-    return {
+    const bystanders = {
       nodesNotReady: count(this.#notReady),
       podsUnready: count(this.#unready.values()),
       podsEvicted: count(this.#evicted.values()),
     };
+    const harms = this.#harms.filter(({ node }) => !targeted.has(node));
+    return { bystanders, harmedAtMs: harms.map(({ atMs }) => atMs - originMs) };
   }
 }

@@ -5,6 +5,7 @@ import type { ComponentState } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, components, type Instance, parseMemberDetail } from "../../../cluster/model/mod.ts";
 import * as causes from "../analysis/causes.ts";
 import { type FaultSpan, lanesOf, type RoleChange, spansWhere } from "../analysis/lanes.ts";
+import { leavesQuorum } from "../analysis/quorum.ts";
 import { objectText } from "../input/objects.ts";
 import { maxRoleChanges } from "../limits.ts";
 import type { ControlPlaneRecording, OutageEnding, Span, TimelineEvent } from "../recording/rows.ts";
@@ -51,6 +52,14 @@ export class ControlPlaneLog {
     this.#instances = laneKinds.flatMap((kind) => subject.cluster.instances.filter((each) => each.kind === kind));
     for (const lease of view.leases.list()) this.#leaseChanged(undefined, lease);
     view.leases.subscribe({ updated: (old, lease) => this.#leaseChanged(old, lease) });
+  }
+
+  /** Returns a sentence if the log has had no room for all changes. */
+  caveats(): string[] {
+    if (this.#changes.length < maxRoleChanges) return [];
+    return [
+      `Only the first ${maxRoleChanges} changes of the processes' roles were recorded, so the lanes are wrong after those.`,
+    ];
   }
 
   async sample(): Promise<void> {
@@ -107,7 +116,8 @@ export class ControlPlaneLog {
   ): { readonly recording: ControlPlaneRecording; readonly events: readonly TimelineEvent[] } {
     const ofBalancer = balancerChanges.map((each) => ({ ...each, atMs: this.#monotonicOf(each.wallMs) }));
     const names = this.#instances.map(({ name }) => name).filter((name) => this.#latest.has(name));
-    const withoutQuorum = spansWhere(faults, (hit) => this.#lacksQuorum(hit));
+    const cluster = { members: this.#namesOf("store"), apiServers: this.#namesOf("apiserver") };
+    const withoutQuorum = spansWhere(faults, (lasting) => !leavesQuorum(lasting, cluster));
     // A candidate notes its time before it writes, and no write succeeds without a quorum.
     const elections = this.#elections.map((each) => {
       const wait = withoutQuorum.find(({ fromMs, toMs }) => fromMs < each.atMs && each.atMs < toMs && toMs <= run.toMs);
@@ -145,7 +155,7 @@ export class ControlPlaneLog {
       fromMs: fromMs - run.fromMs,
       toMs: Math.min(toMs, run.toMs) - run.fromMs,
     });
-    const hitsApiServer = (hit: ReadonlySet<string>) => this.#namesOf("apiserver").some((name) => hit.has(name));
+    const hitsApiServer = ({ components }: FaultSpan) => components.some((name) => cluster.apiServers.includes(name));
     return {
       recording: {
         processes: lanesOf({
@@ -156,8 +166,9 @@ export class ControlPlaneLog {
           overrides: [...exclusions, ...this.#holders(elections)],
         }),
         endings: endings.filter(isInRun).map(shifted).sort((a, b) => a.atMs - b.atMs),
-        withoutQuorum: withoutQuorum.map(shiftedSpan),
-        withBadApiServer: spansWhere(faults, (hit) => hitsApiServer(hit) && !this.#lacksQuorum(hit)).map(shiftedSpan),
+        withoutQuorum: withoutQuorum.filter(({ toMs }) => toMs >= run.fromMs).map(shiftedSpan),
+        withBadApiServer: spansWhere(faults, (lasting) => lasting.some(hitsApiServer) && leavesQuorum(lasting, cluster))
+          .map(shiftedSpan),
       },
       events: ofBalancer.filter(isInRun).map(shifted).map(({ atMs, apiServer, change }) => ({
         atMs,
@@ -170,13 +181,6 @@ export class ControlPlaneLog {
 
   #namesOf(kind: string): string[] {
     return this.#instances.filter((each) => each.kind === kind).map(({ name }) => name);
-  }
-
-  #lacksQuorum(hit: ReadonlySet<string>): boolean {
-    const members = this.#namesOf("store");
-    const apiServers = this.#namesOf("apiserver");
-    return members.length > 0 && 2 * members.filter((name) => !hit.has(name)).length <= members.length ||
-      apiServers.length > 0 && apiServers.every((name) => hit.has(name));
   }
 
   /** Returns the roles that the Leases give. Those of Kubernetes name no process, which tells its role by itself. */

@@ -115,7 +115,22 @@ export class FaultLog {
     if (components.length === 0) return;
     const isOff = fault.outages?.some(({ state }) => state === "off");
     const what = isOff ? "off" : pastTenses[fault.verb] ?? fault.verb;
-    this.spans.push({ key: wordsKeyOf(fault), components, what, fromMs, toMs: fault.forMs === 0 ? fromMs : Infinity });
+    const stopped = [
+      ...(fault.outages ?? []).filter(({ scope, state }) => scope === "component" && state !== "starved").map((
+        { name },
+      ) => name),
+      ...(fault.disks ?? []).filter(({ full, stalled }) => full || stalled).map(({ component }) => component),
+    ];
+    const cuts = (fault.links ?? []).filter(({ cut }) => cut);
+    this.spans.push({
+      key: wordsKeyOf(fault),
+      components,
+      what,
+      stopped,
+      cuts,
+      fromMs,
+      toMs: fault.forMs === 0 ? fromMs : Infinity,
+    });
   }
 
   noteHealing(faults: readonly Fault[]): void {

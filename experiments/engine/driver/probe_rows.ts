@@ -1,7 +1,7 @@
 /** Turns the operations of a probe into the rows of a traffic. */
 import { probeTroubleMs } from "../clients/limits.ts";
 import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
-import type { ProbeRecord } from "../clients/probe_series.ts";
+import { isUnderWay, type ProbeRecord } from "../clients/probe_series.ts";
 import { requestErrors, type RequestRow, type Span } from "../recording/rows.ts";
 
 /** A probe that runs beside an item of traffic. */
@@ -24,8 +24,10 @@ export function controlPlaneProbe(
   return { name, records, intervalMs: pace.intervalMs, timeoutMs: probeTroubleMs, ofControlPlane: pace };
 }
 
-/** Returns why the operations that were due since a time show no recovery, or null if they do. */
+/** Returns why the operations that were due since a time, or still wait, show no recovery. It is null if they do. */
 export function probeTroubleOf({ records, timeoutMs }: RunningProbe, sinceMs: number, nowMs: number): string | null {
+  // A pod that a scheduler has dropped is never bound, however well the later ones do.
+  if (records.some((record) => isUnderWay(record) && nowMs - record.dueAt > timeoutMs)) return requestErrors.timeout;
   const recent = records.slice(records.findLastIndex(({ dueAt }) => dueAt < sinceMs) + 1);
   const failed = recent.findLast(({ failure }) => failure !== undefined)?.failure;
   if (failed !== undefined) return failed.error;
@@ -59,6 +61,11 @@ export function probeRows(
     // If the next operation was in time, the service was back within the resolution, whenever this one ended.
     return { ...row, error: requestErrors.late, lastsMs: Math.min(latencyMs, resolutionOf(pace)) };
   });
+}
+
+/** Returns the time that those rows stand for which only a stall has kept from being late. */
+export function unobservedMsOf(rows: readonly RequestRow[], pace: ProbePace): number {
+  return pace.intervalMs * rows.filter(({ error, latencyMs }) => error === "" && latencyMs > resolutionOf(pace)).length;
 }
 
 /** Returns a function that says for how long the process had stalled in all, up to a time. */

@@ -19,7 +19,6 @@ import { forceDetachMs } from "../../../controllers/limits.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
-import { probePaceOf, resolutionOf } from "../clients/probe_paces.ts";
 import { workloadResources } from "../file/references.ts";
 import { isStoreNemesis } from "../file/steps.ts";
 import { probesControlPlane } from "../file/traffic.ts";
@@ -47,7 +46,7 @@ import { PeriodicWork } from "./periodic.ts";
 import { applyWithPlaces } from "./place.ts";
 import { startPodTraffic } from "./pod_traffic.ts";
 import { withProbeKills } from "./probe_kills.ts";
-import { probeRows, probeTroubleOf } from "./probe_rows.ts";
+import { probeRows, probeTroubleOf, unobservedMsOf } from "./probe_rows.ts";
 import { awaitRecovery } from "./recovery.ts";
 import { startRegisterTraffic } from "./register_traffic.ts";
 import { restore } from "./restore.ts";
@@ -209,24 +208,24 @@ class Run {
     if (this.#options.keepsLogs) this.#logs.followPods();
     const hasProbes = this.#variant.traffic.some(probesControlPlane);
     using balancer = this.#balancer = hasProbes ? await this.#subject.balancer?.() : undefined;
-    let bystanders: RunRecording["bystanders"];
+    let harm: Pick<RunRecording, "bystanders" | "harmedAtMs"> | undefined;
     try {
       await using sampling = new PeriodicWork(platform.timers);
       if (await this.#attempt("nothing was measured", () => this.#begin(sampling))) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
       // The removal of the traffic's namespace would count as an eviction.
-      bystanders = this.#bystanders?.counts(this.#steps.targetedNodes);
+      harm = this.#bystanders?.recording(this.#steps.targetedNodes, this.#originMs);
       traffic = await this.#end(end.atMs, stalls?.stalls ?? [])
         .finally(() => this.#logs.end({ readsRest: !this.#signal.aborted }));
     }
     const originMs = Math.min(this.#originMs, end.atMs);
+    const ofBalancer = await balancer?.history();
     const controlPlane = this.#controlPlane?.finish(
       { fromMs: originMs, toMs: end.atMs },
       this.#steps.faultLog.spans,
-      await balancer?.changes() ?? [],
+      ofBalancer?.changes ?? [],
     );
-    const reportedStallMs = hasProbes ? resolutionOf(probePaceOf("write", setup.timerProfile)) : undefined;
     // The last heartbeat or renewal before a fault may precede the run.
     const events = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs);
     const timeline = (this.#subject.dial === null ? events : await withProbeKills(events, originMs, this.#subject))
@@ -244,7 +243,7 @@ class Run {
         ...this.#dependencies.inferenceOf(this.#steps.hits.get(i) ?? []),
       })).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
-      ...this.#originMs !== Infinity && omitUndefined({ controlPlane: controlPlane?.recording, bystanders }),
+      ...this.#originMs !== Infinity && omitUndefined({ controlPlane: controlPlane?.recording, ...harm }),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
@@ -252,7 +251,9 @@ class Run {
         ...this.#caveats,
         ...this.#commands.caveats,
         ...this.#logs.caveats(),
-        ...stalls?.caveats(originMs, end.atMs, reportedStallMs) ?? [],
+        ...this.#controlPlane?.caveats() ?? [],
+        ...ofBalancer?.caveats ?? [],
+        ...stalls?.caveats(originMs, end.atMs) ?? [],
       ],
       ...cluster?.missingPods?.length && { missingPods: cluster.missingPods },
       checks: this.#commands.passed,
@@ -341,11 +342,11 @@ class Run {
     const log = this.#controlPlane = new ControlPlaneLog(this.#subject, this.#view, this.#timers);
     this.#steps.faultLog.onStates = (states) => log.observe(states);
     await log.sample();
-    sampling.every(limits.rolePeriodMs, () => log.sample());
+    sampling.every(this.#subject.rolePeriodMs ?? limits.rolePeriodMs, () => log.sample());
   }
 
   async #deployBystanders(namespace: string): Promise<void> {
-    const watch = this.#bystanders = new BystanderWatch(this.#view);
+    const watch = this.#bystanders = new BystanderWatch(this.#view, this.#subject.platform.clock);
     await watch.deploy(this.#subject, namespace);
     if (watch.application !== undefined) await this.#steps.awaitReady([watch.application], settleMs);
     else {this.#caveats.push(
@@ -563,7 +564,9 @@ class Run {
     await Promise.all([nodes.caughtUp(), pods.caughtUp()]).catch((error) => {
       this.#caveats.push(`The last changes of the bystanders could not be read: ${errorMessage(error)}.`);
     });
-    if (isBroken) return;
+    if (isBroken) {
+      return void this.#caveats.push("A fault lasted until the end, so the recovery from it was not checked.");
+    }
     const harmed = bystanders.lostNodes().filter(({ name }) => !this.#steps.targetedNodes.has(name));
     // The application need not be whole if steps have taken nodes away from it.
     const application = this.#steps.targetedNodes.size === 0 ? bystanders.application : undefined;
@@ -639,18 +642,19 @@ class Run {
   #probeRecordings(endMs: number, stalls: readonly Span[]): TrafficRecording[] {
     const sinceMs = endMs - Math.max(this.#quietMs, limits.baselineMs);
     return this.#sources.flatMap(({ name: probeOf, probes = [] }) =>
-      probes.map((probe) => ({
-        name: probe.name,
-        kind: "api" as const,
-        rate: 1_000 / probe.intervalMs,
-        probeOf,
-        ...omitUndefined({ probe: probe.ofControlPlane }),
-        isFailing: probeTroubleOf(probe, sinceMs, this.#nowMs) !== null,
-        requests: rowsFrom(
-          Math.min(this.#originMs, endMs),
-          probeRows(probe, this.#nowMs, stalls).filter(({ dueMs }) => dueMs >= this.#originMs),
-        ),
-      }))
+      probes.map((probe) => {
+        const rows = probeRows(probe, this.#nowMs, stalls).filter(({ dueMs }) => dueMs >= this.#originMs);
+        const { name, intervalMs, ofControlPlane: pace } = probe;
+        return {
+          name,
+          kind: "api" as const,
+          rate: 1_000 / intervalMs,
+          probeOf,
+          ...pace && { probe: pace, unobservedMs: unobservedMsOf(rows, pace) },
+          isFailing: probeTroubleOf(probe, sinceMs, this.#nowMs) !== null,
+          requests: rowsFrom(Math.min(this.#originMs, endMs), rows),
+        };
+      })
     );
   }
 

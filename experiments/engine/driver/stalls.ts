@@ -26,11 +26,11 @@ export class StallMonitor implements Disposable {
     this.#timer = this.#platform.timers.schedule(tickMs, () => this.#tick());
   }
 
-  /** Returns a caveat if the process stalled for `reportedMs` between these monotonic times. */
-  caveats(originMs: number, endMs: number, reportedMs: number = limits.reportedStallMs): string[] {
-    const lengthsMs = this.stalls.filter(({ fromMs, toMs }) => toMs - fromMs >= reportedMs).map(({ fromMs, toMs }) =>
-      Math.min(toMs, endMs) - Math.max(fromMs, originMs)
-    )
+  /** Returns a caveat if the process stalled for long between these monotonic times. */
+  caveats(originMs: number, endMs: number): string[] {
+    const lengthsMs = this.stalls.filter(({ fromMs, toMs }) => toMs - fromMs >= limits.reportedStallMs).map((
+      { fromMs, toMs },
+    ) => Math.min(toMs, endMs) - Math.max(fromMs, originMs))
       .filter((ms) => ms > shortestStallMs);
     if (lengthsMs.length === 0) return [];
     const often = lengthsMs.length === 1 ? "for" : `${lengthsMs.length} times, for up to`;

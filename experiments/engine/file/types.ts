@@ -12,7 +12,7 @@ export interface Experiment {
   readonly seed: number;
   readonly repeat: number;
   readonly variants: readonly Variant[];
-  /** Whether live runs follow each other on one temporary cluster. All variants must then describe the same one. */
+  /** Whether the live runs of a repetition follow each other on one temporary cluster. All variants must then describe the same one. */
   readonly reusesCluster?: true;
 }
 

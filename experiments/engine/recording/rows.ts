@@ -235,6 +235,8 @@ export interface TrafficRecording {
   readonly windows?: WindowChecks;
   /** For the operations of a probe, the name of the item that ran it. */
   readonly probeOf?: string;
+  /** For a probe, the time in which its operations were slow only while the run's own process stalled. */
+  readonly unobservedMs?: number;
   /** For one of the five probes of a control plane, which it is. */
   readonly probe?: ProbePace & { readonly name: ProbeName };
 }
@@ -268,7 +270,7 @@ export interface ControlPlaneRecording {
   readonly processes: readonly ProcessLane[];
   /** They are in the order of their times. */
   readonly endings: readonly OutageEnding[];
-  /** The periods in which faults were aimed at a majority of the store's members, or at all apiservers. */
+  /** The periods in which faults left no majority of the store that an apiserver and its clients could reach. */
   readonly withoutQuorum: readonly Span[];
   /** The periods in which an apiserver was under a fault while another had a quorum. */
   readonly withBadApiServer: readonly Span[];
@@ -358,6 +360,8 @@ export interface RunRecording {
   readonly controlPlane?: ControlPlaneRecording;
   /** Only a run with the item `controlPlane` has them. */
   readonly bystanders?: Bystanders;
+  /** When each harm to those began. */
+  readonly harmedAtMs?: readonly number[];
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;
   /** For each `nemesis` step that began, ordinary steps that do what it did. */

@@ -3,7 +3,7 @@ import { harmText, isHarmed, type ProbeAvailability, type ProbeOutage } from "..
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
-import { counted, timeText } from "./tables.ts";
+import { timeText } from "./tables.ts";
 
 export interface GridCell {
   /** The median of the runs' `downMs`, and their least and greatest. */
@@ -22,6 +22,10 @@ export interface GridRow {
   readonly run: RunResult | undefined;
   /** It is null if no run measured anything. */
   readonly cells: Readonly<Record<ProbeName, GridCell>> | null;
+  /** Whether it is about Kubernetes, beside the same case on Sauropod. */
+  readonly isPeer: boolean;
+  /** Whether it only adds the longest times to the row above, which has the checks. */
+  readonly isWorst?: true;
   readonly checks: "ok" | "FAILED" | "harmed" | "not measured";
 }
 
@@ -31,10 +35,11 @@ export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
 
 export function gridOf({ runs, notMeasured = [], expectations }: ExperimentReport): GridRow[] {
   return [...Map.groupBy(runs, ({ variant }) => variant)].flatMap(([variant, own]) => {
-    const measured = own.filter(({ availability }) => availability !== undefined);
+    const measured = own.filter(hasFigures);
     const totalOf = ({ availability }: RunResult) =>
       Object.values(availability ?? {}).reduce((sum, { downMs }) => sum + downMs, 0);
-    const median = measured.toSorted((a, b) => totalOf(a) - totalOf(b))[measured.length >> 1];
+    const sorted = measured.toSorted((a, b) => totalOf(a) - totalOf(b));
+    const median = sorted[measured.length >> 1];
     const troubled = own.find(({ problems }) => problems.length > 0);
     const harmed = own.find(({ bystanders }) => bystanders !== undefined && isHarmed(bystanders));
     const isFailed = troubled !== undefined || expectations.some((each) => each.variant === variant && !each.ok);
@@ -45,13 +50,8 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
       variant,
       label: isPeer ? peerLabel : failure === undefined ? variant || "this run" : `${failure.target} ${failure.fault}`,
       run: troubled ?? harmed ?? median,
-      cells: measured.length === 0 ? null : {
-        write: cellOf("write"),
-        read: cellOf("read"),
-        watch: cellOf("watch"),
-        schedule: cellOf("schedule"),
-        reconcile: cellOf("reconcile"),
-      },
+      cells: measured.length === 0 ? null : cellsOf(cellOf),
+      isPeer,
       checks: isFailed ? "FAILED" : harmed === undefined ? "ok" : "harmed",
     };
     const skipped = notMeasured.filter((each) =>
@@ -59,15 +59,46 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
     );
     return [
       row,
+      ...worstRow(row, sorted),
       ...skipped.map(({ variant }): GridRow => ({
         variant,
         label: peerLabel,
         run: undefined,
         cells: null,
+        isPeer: true,
         checks: "not measured",
       })),
     ];
   });
+}
+
+/** A run that was stopped before a fault of it had ended has not measured what that costs. */
+function hasFigures({ availability, stoppedBy, timeline }: RunResult): boolean {
+  return availability !== undefined && (stoppedBy === undefined || timeline.some(({ event }) => event === "healed"));
+}
+
+/** Returns a second row if a median hides a run that was down for longer, by more than the resolution or at all. */
+function worstRow(row: GridRow, runs: readonly RunResult[]): GridRow[] {
+  const longestOf = (probe: ProbeName) =>
+    runs.flatMap(({ availability }) => availability?.[probe] ?? []).sort((a, b) => b.downMs - a.downMs).slice(0, 1);
+  const isHidden = probeNames.some((probe) => {
+    const medianMs = row.cells?.[probe].downMs ?? 0;
+    return longestOf(probe).some((each) => each.downMs > (medianMs === 0 ? 0 : medianMs + resolutionOf(each)));
+  });
+  if (!isHidden) return [];
+  const label = `${row.isPeer ? "  " : ""}  the longest of ${runs.length}`;
+  const run = runs.at(-1) === row.run ? undefined : runs.at(-1);
+  return [{ ...row, label, run, isWorst: true, cells: cellsOf((probe) => summaryOf(longestOf(probe))) }];
+}
+
+function cellsOf(cellOf: (probe: ProbeName) => GridCell): Record<ProbeName, GridCell> {
+  return {
+    write: cellOf("write"),
+    read: cellOf("read"),
+    watch: cellOf("watch"),
+    schedule: cellOf("schedule"),
+    reconcile: cellOf("reconcile"),
+  };
 }
 
 const peerLabel = "  on Kubernetes";
@@ -145,23 +176,26 @@ export function explainedOutages(rows: readonly GridRow[]): ExplainedOutages[] {
 
 /** Returns the answer of a report whose checks have passed: the costliest cell. */
 export function costliestText(rows: readonly GridRow[]): string {
-  const own = rows.filter(({ label }) => label !== peerLabel);
-  const withQuorum = own.filter(({ run }) => run?.lostQuorum !== true);
-  const compared = withQuorum.length > 0 ? withQuorum : own;
-  const [worst] = compared.flatMap(({ label, cells }) =>
-    cells === null ? [] : probeNames.map((probe) => ({ label, probe, ...cells[probe] }))
+  const own = rows.filter(({ isPeer }) => !isPeer);
+  const cases = own.filter(({ isWorst }) => !isWorst);
+  const withQuorum = cases.filter(({ run }) => run?.lostQuorum !== true);
+  const compared = withQuorum.length > 0 ? withQuorum : cases;
+  const [worst] = compared.flatMap(({ label, variant }) =>
+    own.filter((row) => row.variant === variant).flatMap(({ cells, isWorst }) =>
+      cells === null ? [] : probeNames.map((probe) => ({ label, probe, isWorst, ...cells[probe] }))
+    )
   ).sort((a, b) => b.downMs - a.downMs);
-  const harm = own.flatMap(({ run }) => run?.bystanders && isHarmed(run.bystanders) ? [run.bystanders] : []);
+  const harm = cases.flatMap(({ run }) => run?.bystanders && isHarmed(run.bystanders) ? [run.bystanders] : []);
   const checks = harm[0] === undefined
-    ? "no write was lost, and no bystander harmed"
+    ? "no write was lost, and no bystander was seen to be harmed"
     : `no write was lost, but the loss of the quorum left ${harmText(harm[0])}`;
-  if (worst === undefined || worst.downMs === 0) {
-    return `no probe had an outage in ${counted(compared.length, "case")}; ${checks}`;
-  }
-  const cost = `the probe ${worst.probe} was ${isPartial(worst.share) ? "partly " : ""}down for ${
-    worst.hasRecovered ? "" : "over "
-  }${timeText(worst.downMs)}`;
-  if (own.length === 1) return `${cost}; ${checks}`;
-  const among = compared.length < own.length ? " that leaves a quorum" : "";
-  return `the costliest case${among} is ${worst.label}, in which ${cost}; ${checks}`;
+  const among = compared.length < cases.length ? " that leaves a quorum" : "";
+  if (worst === undefined || worst.downMs === 0) return `no probe had an outage in any case${among}; ${checks}`;
+  const bound = !worst.hasRecovered ? "over " : worst.isWorst ? "up to " : "";
+  const cost = `the probe ${worst.probe} was ${isPartial(worst.share) ? "partly " : ""}down for ${bound}${
+    timeText(worst.downMs)
+  }`;
+  return cases.length === 1
+    ? `${cost}; ${checks}`
+    : `the costliest case${among} is ${worst.label}, in which ${cost}; ${checks}`;
 }

@@ -15,13 +15,13 @@ export function gridHtml(rows: readonly GridRow[], report: ExperimentReport): st
   const longestMs = Math.max(1, ...rows.flatMap(({ cells }) => Object.values(cells ?? {}).map(({ downMs }) => downMs)));
   const head = ["", ...probeNames, "checks"].map((name) => `<th>${name}</th>`).join("");
   const body = rows.map((row) => {
-    const { label, run, cells, checks } = row;
+    const { label, run, cells, checks, isWorst } = row;
     const figures = cells === null
       ? `<td colspan="${probeNames.length}"><small>not measured</small></td>`
       : probeNames.map((probe) => cellHtml(cells[probe], probe, run, longestMs)).join("");
     const harm = run?.bystanders === undefined ? "" : harmText(run.bystanders);
     const kind = { ok: "good", FAILED: "bad", harmed: "unsure", "not measured": "" }[checks];
-    const checked = checks === "not measured" ? "" : checks === "harmed" ? harm : checks;
+    const checked = checks === "not measured" || isWorst ? "" : checks === "harmed" ? harm : checks;
     return `<tr><td>${linked(label, run)}</td>${figures}<td class="${kind}">${escapeHtml(checked)}</td></tr>`;
   });
   return `<div class="wide"><table class="grid"><tr>${head}</tr>${body.join("")}</table></div>` +

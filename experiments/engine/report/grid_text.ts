@@ -26,7 +26,7 @@ export function gridParagraphs(report: ExperimentReport): string[] {
     hanging("", gridLegend(report)),
     ...reasons.length === 0 ? [] : [
       [
-        `What ended each outage${report.repeat > 1 ? " in one run of each row" : ""}, the longest first:`,
+        `What ended each outage${report.repeat > 1 ? " in the run that stands for each row" : ""}, the longest first:`,
         ...reasons,
         ...more > 0 ? [`and ${more} more, which --out writes`] : [],
       ].join("\n"),
@@ -40,15 +40,16 @@ export function hanging(prefix: string, text: string): string {
 }
 
 function line(label: string, cells: readonly string[], checks: string): string {
-  return `${label.padEnd(labelWidth)}${cells.map((cell) => ` ${cell}`.padStart(cellWidth)).join("")}  ${checks}`;
+  return `${label.padEnd(labelWidth)}${cells.map((cell) => ` ${cell}`.padStart(cellWidth)).join("")}  ${checks}`
+    .trimEnd();
 }
 
 /** A label that is too long for its column gets a line of its own. */
-function rowLines({ label, cells, checks }: GridRow): string[] {
+function rowLines({ label, cells, checks, isWorst }: GridRow): string[] {
   const fits = label.length <= labelWidth && !/[^\S ]/.test(label);
   const own = fits ? label : "";
   const figures = cells === null
     ? `${own.padEnd(labelWidth)}${"not measured".padStart(cellWidth + 4)}${checks === "FAILED" ? ": FAILED" : ""}`
-    : line(own, probeNames.map((name) => cellText(cells[name])), checks);
+    : line(own, probeNames.map((name) => cellText(cells[name])), isWorst ? "" : checks);
   return fits ? [figures] : [hanging("", label), figures];
 }

@@ -35,7 +35,9 @@ export function experimentHtml(report: ExperimentReport): string {
   const isScenario = report.runs.some((run) => run.case !== undefined);
   const runs = grid.length > 0 ? grid.flatMap(({ run }) => run ?? []) : tables.worstRuns(report);
   const plots = new Map(runs.map((run) => [run, plotsOf(run)]));
-  const [worst] = grid.length > 1 ? [] : tables.worstFirst(runs).filter((run) => plots.get(run)?.length);
+  const [worst] = grid.filter(({ isWorst }) => !isWorst).length > 1
+    ? []
+    : tables.worstFirst(runs).filter((run) => plots.get(run)?.length);
   const opening = worst === undefined ? [] : plots.get(worst)?.splice(0, 1) ?? [];
   const parts = [
     `<h1>${escapeHtml(report.file)}: <span class="${verdictClasses[report.verdict]}">${report.verdict}</span></h1>`,

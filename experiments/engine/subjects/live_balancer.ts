@@ -4,10 +4,15 @@ import { dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls } from "../../../cluster/host/access/mod.ts";
 import { backendChanges } from "../../../cluster/host/balancer/mod.ts";
 import { balancerUrl, type ClusterSpec, instancesOf, tcpEndpoint } from "../../../cluster/model/mod.ts";
+import { logRepeatLimits } from "../../../platform/limits.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { passiveTransport } from "../clients/connections.ts";
 import { readLogTail } from "./member_log.ts";
 import type { Balancer, BalancerChange } from "./subject.ts";
+
+const repeatsCaveat =
+  `The balancer logs only ${logRepeatLimits.lines} equal changes of an apiserver in a row, and has ` +
+  "had that many. Later outages may lack their reason, or name an earlier event.";
 
 export function liveBalancer(spec: ClusterSpec, platform: Platform): Balancer {
   const sinceWallMs = platform.clock.now();
@@ -16,10 +21,13 @@ export function liveBalancer(spec: ClusterSpec, platform: Platform): Balancer {
   const names = new Map(apiServers.map((each) => [tcpEndpoint(each).address, each.name]));
   return {
     connect: () => passiveTransport(balancerUrl(spec), tls, platform),
-    changes: async () =>
-      (await readLogTail(dataDirectory(spec.name), "balancer"))
-        .flatMap((line) => parseBalancerChange(line, names) ?? [])
-        .filter(({ wallMs }) => wallMs >= sinceWallMs),
+    async history() {
+      const lines = await readLogTail(dataDirectory(spec.name), "balancer");
+      const all = lines.flatMap((line) => parseBalancerChange(line, names) ?? []);
+      const series = Map.groupBy(all, ({ apiServer, change }) => `${apiServer} ${change}`);
+      const mayLack = series.values().some(({ length }) => length >= logRepeatLimits.lines);
+      return { changes: all.filter(({ wallMs }) => wallMs >= sinceWallMs), caveats: mayLack ? [repeatsCaveat] : [] };
+    },
     [Symbol.dispose]() {},
   };
 }

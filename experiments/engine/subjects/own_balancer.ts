@@ -39,7 +39,7 @@ export async function startOwnBalancer(
   const behindBalancer = { ...platform, network: { ...platform.network, http: { ...http, client } } };
   return {
     connect: () => passiveTransport(balancerUrl, tls, behindBalancer),
-    changes: async () => changes,
+    history: async () => ({ changes, caveats: [] }),
     [Symbol.dispose]: pool.stop,
   };
 }

@@ -61,8 +61,8 @@ export interface BalancerChange {
 export interface Balancer extends Disposable {
   /** Returns a transport with a connection of its own. */
   connect(): ClosableTransport;
-  /** Returns the changes of its apiservers' health since it was asked for. */
-  changes(): Promise<readonly BalancerChange[]>;
+  /** Returns the changes of its apiservers' health since it was asked for, and a sentence if some may be missing. */
+  history(): Promise<{ readonly changes: readonly BalancerChange[]; readonly caveats: readonly string[] }>;
 }
 
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
@@ -80,6 +80,8 @@ export interface Subject extends AsyncDisposable {
   readonly hasFlawlessDisks?: boolean;
   /** How long a new machine takes to boot, if it is a simulation with an autoscaler. */
   readonly machineBootMs?: number;
+  /** The interval at which to ask for the states of its components, if that is too costly for the usual one. */
+  readonly rolePeriodMs?: number;
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   /** These two must not be used if the cluster's spec is `storeOnly`. */

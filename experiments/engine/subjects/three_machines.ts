@@ -84,6 +84,8 @@ export async function machinesSubject(
   return {
     system: "live",
     title: "three machines",
+    // Each state is parsed from the logs of the members.
+    rolePeriodMs: 1_000,
     isShared: false,
     platform,
     client,
