@@ -65,6 +65,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   #resourceVersion = "";
   /** Whether `#resourceVersion` is that of an event. One transaction may have caused more with the same version. */
   #mayLackEvents = false;
+  /** How long `reaches` waits. */
+  #patienceMs = limits.catchUpTimeoutMs;
   /** Whether the next attempt must start with a full list. */
   #needsRelist = true;
   #watchList: boolean;
@@ -148,7 +150,8 @@ class Reflector<T extends KubeObject> implements Informer<T> {
     let before = this.#resourceVersion;
     for (let waits = 1; !this.#stop.signal.aborted; waits++) {
       // Reopening a quiet watch brings a bookmark, which costs far less than a list.
-      await (waits === 1 ? this.reaches(version) : this.#waitFor(version));
+      if (waits === 1) this.#reopenIfBehind(version);
+      await this.#waitFor(version, limits.catchUpTimeoutMs);
       if (atLeast(this.#resourceVersion, version)) return;
       if (waits >= limits.catchUpWaitsMax) throw new Error(`The informer of ${this.#info.resource} lags behind`);
       // A watch that has not moved may hang or wait out a back-off, or its server may send no bookmarks.
@@ -164,12 +167,25 @@ class Reflector<T extends KubeObject> implements Informer<T> {
   }
 
   async reaches(version: string): Promise<boolean> {
-    if (!this.#needsRelist && !atLeast(this.#resourceVersion, version)) this.#reopen.abort();
-    await this.#waitFor(version);
-    return atLeast(this.#resourceVersion, version);
+    if (atLeast(this.#resourceVersion, version)) return true;
+    const patienceMs = this.#patienceMs;
+    const startedAt = this.#deps.clock.monotonic();
+    this.#reopenIfBehind(version);
+    await this.#waitFor(version, patienceMs);
+    const hasReached = atLeast(this.#resourceVersion, version);
+    // Each call reopens the watch, so with a fixed wait a link that is slower than that would never catch up.
+    if (!hasReached) this.#patienceMs = Math.min(2 * patienceMs, limits.catchUpTimeoutMaxMs);
+    else if (this.#deps.clock.monotonic() - startedAt < limits.catchUpTimeoutMs) {
+      this.#patienceMs = limits.catchUpTimeoutMs;
+    }
+    return hasReached;
   }
 
-  async #waitFor(version: string): Promise<void> {
+  #reopenIfBehind(version: string): void {
+    if (!this.#needsRelist && !atLeast(this.#resourceVersion, version)) this.#reopen.abort();
+  }
+
+  async #waitFor(version: string, timeoutMs: number): Promise<void> {
     if (atLeast(this.#resourceVersion, version) || this.#stop.signal.aborted) return;
     await new Promise<void>((resolve) => {
       const waiter = {
@@ -180,7 +196,7 @@ class Reflector<T extends KubeObject> implements Informer<T> {
           resolve();
         },
       };
-      const timer = this.#deps.timers.schedule(limits.catchUpTimeoutMs, waiter.resolve);
+      const timer = this.#deps.timers.schedule(timeoutMs, waiter.resolve);
       this.#versionWaiters.add(waiter);
     });
   }

@@ -5,7 +5,7 @@ import { errorFromBody, TransportError } from "./errors.ts";
 import { createInformer } from "./informer.ts";
 import { createFakeApi, settle, silentLog, testRandom, VirtualTime } from "./testing.ts";
 import { createRestClient } from "./rest.ts";
-import type { InformerOptions, Transport } from "./types.ts";
+import type { InformerOptions, RestClient, Transport } from "./types.ts";
 
 interface ConfigMap extends KubeObject {
   data?: Record<string, string>;
@@ -317,4 +317,28 @@ Deno.test("createInformer() keeps to its client's back-off while the API is unre
   }
   assert.ok(await triesInAMinute(new TransportError("notSent", "no apiserver answers")) > 50);
   assert.ok(await triesInAMinute(errorFromBody(403, {})) < 20);
+});
+
+Deno.test("reaches() succeeds after a few calls although a watch takes longer to open than its first wait", async () => {
+  const { time, api, put } = setUp();
+  const client: RestClient = {
+    ...api.client,
+    async *watch(info, options) {
+      await time.sleep(700, options.signal).catch(() => {});
+      if (!options.signal?.aborted) yield* api.client.watch(info, options);
+    },
+  };
+  const informer = createInformer(client, configMaps, {}, {
+    clock: time,
+    timers: time,
+    random: testRandom(1),
+    log: silentLog,
+  });
+  informer.start();
+  await informer.synced;
+  const version = (await put("a", "1")).metadata?.resourceVersion ?? "";
+  const twoCalls = informer.reaches(version).then(async (first) => [first, await informer.reaches(version)]);
+  await time.advance(2_000);
+  assert.deepEqual(await twoCalls, [false, true]);
+  informer.stop();
 });

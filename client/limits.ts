@@ -42,6 +42,8 @@ export const reflectorBackoffMaxMs = 10_000;
 export const reflectorBackoffResetMs = 5_000;
 /** How long an informer's `reaches` waits for the watch, and its `caughtUp` before it lists again. */
 export const catchUpTimeoutMs = 500;
+/** The wait of `reaches` doubles up to this after each that was in vain. */
+export const catchUpTimeoutMaxMs = 4_000;
 /** `caughtUp` rejects after this many such waits. */
 export const catchUpWaitsMax = 20;
 /** At this event rate an informer switches to `busyGatherMs`, until the rate falls below half of it. */

@@ -155,7 +155,8 @@ export interface Informer<T extends KubeObject> {
    */
   caughtUp(): Promise<void>;
   /**
-   * Returns whether the cache reaches `version` (of any kind) within `limits.catchUpTimeoutMs`. Reopens the watch, because our
+   * Returns whether the cache reaches `version` (of any kind) within `limits.catchUpTimeoutMs`, or
+   * longer after a call that failed. Reopens the watch, because our
    * apiservers send an immediate bookmark to watches that set `gatherMs`.
    */
   reaches(version: string): Promise<boolean>;
