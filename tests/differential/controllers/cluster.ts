@@ -1,9 +1,10 @@
 import { dirname } from "node:path";
 import { silentLog, start } from "../../../apiserver/testing.ts";
+import { prng } from "../../../base/prng.ts";
 import { createRestClient, createTransport, type RestClient, type Transport } from "../../../client/mod.ts";
 import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../../cluster/mod.ts";
-import { type ControllerManagerConfig, startControllerManager } from "../../../controllers/mod.ts";
+import { type ControllerManagerConfig, simulatedVolumes, startControllerManager } from "../../../controllers/mod.ts";
 import { certificates } from "../../../platform/deno/mod.ts";
 import { createMetrics } from "../../../platform/metrics.ts";
 import type { Platform } from "../../../platform/mod.ts";
@@ -12,6 +13,7 @@ import { startScheduler } from "../../../scheduler/mod.ts";
 import { inProcess } from "../../integration/in_process.ts";
 import { type ApiRequest, readResponse, type Server, serviceCidr, startKubernetes } from "../servers.ts";
 import { Kubelet } from "./kubelet.ts";
+import { withLaggingWatches } from "./lagging_watches.ts";
 import { Observer } from "./observer.ts";
 import { WriteAudit } from "./write_audit.ts";
 import type { Target } from "../target.ts";
@@ -32,6 +34,8 @@ export interface Cluster {
 export interface ClusterTimers {
   readonly nodeGraceMs?: number;
   readonly quotaResyncMs?: number;
+  /** Kubernetes has no flags for these, so only our side gets them. */
+  readonly podGc?: { readonly periodMs: number; readonly quarantineMs: number };
 }
 
 const platform = cliPlatform();
@@ -74,18 +78,26 @@ export async function startOurCluster(
   return { ...await observe({ server, platform }, connect(server, stack), features, stack), audit };
 }
 
-/** Starts our apiserver too in this process, without sockets. The caller keeps advancing `time`, also while it starts. */
+/**
+ * Starts our apiserver too in this process, without sockets. The caller keeps advancing `time`, also while it starts.
+ * @param lagSeed makes the watches of the controllers and the scheduler lag behind each other
+ */
 export async function startVirtualCluster(
   time: VirtualTime,
   features: Features,
   stack: AsyncDisposableStack,
   timers: ClusterTimers,
+  lagSeed?: number,
 ): Promise<Cluster> {
   const config = { features, serviceCidr, timers: { podTolerationSeconds: 300 } };
   const api = stack.use(await start({ time, config }));
   const platform = { clock: time, timers: time, random: testRandom(1), log: silentLog, metrics: createMetrics() };
   const transport = inProcess(api);
-  await startOurComponents({ transport, platform, timers }, stack, { features, clusterCaPem: "CA" });
+  await startOurComponents({ transport, platform, timers, lagSeed }, stack, {
+    features,
+    clusterCaPem: "CA",
+    localVolumes: simulatedVolumes,
+  });
   const send = async (request: ApiRequest) =>
     await readResponse(
       await api.raw(request.method, request.path, {
@@ -97,11 +109,18 @@ export async function startVirtualCluster(
 }
 
 async function startOurComponents(
-  { transport, platform, timers }: { transport: Transport; platform: ClusterPlatform; timers: ClusterTimers },
+  { transport, platform, timers, lagSeed }: {
+    transport: Transport;
+    platform: ClusterPlatform;
+    timers: ClusterTimers;
+    lagSeed?: number | undefined;
+  },
   stack: AsyncDisposableStack,
-  config: Pick<ControllerManagerConfig, "clusterCaPem" | "signing"> & { readonly features: Features },
+  config: Pick<ControllerManagerConfig, "clusterCaPem" | "signing" | "localVolumes"> & { readonly features: Features },
 ): Promise<void> {
-  const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod" });
+  const prompt = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod" });
+  const random = lagSeed === undefined ? undefined : prng(lagSeed);
+  const newClient = () => random === undefined ? prompt : withLaggingWatches(prompt, random, platform);
   const election = { leaseDurationMs: hourMs, renewDeadlineMs: hourMs / 2, retryPeriodMs: 10_000 };
   const { nodeGraceMs = hourMs, ...others } = timers;
   const manager = startControllerManager({
@@ -116,11 +135,11 @@ async function startOurComponents(
       podEvictionMs: 300_000,
       autoscalerPeriodMs: 2_000,
     },
-  }, { client, platform });
+  }, { client: newClient(), platform });
   stack.defer(() => manager.stop());
   const scheduler = startScheduler(
     { identity: "scheduler", schedulerName: "default-scheduler", features: config.features, seed: 1, timers: election },
-    { client, ...platform, metrics: createMetrics() },
+    { client: newClient(), ...platform, metrics: createMetrics() },
   );
   stack.defer(() => scheduler.stop());
   await Promise.all([manager.ready, scheduler.ready]);

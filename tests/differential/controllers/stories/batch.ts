@@ -13,10 +13,13 @@ import { type Cluster, startTheirCluster, startVirtualCluster } from "../cluster
 import { sendHeartbeats } from "../heartbeats.ts";
 import { node, object, onOwnNodes, replicaSet, template, zoneLabel } from "../manifests.ts";
 import { take } from "../play.ts";
-import { contains, create, patch, remove, type Step } from "../scenario.ts";
+import { contains, create, matchesKey, patch, remove, type Step } from "../scenario.ts";
 import { refusing } from "./cast.ts";
+import { podGcTimers } from "./node_steps.ts";
 import { type Outcome, outcomeOf } from "./outcome.ts";
-import { rest, type Setting, type Story, type StoryStep } from "./story.ts";
+import { attachmentLines, runStorageStandIns } from "./storage_stand_ins.ts";
+import { isTimed, rest, type Setting, type Story, type StoryStep } from "./story.ts";
+import { formatTimeLine } from "./timed.ts";
 
 /** Returns the outcome of each story, in order. All of them have that setting. */
 export type Player = (setting: Setting, stories: readonly Story[]) => Promise<Outcome[]>;
@@ -36,15 +39,37 @@ const virtualStepMs = 100;
 
 export const playOnKubernetes: Player = async (setting, stories) => {
   await using stack = new AsyncDisposableStack();
-  return await playAll(await startTheirCluster(target, stack, setting), setting, stories);
+  const cluster = await startTheirCluster(target, stack, setting);
+  stack.use(runStorageStandIns(cluster, { provisions: true }));
+  return await playAll(cluster, setting, stories, worstLagMs);
 };
 
-export const playOnSauropod: Player = async (setting, stories) => {
+/** @param lagSeed makes the components' watches lag behind each other */
+export function sauropodPlayer(lagSeed?: number): Player {
+  return async (setting, stories) => {
+    if (!stories.some(isTimed)) return await playOnSauropod(setting, stories, lagSeed);
+    // Our controllers sleep while they have nothing to do, so a story would set the times of the others in its cluster.
+    const outcomes: Outcome[] = [];
+    for (const story of stories) outcomes.push(...await playOnSauropod(setting, [story], lagSeed));
+    return outcomes;
+  };
+}
+
+async function playOnSauropod(setting: Setting, stories: readonly Story[], lagSeed?: number): Promise<Outcome[]> {
   const time = new VirtualTime();
   let isOver = false;
   async function run(): Promise<Outcome[]> {
     await using stack = new AsyncDisposableStack();
-    return await playAll(await startVirtualCluster(time, featuresOf(target), stack, setting), setting, stories);
+    const cluster = await startVirtualCluster(
+      time,
+      featuresOf(target),
+      stack,
+      { ...setting, podGc: podGcTimers },
+      lagSeed,
+    );
+    stack.use(runStorageStandIns(cluster, { provisions: false }));
+    // Nothing starves in virtual time, and the pods that measure a lag would wake the controllers that a story times.
+    return await playAll(cluster, setting, stories, () => Promise.resolve(0));
   }
   async function advance(): Promise<void> {
     while (!isOver) {
@@ -54,19 +79,24 @@ export const playOnSauropod: Player = async (setting, stories) => {
   }
   const [outcomes] = await Promise.all([run().finally(() => isOver = true), advance()]);
   return outcomes;
-};
+}
 
-async function playAll(cluster: Cluster, setting: Setting, stories: readonly Story[]): Promise<Outcome[]> {
+async function playAll(
+  cluster: Cluster,
+  setting: Setting,
+  stories: readonly Story[],
+  measureLagMs: typeof worstLagMs,
+): Promise<Outcome[]> {
   await using _ = sendHeartbeats(cluster, setting.heartbeatMs);
   await prepare(cluster, setting);
-  // The longest stories start first, so that the batch ends sooner.
-  const order = stories.toSorted((a, b) => durationOf(b) - durationOf(a));
+  // The longest stories start first, so that the batch ends sooner. That would bring timed steps into the same phase.
+  const order = stories.some(isTimed) ? stories : stories.toSorted((a, b) => durationOf(b) - durationOf(a));
   let isOver = false;
   const playing = Promise.all(stories.map(async (story, i) => {
     await cluster.platform.timers.sleep(order.indexOf(story) * staggerMs);
     return await playStory(cluster, story, `s${i + 1}`);
   })).finally(() => isOver = true);
-  const [outcomes, lagMs] = await Promise.all([playing, worstLagMs(cluster, () => isOver)]);
+  const [outcomes, lagMs] = await Promise.all([playing, measureLagMs(cluster, () => isOver)]);
   if (lagMs > lagMaxMs) {
     throw new Error(
       `The cluster took ${Math.round(lagMs)} ms to start a pod. Play fewer stories, or on a less busy machine.`,
@@ -173,13 +203,16 @@ async function playStory(cluster: Cluster, { setting, moves }: Story, namespace:
     name: "the end",
     steps: [{ verb: "touch", key: "(PodDisruptionBudget|DaemonSet|Service)/*" } as const, rest()],
   };
-  const refusals: string[] = [];
+  const { clock } = cluster.platform;
+  const lines: string[] = [];
   for (const { name, steps } of [...moves, closing]) {
     for (const step of steps) {
-      if (!await takeStoryStep(cluster, namespace, step)) refusals.push(`failed: ${step.verb} in "${name}"`);
+      const startedAt = clock.monotonic();
+      if (!await takeStoryStep(cluster, namespace, step)) lines.push(`failed: ${step.verb} in "${name}"`);
+      else if (step.verb === "time") lines.push(formatTimeLine(name, clock.monotonic() - startedAt));
     }
   }
-  return outcomeOf(cluster.observer.scope(namespace), refusals);
+  return outcomeOf(cluster.observer.scope(namespace), [...lines, ...attachmentLines(cluster, namespace)]);
 }
 
 /** @returns false if a request was refused or found no object, or if the story does not come to rest */
@@ -198,6 +231,13 @@ async function takeStoryStep(cluster: Cluster, namespace: string, step: StorySte
       const isQuiet = () => clock.monotonic() - scope.changedAt >= (hasPending() ? pendingQuietMs : quietMs);
       // The message of an unschedulable pod counts the nodes of all stories, and so may never stop changing.
       return await waitFor(cluster, isQuiet) || hasPending();
+    }
+    case "await":
+    case "time": {
+      const { objects } = cluster.observer.scope(namespace);
+      const found = () => objects.entries().find(([key]) => matchesKey(step.key, key))?.[1];
+      const options = { timeoutMs: 2 * patienceMs, intervalMs: virtualStepMs };
+      return await poll(cluster.platform, options, () => contains(found(), step.until)) === true;
     }
     case "touch":
       await succeeds(patch(step.key, { metadata: { annotations: { touched: `${clock.now()}` } } }));

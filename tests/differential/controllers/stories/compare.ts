@@ -1,9 +1,10 @@
 import { must } from "../../../../base/assert.ts";
 import type { Answers } from "./answers.ts";
-import { type Player, playOnKubernetes, playOnSauropod } from "./batch.ts";
+import { type Player, playOnKubernetes, sauropodPlayer } from "./batch.ts";
 import { batchSize } from "./generate.ts";
 import { type Comparison, judge, type Outcome } from "./outcome.ts";
 import type { Story } from "./story.ts";
+import { compareTimes, type TimeComparison } from "./timed.ts";
 
 /** Plays the stories in batches of one setting, and yields each batch's outcomes. */
 async function* inBatches(play: Player, stories: readonly Story[]): AsyncGenerator<[Story, Outcome][]> {
@@ -27,15 +28,17 @@ export async function record(stories: readonly Story[], answers: Answers): Promi
 /**
  * Judges our outcomes by Kubernetes's.
  * @param plays how often Kubernetes may have played a story that differs, to show a tie. With 0 it is not started.
+ * @param lagSeed makes the watches of our components lag behind each other, which must not change how a story ends
  */
 export async function compareStories(
   stories: readonly Story[],
   answers: Answers,
   plays: number,
-): Promise<Map<Story, Comparison>> {
+  lagSeed?: number,
+): Promise<{ readonly endings: Map<Story, Comparison>; readonly times: TimeComparison[] }> {
   const unanswered = plays === 0 ? stories.find((story) => answers.of(story).length === 0) : undefined;
   if (unanswered !== undefined) throw new Error(`Kubernetes's answer to story ${unanswered.seed} is not recorded`);
-  const ours = (await Array.fromAsync(inBatches(playOnSauropod, stories))).flat();
+  const ours = (await Array.fromAsync(inBatches(sauropodPlayer(lagSeed), stories))).flat();
   for (let play = 1; play <= plays; play++) {
     const open = ours.filter(([story, outcome]) => {
       const theirs = answers.of(story);
@@ -43,14 +46,17 @@ export async function compareStories(
     });
     await record(open.map(([story]) => story), answers);
   }
-  return new Map(ours.map(([story, outcome]) => [story, judge(outcome, answers.of(story))]));
+  return {
+    endings: new Map(ours.map(([story, outcome]) => [story, judge(outcome, answers.of(story))])),
+    times: compareTimes(ours.flatMap(([, outcome]) => outcome), stories.flatMap((story) => answers.of(story).flat())),
+  };
 }
 
 /** Plays variants of one story on both sides, and returns for each whether it differs. */
-export async function differ(variants: readonly Story[]): Promise<boolean[]> {
+export async function differ(variants: readonly Story[], lagSeed?: number): Promise<boolean[]> {
   const [first] = variants;
   if (first === undefined) return [];
-  const ours = await playOnSauropod(first.setting, variants);
+  const ours = await sauropodPlayer(lagSeed)(first.setting, variants);
   const theirs = await playOnKubernetes(first.setting, variants);
   return ours.map((outcome, i) => judge(outcome, theirs.slice(i, i + 1)).kind === "different");
 }

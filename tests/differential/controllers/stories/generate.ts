@@ -6,10 +6,13 @@ import type { NodeState } from "../kubelet.ts";
 import { hold, object } from "../manifests.ts";
 import { create, patch, remove } from "../scenario.ts";
 import * as cast from "./cast.ts";
-import { barePod, brokenTaint, hastySeconds, move, storyPodSpec, tolerating } from "./cast.ts";
+import { barePod, brokenTaint, move, storyPodSpec, tolerating } from "./cast.ts";
+import { diskMoves } from "./disks.ts";
 import { chance, pick, sample } from "./draw.ts";
+import { becomes, evictionMs, orphanGcMs, outOfService, podGcMs } from "./node_steps.ts";
 import { replacementMoves } from "./replacements.ts";
 import { type Move, type NodeName, rest, type Setting, type Story, type StoryStep, wait } from "./story.ts";
+import { timedMoves } from "./timed.ts";
 
 /** So many consecutive seeds have the same setting. */
 export const batchSize = 100;
@@ -21,16 +24,14 @@ const settings: readonly Setting[] = [
   { nodeGraceMs: 14_000, heartbeatMs: 5_000, quotaResyncMs: 2_000, excludesNodes: true },
 ];
 
-/** Kubernetes's pod garbage collector runs every 20 s, and waits 40 s for a missing node. No flag shortens either. */
-const podGcMs = 23_000;
-const orphanGcMs = 70_000;
-const evictionMs = hastySeconds * 1_000 + 3_000;
-
 export function generateStory(seed: number): Story {
   const random = prng(seed);
   const setting = must(settings[Math.floor(seed / batchSize) % settings.length], "seeds are not negative");
-  // Every sixth batch, from seed 500 on, is about the replacement of pods.
-  if (Math.floor(seed / batchSize) % 6 === 5) return { seed, setting, moves: replacementMoves(random) };
+  // Four batches of every twelve have subjects of their own.
+  const batch = Math.floor(seed / batchSize) % 12;
+  if (batch === 5 || batch === 11) return { seed, setting, moves: replacementMoves(random) };
+  if (batch === 6) return { seed, setting, moves: diskMoves(random, setting) };
+  if (batch === 7) return { seed, setting, moves: timedMoves(seed, random, setting) };
   const isLimited = chance(random, 0.2);
   const workloads = sample(random, cast.workloads, 1 + random.int(2))
     .map((draw, i) => draw(random, isLimited && i === 0 ? { priorityClassName: "limited" } : {}));
@@ -68,11 +69,6 @@ function retrySteps({ quotaResyncMs }: Setting): StoryStep[] {
     verb: "touch",
     key: "(ReplicaSet|ReplicationController|StatefulSet|DaemonSet|Job)/*",
   }, rest()];
-}
-
-function becomes(node: NodeName, state: NodeState, { nodeGraceMs }: Setting): StoryStep[] {
-  const restMs = { "ready": 2_000, "not ready": evictionMs, "silent": nodeGraceMs + evictionMs + 1_000 }[state];
-  return [{ verb: "node", node, state }, rest(restMs)];
 }
 
 /** The NoSchedule taint keeps pods that tolerate the others for a while from being placed and evicted endlessly. */
@@ -123,7 +119,6 @@ function preemption(): Move {
 
 /** Every ending leaves time for a pass of the pod garbage collector. */
 function ending(random: Prng, setting: Setting, parts: readonly cast.Part[]): Move {
-  const outOfService: Taint = { key: "node.kubernetes.io/out-of-service", effect: "NoExecute" };
   // Kubernetes deletes a collection in the order of names and stops at a refusal, where we go on (docs/differences.md).
   // So a namespace is deleted only if nothing but its last pod is protected.
   const hasProtected = JSON.stringify(parts).includes(JSON.stringify(cast.refusing("DELETE")).slice(1, -1));
@@ -135,11 +130,7 @@ function ending(random: Prng, setting: Setting, parts: readonly cast.Part[]): Mo
     calm,
     calm,
     move("a is deleted", { verb: "node", node: "a", state: "silent" }, remove("Node/$NS-a"), rest(orphanGcMs)),
-    move("a is out of service", ...becomes("a", "silent", setting), {
-      verb: "taint",
-      node: "a",
-      taints: [outOfService],
-    }, rest(podGcMs)),
+    move("a is out of service", ...becomes("a", "silent", setting), outOfService("a"), rest(podGcMs)),
     hasProtected ? calm : removal,
   ]);
   const isHindered = chosen === removal && chance(random, 0.5);

@@ -3,6 +3,7 @@ import { getPath, text } from "../../../../api/json_value.ts";
 import { podCondition } from "../../../../api/pods.ts";
 import type { Scope } from "../observer.ts";
 import { snapshotOf } from "../snapshot.ts";
+import { isTimeLine } from "./timed.ts";
 
 /** Sorted lines, each of which is different. */
 export type Outcome = readonly string[];
@@ -30,9 +31,11 @@ const fields: Readonly<Record<string, readonly string[]>> = {
 };
 const commonFields = ["metadata.deletionTimestamp", "metadata.finalizers", "metadata.ownerReferences:kind"];
 
-/** @param refusals the story's requests that did not succeed */
-export function outcomeOf(scope: Scope, refusals: readonly string[]): Outcome {
+/** @param notes further lines: the story's requests that did not succeed, its times and its attachments */
+export function outcomeOf(scope: Scope, notes: readonly string[]): Outcome {
   const objects = [...snapshotOf(scope, "sauropod").objects].flatMap(([key, alike]) => {
+    // Our disks have no such object, so the notes tell where a volume is attached.
+    if (key.startsWith("VolumeAttachment/")) return [];
     const compared = [...commonFields, ...fields[key.split("/")[0] ?? ""] ?? []];
     // The name of a CronJob's Job has the time in it.
     const name = key.replace(/-\d{8}\b/, "-MINUTE");
@@ -43,7 +46,7 @@ export function outcomeOf(scope: Scope, refusals: readonly string[]): Outcome {
     const node = pod.spec?.nodeName?.split("-")[1];
     return `evicted: a pod of ${owner} from ${node} (${podCondition(pod, "DisruptionTarget")?.reason})`;
   });
-  const counted = Map.groupBy([...objects, ...evictions, ...refusals], (line) => line);
+  const counted = Map.groupBy([...objects, ...evictions, ...notes], (line) => line);
   return [...counted].map(([line, { length }]) => length === 1 ? line : `${line} x${length}`).sort();
 }
 
@@ -76,8 +79,8 @@ export interface Comparison {
 
 /** A tie excuses only the lines on which Kubernetes differs from itself. @param theirs at least one outcome */
 export function judge(ourOutcome: Outcome, theirOutcomes: readonly Outcome[]): Comparison {
-  const ours = withoutKnownDifferences(ourOutcome);
-  const theirs = theirOutcomes.map(withoutKnownDifferences);
+  const ours = comparedLinesOf(ourOutcome);
+  const theirs = theirOutcomes.map(comparedLinesOf);
   if (theirs.some((outcome) => outcome.join("\n") === ours.join("\n"))) return { kind: "alike", lines: [] };
   const ever = new Set(theirs.flat());
   const always = [...ever].filter((line) => theirs.every((outcome) => outcome.includes(line)));
@@ -89,6 +92,11 @@ export function judge(ourOutcome: Outcome, theirOutcomes: readonly Outcome[]): C
     kind: isTie ? "tie" : "different",
     lines: [...missing.map((line) => `- ${line}`), ...surplus.map((line) => `+ ${line}`)],
   };
+}
+
+/** Times are judged over many stories, and not for each. */
+function comparedLinesOf(outcome: Outcome): Outcome {
+  return withoutKnownDifferences(outcome.filter((line) => !isTimeLine(line)));
 }
 
 /** Leaves out the status and the revisions of a terminating StatefulSet, which docs/differences.md explains. */

@@ -1,6 +1,7 @@
 /** A story is a generated scenario. It states no expectations, because Kubernetes is the judge of how it ends. */
 import { createHash } from "node:crypto";
 import type { Taint } from "../../../../api/gen/types.ts";
+import type { Json } from "../../../../api/json_value.ts";
 import type { NodeState } from "../kubelet.ts";
 import type { Step } from "../scenario.ts";
 
@@ -35,6 +36,8 @@ export type StoryStep =
   | { readonly verb: "taint"; readonly node: NodeName; readonly taints: readonly Taint[] }
   /** Changes an annotation of the objects that match `key`, so that their controller looks at them again. */
   | { readonly verb: "touch"; readonly key: string }
+  /** Waits until the object contains `until`, or is gone if that is null. A `time` also measures that. */
+  | { readonly verb: "await" | "time"; readonly key: string; readonly until: Json | null }
   /** A `wait` takes exactly `ms`. A `rest` then goes on until the story's objects have stopped changing. */
   | { readonly verb: "wait" | "rest"; readonly ms: number };
 
@@ -44,6 +47,10 @@ export function rest(ms = 0): StoryStep {
 
 export function wait(ms: number): StoryStep {
   return { verb: "wait", ms };
+}
+
+export function isTimed({ moves }: Story): boolean {
+  return moves.some(({ steps }) => steps.some(({ verb }) => verb === "time"));
 }
 
 /** Identifies a story by its content, so that a recorded answer is never taken for that of another story. */
