@@ -29,6 +29,8 @@ const shortestBreakMs = 1_000;
 const breakFactor = 20;
 const neighbours = 10;
 const longestBreak = 200;
+/** Fewer distances than this between a probe's failures show no pattern, and must not join a few blips into one outage. */
+const fewestOfProbe = 5;
 /** A request that was due this shortly before a step may have been sent after it. */
 const sendingMs = 100;
 
@@ -66,8 +68,10 @@ export function outagesOf(
     const nextMs = spanOf(to).fromMs;
     if (successes === 0 || nextMs - lastMs <= shortestBreakMs) return false;
     if (disruptions.some(({ atMs }) => atMs > lastMs + sendingMs && atMs <= nextMs + sendingMs)) return true;
-    const before = median(distances.slice(Math.max(0, i - neighbours), i));
-    const after = median(distances.slice(i + 1, i + 1 + neighbours));
+    const usual = (some: readonly number[]) =>
+      from.lastsMs !== undefined && some.length < fewestOfProbe ? 1 : median(some);
+    const before = usual(distances.slice(Math.max(0, i - neighbours), i));
+    const after = usual(distances.slice(i + 1, i + 1 + neighbours));
     return successes >= Math.min(longestBreak, breakFactor * Math.max(before, after));
   }
 

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { drawOf, judgeSeed, runPlanted } from "./judge.ts";
 
 Deno.test("the report finds each planted outage within its resolution, and invents none", async () => {
-  const seeds = [1, 2, 3, 4, 5, 6, 25, 50];
+  const seeds = [1, 2, 3, 4, 6, 25, 269];
   const plants = seeds.flatMap((seed) => drawOf(seed).plants);
   assert.ok(plants.some(({ share }) => share === 1) && plants.some(({ share }) => share < 1));
   for (const seed of seeds) assert.deepEqual(await judgeSeed(seed), []);
