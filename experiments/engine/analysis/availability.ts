@@ -4,7 +4,7 @@ import { type ProbeName, probeNames, type ProbePace, resolutionOf } from "../cli
 import { rolePeriodMs } from "../limits.ts";
 import type { Bystanders, ControlPlaneRecording, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
 import type { Caveat } from "./caveats.ts";
-import { timerText, unexplained } from "./causes.ts";
+import { timerText } from "./causes.ts";
 import { type OutageEdge, outagesOf } from "./outages.ts";
 
 export interface ProbeOutage extends Span {
@@ -90,7 +90,17 @@ function reasonOf(
     span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
   );
   const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
-  return (awaitedQuorum ? afterHealing : ending.reason) + unexplained(toMs - ending.atMs, 0);
+  return (awaitedQuorum ? afterHealing : ending.reason) +
+    tailText(toMs - ending.atMs, component !== undefined && setup.hasRateLimits === true);
+}
+
+/** Returns a clause for the part of an outage that came more than a second after its last event. */
+function tailText(tailMs: number, isRateLimited: boolean): string {
+  if (tailMs <= 1_000) return "";
+  const perhaps = isRateLimited
+    ? ", in which a client rate limit may have held back the backlog"
+    : ", which nothing explains";
+  return `; the probe was down for ${Math.round(tailMs / 1_000)}s more${perhaps}`;
 }
 
 /** A live cluster's processes share the machine's cores, and one that starts takes much of them. */
@@ -155,6 +165,12 @@ export function availabilityCaveats(availability: Availability | undefined, reco
       } of ` +
         `${[...new Set(open.map(({ name }) => name))].join(", ")}, of up to ${timerText(longestMs)}.${hint}`,
     );
+  }
+  const failing = Object.entries(availability ?? {}).filter(([, { hasRecovered }]) => !hasRecovered).map(([name]) =>
+    name
+  );
+  if (failing.length > 0) {
+    texts.push(`${failing.join(", ")} failed when the run ended, and may have been down for longer.`);
   }
   if (bystanders !== undefined && isHarmed(bystanders) && isHarmExcused(recording)) {
     texts.push(`Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`);

@@ -42,7 +42,7 @@ function timer(timers: ClusterTimers, name: CitedTimer): string {
 }
 
 /** Returns a clause for the part of a wait that its timers do not explain. */
-export function unexplained(waitedMs: number, longestMs: number): string {
+function unexplained(waitedMs: number, longestMs: number): string {
   const lateMs = waitedMs - longestMs;
   return lateMs > slackMs ? `; ${Math.round(lateMs / 1_000)}s more are not explained by that` : "";
 }
@@ -243,6 +243,12 @@ export function ofLeaseElection(timers: ClusterTimers, { holder, object, before,
   const checked = waitsForExpiry ? `, checked every ${timer(timers, "retryPeriod")}` : "";
   return `${holder}: ${timer(timers, "leaseDuration")} after the last renewal${checked}` +
     unexplained(waitedMs, leaseDurationMs + 4.4 * retryPeriodMs);
+}
+
+/** A candidate counts a Lease's duration from when it first reads the Lease, which a new process can do only with a quorum. */
+export function ofLeaseAfterQuorumLoss(timers: ClusterTimers, holder: string, sinceQuorumMs: number): string {
+  const hasWaited = sinceQuorumMs >= timers.leaderElection.leaseDurationMs - slackMs;
+  return hasWaited ? `${holder}, which had to watch it for ${timer(timers, "leaseDuration")}` : holder;
 }
 
 export interface StoreElectionEvidence {

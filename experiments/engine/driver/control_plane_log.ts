@@ -33,6 +33,8 @@ interface LeaseElection {
   readonly kind: string;
   readonly term: number;
   readonly evidence: causes.ElectionEvidence;
+  /** The time since the quorum returned, if it was lost after the last renewal. */
+  readonly sinceQuorumMs?: number;
 }
 
 export class ControlPlaneLog {
@@ -121,7 +123,10 @@ export class ControlPlaneLog {
     // A candidate notes its time before it writes, and no write succeeds without a quorum.
     const elections = this.#elections.map((each) => {
       const wait = withoutQuorum.find(({ fromMs, toMs }) => fromMs < each.atMs && each.atMs < toMs && toMs <= run.toMs);
-      return { ...each, atMs: wait?.toMs ?? each.atMs };
+      const atMs = wait?.toMs ?? each.atMs;
+      const renewedAtMs = each.atMs - each.evidence.waitedMs;
+      const loss = withoutQuorum.findLast(({ fromMs, toMs }) => fromMs < toMs && renewedAtMs < toMs && toMs <= atMs);
+      return { ...each, atMs, ...loss && { sinceQuorumMs: atMs - loss.toMs } };
     });
     const exclusions = ofBalancer.map(({ atMs, apiServer, change }) => ({
       atMs,
@@ -197,10 +202,13 @@ export class ControlPlaneLog {
   }
 
   #leaseEndings(elections: readonly LeaseElection[]): OutageEnding[] {
-    return elections.map(({ atMs, kind, evidence }) => {
+    return elections.map(({ atMs, kind, evidence, sinceQuorumMs }) => {
       const holder = this.#namesOf(kind).includes(evidence.holder) ? evidence.holder : `another ${kind}`;
       const probe = probeOfKind[kind];
-      const reason = `the Lease went to ${causes.ofLeaseElection(this.#timers, { ...evidence, holder })}`;
+      const cause = sinceQuorumMs === undefined
+        ? causes.ofLeaseElection(this.#timers, { ...evidence, holder })
+        : causes.ofLeaseAfterQuorumLoss(this.#timers, holder, sinceQuorumMs);
+      const reason = `the Lease went to ${cause}`;
       return { atMs, reason, ...probe && { probe } };
     });
   }

@@ -695,6 +695,8 @@ class Run {
       timerProfile: spec.timers,
       timersMs: Object.fromEntries(timers),
       hasSchedulerConfig: spec.schedulerProfiles !== undefined,
+      // Kubernetes keeps its own limits unless they are set.
+      ...(spec.clientRateLimits?.length ?? Number(system === "kubernetes")) > 0 && { hasRateLimits: true },
       standingFaults: describeFaults(this.#view.faults),
     };
   }

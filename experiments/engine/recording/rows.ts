@@ -154,6 +154,8 @@ export interface Setup {
   readonly timerProfile: TimerProfile;
   readonly timersMs: Readonly<Record<TimerName, number>>;
   readonly hasSchedulerConfig: boolean;
+  /** Whether the requests of the scheduler or the controllers have a rate limit. */
+  readonly hasRateLimits?: true;
   /** The faults of others that the cluster had when the run began. */
   readonly standingFaults: readonly string[];
 }

@@ -48,6 +48,7 @@ export function setupText(
     ...hollowNodes > 0 ? [counted(hollowNodes, "simulated node")] : [],
     ...zones > 0 ? [counted(zones, "zone")] : [],
     `timers ${[timerProfile, ...changed.map((name) => `${name}=${timerText(timersMs[name])}`)].join(" ")}`,
+    ...rest.hasRateLimits ? ["client rate limits"] : [],
     ...rest.hasSchedulerConfig ? ["its own scheduler configuration"] : [],
     ...rest.standingFaults.map((line) => `standing fault: ${line}`),
   ].join(", ");
