@@ -214,9 +214,9 @@ func main() {
 	}
 	probes := map[string]*probe{}
 	for name, operation := range operations {
-		probes[name] = &probe{interval: 100 * time.Millisecond, late: 100 * time.Millisecond}
+		probes[name] = &probe{interval: 100 * time.Millisecond, late: 250 * time.Millisecond}
 		if name == "schedule" || name == "reconcile" {
-			probes[name] = &probe{interval: 250 * time.Millisecond, late: 250 * time.Millisecond}
+			probes[name] = &probe{interval: 250 * time.Millisecond, late: 500 * time.Millisecond}
 		}
 		go probes[name].run(operation)
 	}

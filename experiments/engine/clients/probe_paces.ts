@@ -21,8 +21,13 @@ const paces: Readonly<Record<TimerProfile, { readonly request: ProbePace; readon
   upstream: { request: { intervalMs: 100, lateMs: 250 }, pod: { intervalMs: 500, lateMs: 500 } },
 };
 
-export function probePaceOf(probe: ProbeName, profile: TimerProfile): ProbePace {
-  return paces[profile][probe === "schedule" || probe === "reconcile" ? "pod" : "request"];
+/** On two cores, a process that starts or collects its garbage holds healthy requests up for nearly this long. */
+const leastLiveLateMs = { request: 250, pod: 500 };
+
+export function probePaceOf(probe: ProbeName, profile: TimerProfile, clock: "live" | "virtual"): ProbePace {
+  const kind = probe === "schedule" || probe === "reconcile" ? "pod" : "request";
+  const { intervalMs, lateMs } = paces[profile][kind];
+  return { intervalMs, lateMs: clock === "live" ? Math.max(lateMs, leastLiveLateMs[kind]) : lateMs };
 }
 
 /** Returns the length of the shortest total outage that a probe is sure to notice. */

@@ -112,7 +112,7 @@ export async function startRegisterTraffic(
 /** Starts the probes that an item of traffic asks for. */
 async function startProbes(
   traffic: RegisterTraffic,
-  { platform, cluster }: Subject,
+  { platform, cluster, system }: Subject,
   { users, load, watchers }: { users: RegisterUsers; load: Load; watchers: readonly Watcher[] },
 ): Promise<(RunningProbe & Pick<Probe, "stop">)[]> {
   if (traffic.probe === undefined && !traffic.probesControlPlane) return [];
@@ -124,7 +124,8 @@ async function startProbes(
     const name = probeTrafficName(traffic, traffic.probe);
     return [{ ...await startPods(traffic.probe, intervalMs), name, intervalMs, timeoutMs: traffic.timeoutMs }];
   }
-  const ownPace = (name: ProbeName) => ({ name, ...probePaceOf(name, cluster.spec.timers) });
+  const clock = system === "virtual" ? system : "live";
+  const ownPace = (name: ProbeName) => ({ name, ...probePaceOf(name, cluster.spec.timers, clock) });
   const all = {
     schedule: await startPods("bind", ownPace("schedule").intervalMs),
     reconcile: await startPods("reconcile", ownPace("reconcile").intervalMs),

@@ -11,7 +11,7 @@ import { type Plant, type Service, StandInApi } from "./stand_in_api.ts";
 
 const services: readonly Service[] = ["write", "read", "watch", "schedule", "reconcile"];
 
-/** The manual's intervals and limits of lateness, by which the lengths of the outages are chosen. */
+/** The manual's intervals and limits of lateness in virtual time, by which the lengths of the outages are chosen. */
 const paces = {
   fast: { request: [20, 100], pod: [200, 250] },
   network: { request: [50, 150], pod: [250, 300] },
