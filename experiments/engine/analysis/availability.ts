@@ -1,5 +1,6 @@
 /** The outages of a control plane's five probes, each with the event that ended it. */
 import { silentApiServerMs } from "../../../client/limits.ts";
+import { storeLimits } from "../../../store/limits.ts";
 import { type ProbeName, probeNames, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
 import { rolePeriodMs } from "../limits.ts";
 import type { Bystanders, ControlPlaneRecording, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
@@ -84,6 +85,17 @@ function reasonOf(
     );
   if (hasMoved && !isClose && ending?.probe === undefined) {
     return `the ${component} moved to another apiserver, which takes it up to ${timerText(silentApiServerMs)}`;
+  }
+  // An apiserver's watch stays on the member that it was opened on, which need not be the leader.
+  const { clientSilenceMs, serverBeatMs } = storeLimits;
+  const silent = setup.system === "kubernetes" || isClose || ending?.probe !== undefined
+    ? undefined
+    : controlPlane?.silentMembers.find((span) =>
+      span.fromMs + clientSilenceMs - serverBeatMs - sightingMs <= toMs &&
+      toMs <= Math.min(span.toMs, span.fromMs + clientSilenceMs) + resolutionOf(probe)
+    );
+  if (silent !== undefined) {
+    return `an apiserver gave up on the silent ${silent.name}, for which it waits ${timerText(clientSilenceMs)}`;
   }
   if (ending === undefined) return setup.system === "virtual" ? null : startText({ fromMs, toMs }, controlPlane);
   const awaitedQuorum = controlPlane?.withoutQuorum.some((span) =>

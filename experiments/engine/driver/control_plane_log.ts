@@ -172,6 +172,12 @@ export class ControlPlaneLog {
         }),
         endings: endings.filter(isInRun).map(shifted).sort((a, b) => a.atMs - b.atMs),
         withoutQuorum: withoutQuorum.filter(({ toMs }) => toMs >= run.fromMs).map(shiftedSpan),
+        silentMembers: faults.filter(({ what }) => ["paused", "partitioned", "off"].includes(what)).flatMap((fault) =>
+          fault.components.filter((name) => cluster.members.includes(name)).map((name) => ({
+            ...shiftedSpan(fault),
+            name,
+          }))
+        ),
         withBadApiServer: spansWhere(faults, (lasting) => lasting.some(hitsApiServer) && leavesQuorum(lasting, cluster))
           .map(shiftedSpan),
       },

@@ -276,6 +276,8 @@ export interface ControlPlaneRecording {
   readonly withoutQuorum: readonly Span[];
   /** The periods in which an apiserver was under a fault while another had a quorum. */
   readonly withBadApiServer: readonly Span[];
+  /** The periods in which a member of the store did not answer, and had closed no connection. */
+  readonly silentMembers: readonly (Span & { readonly name: string })[];
 }
 
 /** The nodes that no step was aimed at, and the pods of the probes' application on them, to which something happened. */
