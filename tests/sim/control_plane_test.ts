@@ -127,5 +127,18 @@ Deno.test("the grid shows an outage that the median of several runs hides, and s
   const text = experimentText(
     reportOf({ ...origin, clock: "live", interrupted: false, assumptions: [] }, [], finished),
   );
-  assert.match(text, /^The probe write was down for up to 5\.4 s.*^this run +0 .*^ +the longest of 3 +5\.4 s/ms);
+  assert.match(text, /^The figures of 1 of 3 runs include outages that no fault explains/);
+  assert.match(
+    text.replace("\n", " "),
+    /the probe write was down for up to 5\.4 s.*^this run +0 .*^ +the longest of 3 +5\.4 s/ms,
+  );
+});
+
+Deno.test("a probe that a lasting fault keeps down makes the verdict inconclusive", async () => {
+  const report = await run({
+    cluster: { controlPlanes: 1, workers: 1, timers },
+    traffic: [{ controlPlane: 1 }],
+    steps: [{ partition: "scheduler-0" }, { settle: "2s" }],
+  });
+  assert.deepEqual([report.verdict, report.green], ["inconclusive", false], experimentText(report));
 });

@@ -1,18 +1,14 @@
-/** The outages of a control plane's five probes, each with the event that ended it. */
-import { silentApiServerMs } from "../../../client/limits.ts";
-import { storeLimits } from "../../../store/limits.ts";
-import { type ProbeName, probeNames, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
-import { rolePeriodMs } from "../limits.ts";
-import type { Bystanders, ControlPlaneRecording, RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
+/** The outages of a control plane's five probes, and what their figures leave open. */
+import { type ProbeName, probeNames, type ProbePace } from "../clients/probe_paces.ts";
+import type { RunRecording, Span, TrafficRecording } from "../recording/rows.ts";
 import type { Caveat } from "./caveats.ts";
 import { timerText } from "./causes.ts";
-import { type OutageEdge, outagesOf } from "./outages.ts";
+import { explain, type Explanation } from "./outage_reasons.ts";
+import { outagesOf } from "./outages.ts";
 
-export interface ProbeOutage extends Span {
+export interface ProbeOutage extends Span, Explanation {
   /** The share of the operations in this time that failed or were late. */
   readonly share: number;
-  /** The election, timer or health check that ended it, or null if the run saw none. */
-  readonly reason: string | null;
 }
 
 export interface ProbeAvailability extends ProbePace {
@@ -24,12 +20,6 @@ export interface ProbeAvailability extends ProbePace {
 }
 
 export type Availability = Readonly<Record<ProbeName, ProbeAvailability>>;
-
-/** A change of role is seen up to one sample late, and that sample takes time too. */
-const sightingMs = 1.5 * rolePeriodMs;
-
-/** A new process goes on compiling its code for about this long after it is ready. */
-const warmUpMs = 1_000;
 
 /** Returns undefined for a run without the probes, or one that ended before they were recorded. */
 export function availabilityOf(recording: RunRecording): Availability | undefined {
@@ -52,7 +42,10 @@ function ofProbe(
     const span = { fromMs: startMs, toMs: endMs };
     const hasEnded = !isFailing || i < found.length - 1;
     const share = Math.round(1_000 * failed / requests) / 1_000;
-    return { ...span, share, reason: hasEnded ? reasonOf({ ...span, share }, last, probe, recording) : null };
+    const explanation = hasEnded
+      ? explain({ ...span, share }, last, probe, recording)
+      : { reason: null, unexplainedMs: 0 };
+    return { ...span, share, ...explanation };
   });
   return {
     intervalMs: probe.intervalMs,
@@ -63,131 +56,34 @@ function ofProbe(
   };
 }
 
-/** Returns the last event before the end of an outage that can explain it. */
-function reasonOf(
-  { fromMs, toMs, share }: Omit<ProbeOutage, "reason">,
-  last: OutageEdge,
-  probe: ProbePace & { readonly name: ProbeName },
-  { controlPlane, setup }: RunRecording,
-): string | null {
-  // The last operation that hung ends with the outage, unless it has timed out later. In a partial outage, the next
-  // operation on its connection would have come a few intervals after it.
-  const latestMs = toMs + resolutionOf(probe) + (1 / share - 1) * probe.intervalMs;
-  const endMs = Math.max(toMs, Math.min(last.dueMs + last.latencyMs, latestMs));
-  const ending = controlPlane?.endings.findLast(({ atMs, probe: only }) =>
-    (only ?? probe.name) === probe.name && atMs >= fromMs && atMs <= endMs + sightingMs
+/** Returns the longest time for which one of the probes was down without a cause in the run's faults. */
+export function unexplainedMsOf(availability: Availability | undefined): number {
+  const sums = Object.values(availability ?? {}).map(({ outages }) =>
+    outages.reduce((sum, { unexplainedMs }) => sum + unexplainedMs, 0)
   );
-  const isClose = ending !== undefined && endMs - ending.atMs <= sightingMs;
-  const component = { schedule: "scheduler", reconcile: "controller manager" }[probe.name as string];
-  const hasMoved = setup.system !== "kubernetes" && component !== undefined &&
-    controlPlane?.withBadApiServer.some((span) =>
-      span.fromMs <= endMs && endMs <= Math.min(span.toMs, span.fromMs + silentApiServerMs + sightingMs)
-    );
-  if (hasMoved && !isClose && ending?.probe === undefined) {
-    return `the ${component} moved to another apiserver, which takes it up to ${timerText(silentApiServerMs)}`;
-  }
-  // An apiserver's watch stays on the member that it was opened on, which need not be the leader.
-  const { clientSilenceMs, serverBeatMs } = storeLimits;
-  const silent = setup.system === "kubernetes" || isClose || ending?.probe !== undefined
-    ? undefined
-    : controlPlane?.silentMembers.find((span) =>
-      span.fromMs + clientSilenceMs - serverBeatMs - sightingMs <= toMs &&
-      toMs <= Math.min(span.toMs, span.fromMs + clientSilenceMs) + resolutionOf(probe)
-    );
-  if (silent !== undefined) {
-    return `an apiserver gave up on the silent ${silent.name}, for which it waits ${timerText(clientSilenceMs)}`;
-  }
-  if (ending === undefined) return setup.system === "virtual" ? null : startText({ fromMs, toMs }, controlPlane);
-  const awaitedQuorum = controlPlane?.withoutQuorum.some((span) =>
-    span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
-  );
-  const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
-  return (awaitedQuorum ? afterHealing : ending.reason) +
-    tailText(toMs - ending.atMs, component !== undefined && setup.hasRateLimits === true);
-}
-
-/** Returns a clause for the part of an outage that came more than a second after its last event. */
-function tailText(tailMs: number, isRateLimited: boolean): string {
-  if (tailMs <= 1_000) return "";
-  const perhaps = isRateLimited
-    ? ", in which a client rate limit may have held back the backlog"
-    : ", which nothing explains";
-  return `; the probe was down for ${Math.round(tailMs / 1_000)}s more${perhaps}`;
-}
-
-/** A live cluster's processes share the machine's cores, and one that starts takes much of them. */
-function startText({ fromMs, toMs }: Span, controlPlane: ControlPlaneRecording | undefined): string | null {
-  const starts = (controlPlane?.processes ?? []).flatMap(({ name, roles }) =>
-    roles.filter(({ role }) => role === "starting").map((span) => ({ name, ...span }))
-  );
-  const last = starts.sort((a, b) => b.toMs - a.toMs).find((start) =>
-    start.fromMs - sightingMs <= toMs && start.fromMs - sightingMs <= fromMs + warmUpMs && toMs <= start.toMs + warmUpMs
-  );
-  return last === undefined ? null : `it fell into the restart of ${last.name}, which competes for the machine's cores`;
-}
-
-export function isHarmed({ nodesNotReady, podsUnready, podsEvicted }: Bystanders): boolean {
-  return nodesNotReady + podsUnready + podsEvicted > 0;
-}
-
-/** Returns a text such as `2 nodes NotReady, 1 pod evicted`, which is empty without harm. */
-export function harmText({ nodesNotReady, podsUnready, podsEvicted }: Bystanders): string {
-  const counts = [[nodesNotReady, "node", "NotReady"], [podsUnready, "pod", "unready"], [
-    podsEvicted,
-    "pod",
-    "evicted",
-  ]];
-  return counts.filter(([count]) => count !== 0)
-    .map(([count, noun, state]) => `${count} ${noun}${count === 1 ? "" : "s"} ${state}`).join(", ");
-}
-
-/** Returns whether all harm began during a loss of the quorum, or as long after one as its consequences can take. */
-function isHarmExcused({ harmedAtMs = [], controlPlane, setup: { timersMs } }: RunRecording): boolean {
-  const afterMs = timersMs.leaseDuration + timersMs.nodeMonitorGrace + timersMs.podEviction;
-  return harmedAtMs.every((atMs) =>
-    controlPlane?.withoutQuorum.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + afterMs)
-  );
-}
-
-/** Harm is a problem unless faults took the quorum away, without which no node can send a heartbeat. */
-export function bystanderProblems(recording: RunRecording): string[] {
-  const { bystanders } = recording;
-  if (bystanders === undefined || !isHarmed(bystanders) || isHarmExcused(recording)) return [];
-  return [`a fault that left a quorum harmed bystanders: ${harmText(bystanders)}`];
-}
-
-export function lostQuorum({ controlPlane }: RunRecording): boolean {
-  return (controlPlane?.withoutQuorum.length ?? 0) > 0;
+  return Math.max(0, ...sums);
 }
 
 /** Says what the figures of the probes leave open. */
 export function availabilityCaveats(availability: Availability | undefined, recording: RunRecording): Caveat[] {
-  const { bystanders } = recording;
-  const open = Object.entries(availability ?? {}).flatMap(([name, { outages, hasRecovered }]) =>
-    outages.slice(0, hasRecovered ? undefined : -1).filter(({ reason }) => reason === null)
-      .map(({ fromMs, toMs }) => ({ name, lengthMs: toMs - fromMs }))
-  );
-  const texts = [];
-  if (open.length > 0) {
-    const longestMs = open.reduce((longest, { lengthMs }) => Math.max(longest, lengthMs), 0);
-    const hint = recording.setup.system === "virtual" ? "" : " A busy machine causes such outages.";
-    texts.push(
-      `No election, health check or healing explains ${
-        open.length === 1 ? "an outage" : `${open.length} outages`
-      } of ` +
-        `${[...new Set(open.map(({ name }) => name))].join(", ")}, of up to ${timerText(longestMs)}.${hint}`,
-    );
-  }
-  const failing = Object.entries(availability ?? {}).filter(([, { hasRecovered }]) => !hasRecovered).map(([name]) =>
-    name
-  );
-  if (failing.length > 0) {
-    texts.push(`${failing.join(", ")} failed when the run ended, and may have been down for longer.`);
-  }
-  if (bystanders !== undefined && isHarmed(bystanders) && isHarmExcused(recording)) {
-    texts.push(`Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`);
-  }
-  return [...texts.map((text) => ({ text, inconclusive: [] })), ...stallCaveats(recording)];
+  const namesWhere = (holds: (probe: ProbeAvailability) => boolean) =>
+    Object.entries(availability ?? {}).filter(([, each]) => holds(each)).map(([name]) => name).join(", ");
+  const open = namesWhere(({ outages }) => outages.some(({ unexplainedMs }) => unexplainedMs > 0));
+  const hint = recording.setup.system === "virtual" ? "" : " A busy machine inflates the figures in that way.";
+  const unexplained: Caveat = {
+    text: `Up to ${
+      timerText(unexplainedMsOf(availability))
+    } of the time in which ${open} failed has no cause in the faults.${hint}`,
+    inconclusive: [],
+  };
+  const failing = namesWhere(({ hasRecovered }) => !hasRecovered);
+  const unended: Caveat = {
+    text: `${failing} failed when the run ended, and may have been down for longer.`,
+    inconclusive: [],
+    // Otherwise the run has seen the probes recover, or has a problem.
+    ...recording.endsBroken && { coversChecks: true },
+  };
+  return [...open === "" ? [] : [unexplained], ...failing === "" ? [] : [unended], ...stallCaveats(recording)];
 }
 
 /** A limit that the unobserved time exceeds is inconclusive. The probes share one sentence, which a report prints once. */

@@ -183,9 +183,9 @@ function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly
   return worstFirst.find((each) => verdicts.includes(each)) ?? "no expectations";
 }
 
-/** Whether checks of the user's have passed after a step that missed. */
-export function hasInconclusiveChecks({ checks, caveats }: RunResult): boolean {
-  return checks.length > 0 && caveats.some(({ coversChecks }) => coversChecks);
+/** Whether checks have passed after a step that missed, or those of a control plane that was left down. */
+export function hasInconclusiveChecks({ checks, availability, caveats }: RunResult): boolean {
+  return (checks.length > 0 || availability !== undefined) && caveats.some(({ coversChecks }) => coversChecks);
 }
 
 function caveatsOfGroup(group: Group, runs: readonly RunResult[]): RunResult["caveats"] {

@@ -14,17 +14,12 @@ import type {
   TimelineEvent,
   TrafficRecording,
 } from "../recording/rows.ts";
-import {
-  type Availability,
-  availabilityCaveats,
-  availabilityOf,
-  bystanderProblems,
-  lostQuorum,
-} from "./availability.ts";
+import { type Availability, availabilityCaveats, availabilityOf } from "./availability.ts";
 import { type Caveat, caveatsOf } from "./caveats.ts";
 import { dotsOf, type OperationDots } from "./dots.ts";
 import { type Failover, failoverOf } from "./failover.ts";
 import { waitsOf } from "./gaps.ts";
+import { bystanderCaveats, bystanderProblems, lostQuorum } from "./harm.ts";
 import { checkHistory, historyProblems, type HistoryVerdict, windowProblems } from "./history.ts";
 import { excerptsOf, type LogExcerpt, plainText } from "./log_excerpts.ts";
 import { type Outage, type OutageEdge, outagesOf } from "./outages.ts";
@@ -171,6 +166,7 @@ export function resultOf(
     caveats: [
       ...caveatsOf(recording),
       ...availabilityCaveats(availability, recording),
+      ...bystanderCaveats(recording),
       ...whyUndecided ? [{ text: `Linearizability is undecided, because ${whyUndecided}.`, inconclusive: [] }] : [],
     ],
     notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...latencyNote(traffic)],

@@ -1,7 +1,7 @@
 /** The probes of the scheduler and the controller manager. No container is started for either. */
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { nodes, pods, replicaSets } from "../../../api/resources.ts";
+import { namespaces, nodes, pods, replicaSets } from "../../../api/resources.ts";
 import { formatTime } from "../../../api/time.ts";
 import type { RestClient } from "../../../client/types.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
@@ -138,8 +138,10 @@ async function createNode(name: string, client: RestClient, clock: Clock): Promi
   const amounts = { cpu: "1000", memory: "1000Gi", pods: "100000" };
   // The node controller stops evicting when all nodes are lost, and this one must not make it think otherwise.
   const labels = { [probeLabel]: name, "kubernetes.io/hostname": name, "node.kubernetes.io/exclude-disruption": "" };
+  // If the run is killed, deleting its namespace removes the Node too.
+  const { uid = "" } = (await client.get(namespaces, name)).metadata ?? {};
   await client.create<KubeObject & { spec: unknown }>(nodes, {
-    metadata: { name, labels },
+    metadata: { name, labels, ownerReferences: [{ apiVersion: "v1", kind: "Namespace", name, uid }] },
     spec: { taints: [{ key: probeLabel, effect: "NoSchedule" }] },
   });
   await client.patch(nodes, { name, subresource: "status" }, "merge", {

@@ -208,12 +208,14 @@ class Run {
     if (this.#options.keepsLogs) this.#logs.followPods();
     const hasProbes = this.#variant.traffic.some(probesControlPlane);
     using balancer = this.#balancer = hasProbes ? await this.#subject.balancer?.() : undefined;
+    let endsBroken = false;
     let harm: Pick<RunRecording, "bystanders" | "harmedAtMs"> | undefined;
     try {
       await using sampling = new PeriodicWork(platform.timers);
       if (await this.#attempt("nothing was measured", () => this.#begin(sampling))) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
+      endsBroken = this.#view.faults.faults.length > 0;
       // The removal of the traffic's namespace would count as an eviction.
       harm = this.#bystanders?.recording(this.#steps.targetedNodes, this.#originMs);
       traffic = await this.#end(end.atMs, stalls?.stalls ?? [])
@@ -243,6 +245,7 @@ class Run {
         ...this.#dependencies.inferenceOf(this.#steps.hits.get(i) ?? []),
       })).slice(this.#setupRows),
       faults: await this.#steps.faultLog.finish(),
+      ...endsBroken && { endsBroken },
       ...this.#originMs !== Infinity && omitUndefined({ controlPlane: controlPlane?.recording, ...harm }),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },

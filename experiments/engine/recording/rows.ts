@@ -364,7 +364,9 @@ export interface RunRecording {
   readonly controlPlane?: ControlPlaneRecording;
   /** Only a run with the item `controlPlane` has them. */
   readonly bystanders?: Bystanders;
-  /** When each harm to those began. */
+  /** Whether a fault lasted until the traffic ended. */
+  readonly endsBroken?: true;
+  /** When each harm to the bystanders began. */
   readonly harmedAtMs?: readonly number[];
   /** How many faults of each kind the `nemesis` steps injected. */
   readonly nemesis?: Readonly<Record<string, number>>;

@@ -1,10 +1,10 @@
 /** The sentence with which a report's text and its page open. */
 import type { ExperimentReport } from "../analysis/report.ts";
-import { costliestText, gridOf, hasGrid } from "./grid.ts";
+import { costliestText, gridOf, hasGrid, noiseText } from "./grid.ts";
 import { counted, findingsOf, oneLine, shareText, timeText, verdictReason } from "./tables.ts";
 
 /** A longer sentence is cut, so that the first plot stays on the first screen. Its finding follows in full. */
-const lengthMax = 240;
+const lengthMax = 320;
 
 export function answerOf(report: ExperimentReport): string {
   const bad = findingsOf(report).filter(([label]) => label === "FAILED");
@@ -12,7 +12,7 @@ export function answerOf(report: ExperimentReport): string {
   const clause = bad[0] !== undefined
     ? `it failed: ${bad[0][1].replace(/\.$/, "")}`
     : hasGrid(report)
-    ? costliestText(gridOf(report))
+    ? noiseText(report) + costliestText(gridOf(report))
     : trafficText(report);
   const opening = report.verdict === "inconclusive" ? "The result is inconclusive: " : "";
   const text = oneLine(opening + (opening === "" ? clause.replace(/^(it|no|the) /, capitalized) : clause));

@@ -1,15 +1,16 @@
 /** The grid of a report on the probes of a control plane: a row for each variant, and a column for each probe. */
-import { harmText, isHarmed, type ProbeAvailability, type ProbeOutage } from "../analysis/availability.ts";
-import type { ExperimentReport } from "../analysis/report.ts";
+import { type ProbeAvailability, type ProbeOutage, unexplainedMsOf } from "../analysis/availability.ts";
+import { harmText, isHarmed } from "../analysis/harm.ts";
+import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
 import { timeText } from "./tables.ts";
 
 export interface GridCell {
-  /** The median of the runs' `downMs`, and their least and greatest. */
+  /** The median of the runs' `downMs`, which is the higher one of an even number, and their least and greatest. */
   readonly downMs: number;
   readonly rangeMs: readonly [least: number, most: number];
-  /** The share of the operations that failed during the outages of all runs. */
+  /** The share of the operations that failed during the outages of that run. */
   readonly share: number;
   readonly hasRecovered: boolean;
 }
@@ -26,7 +27,7 @@ export interface GridRow {
   readonly isPeer: boolean;
   /** Whether it only adds the longest times to the row above, which has the checks. */
   readonly isWorst?: true;
-  readonly checks: "ok" | "FAILED" | "harmed" | "not measured";
+  readonly checks: "ok" | "FAILED" | "harmed" | "unsure" | "not measured";
 }
 
 export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
@@ -52,7 +53,7 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
       run: troubled ?? harmed ?? median,
       cells: measured.length === 0 ? null : cellsOf(cellOf),
       isPeer,
-      checks: isFailed ? "FAILED" : harmed === undefined ? "ok" : "harmed",
+      checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : own.some(hasInconclusiveChecks) ? "unsure" : "ok",
     };
     const skipped = notMeasured.filter((each) =>
       each.case.target === failure?.target && each.case.fault === failure.fault
@@ -104,14 +105,14 @@ function cellsOf(cellOf: (probe: ProbeName) => GridCell): Record<ProbeName, Grid
 const peerLabel = "  on Kubernetes";
 
 function summaryOf(results: readonly ProbeAvailability[]): GridCell {
-  const sorted = results.map(({ downMs }) => downMs).sort((a, b) => a - b);
-  const middle = sorted.slice((sorted.length - 1) >> 1, (sorted.length >> 1) + 1);
-  const outages = results.flatMap(({ outages }) => outages);
+  const sorted = results.toSorted((a, b) => a.downMs - b.downMs);
+  // A mean of two runs could be unlike either, since many cells have two distinct outcomes.
+  const { downMs = 0, outages = [] } = sorted[sorted.length >> 1] ?? {};
   const sumOf = (weight: (outage: ProbeOutage) => number) =>
     outages.reduce((sum, each) => sum + weight(each) * (each.toMs - each.fromMs), 0);
   return {
-    downMs: middle.reduce((a, b) => a + b, 0) / middle.length,
-    rangeMs: [sorted[0] ?? 0, sorted.at(-1) ?? 0],
+    downMs,
+    rangeMs: [sorted[0]?.downMs ?? 0, sorted.at(-1)?.downMs ?? 0],
     share: sumOf(({ share }) => share) / (sumOf(() => 1) || 1),
     hasRecovered: results.every(({ hasRecovered }) => hasRecovered),
   };
@@ -145,6 +146,7 @@ export function gridLegend({ runs, repeat }: ExperimentReport): string {
 /** The outages of one run that have the same reason. */
 export interface ExplainedOutages {
   readonly variant: string;
+  readonly seed: number;
   readonly probes: readonly ProbeName[];
   readonly longestMs: number;
   readonly reason: string;
@@ -167,11 +169,23 @@ export function explainedOutages(rows: readonly GridRow[]): ExplainedOutages[] {
     });
     return [...Map.groupBy(all, ({ reason }) => reason)].map(([reason, own]) => ({
       variant,
+      seed: run?.seed ?? 0,
       probes: [...new Set(own.map(({ probe }) => probe))],
       longestMs: own.reduce((longest, { lengthMs }) => Math.max(longest, lengthMs), 0),
       reason,
     }));
   }).sort((a, b) => b.longestMs - a.longestMs);
+}
+
+/** Less time without a cause does not change what a grid says. */
+const noiseMs = 1_000;
+
+/** Returns a clause that warns of figures which the machine has inflated, or "". */
+export function noiseText({ runs }: ExperimentReport): string {
+  const live = runs.filter(({ setup }) => setup.system === "live");
+  const noisy = live.filter(({ availability }) => unexplainedMsOf(availability) >= noiseMs);
+  if (noisy.length === 0) return "";
+  return `the figures of ${noisy.length} of ${live.length} runs include outages that no fault explains, as on a busy machine, but `;
 }
 
 /** Returns the answer of a report whose checks have passed: the costliest cell. */

@@ -1,5 +1,5 @@
 /** The grid of a control plane's probes on a page, in which each cell links to the timeline of its row. */
-import { harmText } from "../analysis/availability.ts";
+import { harmText } from "../analysis/harm.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { type ProbeName, probeNames } from "../clients/probe_paces.ts";
@@ -20,7 +20,7 @@ export function gridHtml(rows: readonly GridRow[], report: ExperimentReport): st
       ? `<td colspan="${probeNames.length}"><small>not measured</small></td>`
       : probeNames.map((probe) => cellHtml(cells[probe], probe, run, longestMs)).join("");
     const harm = run?.bystanders === undefined ? "" : harmText(run.bystanders);
-    const kind = { ok: "good", FAILED: "bad", harmed: "unsure", "not measured": "" }[checks];
+    const kind = { ok: "good", FAILED: "bad", harmed: "unsure", unsure: "unsure", "not measured": "" }[checks];
     const checked = checks === "not measured" || isWorst ? "" : checks === "harmed" ? harm : checks;
     return `<tr><td>${linked(label, run)}</td>${figures}<td class="${kind}">${escapeHtml(checked)}</td></tr>`;
   });

@@ -15,9 +15,10 @@ export function gridParagraphs(report: ExperimentReport): string[] {
   const rows = gridOf(report);
   const head = line(report.runs[0]?.case ? "CASE" : "VARIANT", probeNames.map((name) => name.toUpperCase()), "CHECKS");
   const explained = explainedOutages(rows);
-  const reasons = explained.slice(0, reasonsMax).map(({ variant, probes, longestMs, reason }) => {
+  const reasons = explained.slice(0, reasonsMax).map(({ variant, seed, probes, longestMs, reason }) => {
     const what = probes.length === probeNames.length ? "all probes" : probes.join(", ");
-    const text = `${variant === "" ? "" : `${variant}: `}${what}: ${reason}`;
+    const run = [variant, report.repeat > 1 ? `seed ${seed}` : ""].filter(Boolean).join(", ");
+    const text = [run, what, reason].filter(Boolean).join(": ");
     return hanging(`${timeText(longestMs).padStart(7)}  `, text);
   });
   const more = explained.length - reasonsMax;

@@ -42,7 +42,7 @@ export function experimentHtml(report: ExperimentReport): string {
   const parts = [
     `<h1>${escapeHtml(report.file)}: <span class="${verdictClasses[report.verdict]}">${report.verdict}</span></h1>`,
     paragraph(answerOf(report)),
-    ...opening,
+    ...worst === undefined ? [] : [`<div id="${anchorOf(worst)}">`, ...opening, "</div>"],
     ...worst !== undefined && report.runs.length > 1
       ? [`<small>The plot is of ${escapeHtml(tables.runTitle(worst))}.</small>`]
       : [],
@@ -58,7 +58,9 @@ export function experimentHtml(report: ExperimentReport): string {
       "table" in each ? htmlTable(each.table, "words") : `<pre>${escapeHtml(each.drawing)}</pre>`,
     ]),
     ...tables.otherNotes(report).map((note) => paragraph(note)),
-    ...runs.flatMap((run) => runHtml(run, plots.get(run) ?? [], report.repeat > 1 && grid.length === 0)),
+    ...runs.flatMap((run) =>
+      runHtml(run, plots.get(run) ?? [], { isWorst: report.repeat > 1 && grid.length === 0, hasAnchor: run !== worst })
+    ),
     ...assumptionsHtml(report.assumptions),
     "<h2>What was run</h2>",
     paragraph(tables.provenanceText(report)),
@@ -83,10 +85,16 @@ function figuresHtml(report: ExperimentReport): string[] {
   ];
 }
 
-function runHtml(run: RunResult, plots: readonly string[], isWorst: boolean): string[] {
+function runHtml(
+  run: RunResult,
+  plots: readonly string[],
+  { isWorst, hasAnchor }: { readonly isWorst: boolean; readonly hasAnchor: boolean },
+): string[] {
   const outages = run.availability === undefined ? tables.outageTable(run) : probeOutageTable(run);
   return [
-    `<h2 id="${anchorOf(run)}">Timeline of ${escapeHtml(tables.runTitle(run))}${isWorst ? ", the worst" : ""}</h2>`,
+    `<h2${hasAnchor ? ` id="${anchorOf(run)}"` : ""}>Timeline of ${escapeHtml(tables.runTitle(run))}${
+      isWorst ? ", the worst" : ""
+    }</h2>`,
     ...plots,
     `<p><small>${escapeHtml(tables.setupText(run.setup))}</small></p>`,
     ...outages.length > 1 ? [htmlTable(outages, run.availability === undefined ? "numbers" : "words outages")] : [],

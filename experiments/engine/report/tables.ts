@@ -181,6 +181,10 @@ export function verdictReason({ verdict, caveats, runs, expectations }: Experime
   if (verdict === "inconclusive" && runs.some(({ linearizable }) => linearizable === null)) {
     return "No expectation failed, but a history could not be judged.";
   }
+  const isLeftDown = runs.some(({ availability }) =>
+    Object.values(availability ?? {}).some((each) => !each.hasRecovered)
+  );
+  if (verdict === "inconclusive" && isLeftDown) return "Nothing failed, but a probe was still down when its run ended.";
   const isQualified = verdict === "green" && caveats.length > 0;
   const isOfProbes = verdict === "green" && expectations.length === 0 && runs.some(({ availability }) => availability);
   return `${isOfProbes ? "Every check of the control plane passed" : verdictReasons[verdict]}${

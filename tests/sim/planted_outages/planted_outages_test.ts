@@ -20,3 +20,13 @@ Deno.test("a control plane that does not recover makes its run red, and its outa
   assert.match(problems.join(), /the control plane is not back: .*500 InternalError \(control-plane\/schedule\)/);
   assert.deepEqual([availability?.schedule.hasRecovered, availability?.write.hasRecovered], [false, true]);
 });
+
+Deno.test("an outage that no fault has caused gets no reason, and a caveat says how long it was", async () => {
+  const plants = [{ service: "read", fromMs: 100, toMs: 1_300, mode: "status", share: 1 }] as const;
+  const { availability, caveats } = await runPlanted({ timers: "upstream", load: 1, plants }, 1);
+  assert.deepEqual(availability?.read.outages.map(({ reason, unexplainedMs }) => [reason, unexplainedMs]), [[
+    null,
+    1_200,
+  ]]);
+  assert.match(caveats.map(({ text }) => text).join(), /Up to 1\.2s of the time in which read failed has no cause/);
+});

@@ -1,0 +1,119 @@
+/** Finds the election, timer or health check that ended an outage of a control plane's probe. */
+import { silentApiServerMs } from "../../../client/limits.ts";
+import { storeLimits } from "../../../store/limits.ts";
+import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { rolePeriodMs } from "../limits.ts";
+import type { ControlPlaneRecording, OutageEnding, RunRecording, Span } from "../recording/rows.ts";
+import { timerText } from "./causes.ts";
+import { actingSteps, type OutageEdge } from "./outages.ts";
+
+export interface Explanation {
+  /** The event that ended the outage, or null if the run saw none. */
+  readonly reason: string | null;
+  /** The part of the outage for which the run's faults and events give no cause. */
+  readonly unexplainedMs: number;
+}
+
+type Outage = Span & { readonly share: number };
+type Probe = ProbePace & { readonly name: ProbeName };
+
+/** A change of role is seen up to one sample late, and that sample takes time too. */
+const sightingMs = 1.5 * rolePeriodMs;
+
+/** A new process goes on compiling its code for about this long after it is ready. */
+const warmUpMs = 1_000;
+
+/** An outage may outlast its last event by this much. */
+const tailMsMax = 1_000;
+/** One apiserver of three, and an election beside it, make fewer operations fail. */
+const oneApiServerShareMax = 0.7;
+
+const componentOf: Partial<Record<ProbeName, string>> = { schedule: "scheduler", reconcile: "controller manager" };
+
+/** @param last the last operation of the outage */
+export function explain(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Explanation {
+  const { fromMs, toMs } = outage;
+  const found = endOf(outage, last, probe, recording);
+  // An operation that was under way at the first step may be its victim, but no earlier one.
+  const isEarly = fromMs < (actingSteps(recording.steps)[0]?.atMs ?? Infinity) - resolutionOf(probe);
+  if (!isEarly) return found ?? { reason: null, unexplainedMs: toMs - fromMs };
+  return { reason: found && `it began before the first step; ${found.reason}`, unexplainedMs: toMs - fromMs };
+}
+
+/** Returns the last event before the end of an outage that can explain it. */
+function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Explanation | null {
+  const { fromMs, toMs, share } = outage;
+  const { controlPlane, setup } = recording;
+  if (controlPlane === undefined) return null;
+  // The last operation that hung ends with the outage, unless it has timed out later. In a partial outage, the next
+  // operation on its connection would have come a few intervals after it.
+  const latestMs = toMs + resolutionOf(probe) + (1 / share - 1) * probe.intervalMs;
+  const endMs = Math.max(toMs, Math.min(last.dueMs + last.latencyMs, latestMs));
+  const ending = controlPlane.endings.findLast(({ atMs, probe: only }) =>
+    (only ?? probe.name) === probe.name && atMs >= fromMs && atMs <= endMs + sightingMs
+  );
+  const isSettled = ending !== undefined && (endMs - ending.atMs <= sightingMs || ending.probe !== undefined);
+  const timeout = isSettled || setup.system === "kubernetes" ? null : timeoutText(toMs, endMs, probe, controlPlane);
+  if (timeout !== null) return { reason: timeout, unexplainedMs: 0 };
+  if (ending !== undefined) return ofEnding(ending, outage, probe, controlPlane, setup.hasRateLimits === true);
+  const start = setup.system === "virtual" ? null : startText(outage, controlPlane);
+  return start === null ? null : { reason: start, unexplainedMs: 0 };
+}
+
+/** Names an internal timeout of Sauropod's that the end of an outage fits. The run has no event for either. */
+function timeoutText(toMs: number, endMs: number, probe: Probe, controlPlane: ControlPlaneRecording): string | null {
+  const component = componentOf[probe.name];
+  const hasMoved = component !== undefined &&
+    controlPlane.withBadApiServer.some((span) =>
+      span.fromMs <= endMs && endMs <= Math.min(span.toMs, span.fromMs + silentApiServerMs + sightingMs)
+    );
+  if (hasMoved) {
+    return `the ${component} moved to another apiserver, which takes it up to ${timerText(silentApiServerMs)}`;
+  }
+  // An apiserver's watch stays on the member that it was opened on, which need not be the leader.
+  const { clientSilenceMs, serverBeatMs } = storeLimits;
+  const silent = controlPlane.silentMembers.find((span) =>
+    span.fromMs + clientSilenceMs - serverBeatMs - sightingMs <= toMs &&
+    toMs <= Math.min(span.toMs, span.fromMs + clientSilenceMs) + resolutionOf(probe)
+  );
+  if (silent === undefined) return null;
+  return `an apiserver gave up on the silent ${silent.name}, for which it waits ${timerText(clientSilenceMs)}`;
+}
+
+function ofEnding(
+  ending: OutageEnding,
+  { fromMs, toMs, share }: Outage,
+  probe: Probe,
+  { withoutQuorum, withBadApiServer }: ControlPlaneRecording,
+  hasRateLimits: boolean,
+): Explanation {
+  const component = componentOf[probe.name];
+  const awaitedQuorum = withoutQuorum.some((span) =>
+    span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
+  );
+  const afterHealing = `the healing restored the quorum${ending.isHealing ? "" : `, and then ${ending.reason}`}`;
+  const clauses = [awaitedQuorum ? afterHealing : ending.reason];
+  const hasSecondCause = component !== undefined && ending.probe === undefined && share > oneApiServerShareMax &&
+    toMs - fromMs > 2 * resolutionOf(probe) &&
+    withBadApiServer.some((span) => span.fromMs <= ending.atMs && ending.atMs <= span.toMs);
+  if (hasSecondCause) {
+    clauses.push(`so many operations failed that the ${component} was held up too, whatever the balancer did`);
+  }
+  const tailMs = Math.round(toMs - ending.atMs);
+  if (tailMs <= tailMsMax) return { reason: clauses.join("; "), unexplainedMs: 0 };
+  const mayBeBacklog = component !== undefined && hasRateLimits;
+  const cause = mayBeBacklog ? "in which a client rate limit may have held back the backlog" : "which nothing explains";
+  clauses.push(`the probe was down for ${Math.round(tailMs / 1_000)}s more, ${cause}`);
+  return { reason: clauses.join("; "), unexplainedMs: mayBeBacklog ? 0 : tailMs };
+}
+
+/** A live cluster's processes share the machine's cores, and one that starts takes much of them. */
+function startText({ fromMs, toMs }: Span, controlPlane: ControlPlaneRecording): string | null {
+  const starts = controlPlane.processes.flatMap(({ name, roles }) =>
+    roles.filter(({ role }) => role === "starting").map((span) => ({ name, ...span }))
+  );
+  const last = starts.sort((a, b) => b.toMs - a.toMs).find((start) =>
+    start.fromMs - sightingMs <= toMs && start.fromMs - sightingMs <= fromMs + warmUpMs && toMs <= start.toMs + warmUpMs
+  );
+  return last === undefined ? null : `it fell into the restart of ${last.name}, which competes for the machine's cores`;
+}
