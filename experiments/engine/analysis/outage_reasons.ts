@@ -15,6 +15,7 @@ export interface Explanation {
 }
 
 type Outage = Span & { readonly share: number };
+type Finding = Explanation & Pick<OutageEnding, "isHealing">;
 type Probe = ProbePace & { readonly name: ProbeName };
 
 /** A change of role is seen up to one sample late, and that sample takes time too. */
@@ -35,13 +36,16 @@ export function explain(outage: Outage, last: OutageEdge, probe: Probe, recordin
   const { fromMs, toMs } = outage;
   const found = endOf(outage, last, probe, recording);
   // An operation that was under way at the first step may be its victim, but no earlier one.
-  const isEarly = fromMs < (actingSteps(recording.steps)[0]?.atMs ?? Infinity) - resolutionOf(probe);
-  if (!isEarly) return found ?? { reason: null, unexplainedMs: toMs - fromMs };
-  return { reason: found && `it began before the first step; ${found.reason}`, unexplainedMs: toMs - fromMs };
+  const earlyMs = Math.round((actingSteps(recording.steps)[0]?.atMs ?? Infinity) - fromMs);
+  if (found === null) return { reason: null, unexplainedMs: toMs - fromMs };
+  if (earlyMs <= resolutionOf(probe)) return { reason: found.reason, unexplainedMs: found.unexplainedMs };
+  // Noise that lasts through a whole fault has the healing for its last event too.
+  const unexplainedMs = Math.min(toMs - fromMs, found.isHealing ? Infinity : earlyMs + found.unexplainedMs);
+  return { reason: `it began before the first step; ${found.reason}`, unexplainedMs };
 }
 
 /** Returns the last event before the end of an outage that can explain it. */
-function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Explanation | null {
+function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Finding | null {
   const { fromMs, toMs, share } = outage;
   const { controlPlane, setup } = recording;
   if (controlPlane === undefined) return null;
@@ -55,7 +59,10 @@ function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRec
   const isSettled = ending !== undefined && (endMs - ending.atMs <= sightingMs || ending.probe !== undefined);
   const timeout = isSettled || setup.system === "kubernetes" ? null : timeoutText(toMs, endMs, probe, controlPlane);
   if (timeout !== null) return { reason: timeout, unexplainedMs: 0 };
-  if (ending !== undefined) return ofEnding(ending, outage, probe, controlPlane, setup.hasRateLimits === true);
+  if (ending !== undefined) {
+    const isHealing = ending.isHealing === true;
+    return { ...ofEnding(ending, outage, probe, controlPlane, setup.hasRateLimits === true), isHealing };
+  }
   const start = setup.system === "virtual" ? null : startText(outage, controlPlane);
   return start === null ? null : { reason: start, unexplainedMs: 0 };
 }

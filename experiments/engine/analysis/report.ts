@@ -321,7 +321,10 @@ function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
       const isKnown = figure !== "outage" && figure !== "outageSum" ||
         results.every(({ hasRecovered }) => hasRecovered);
       const holds = isKnown && worst !== null && worst <= limit;
-      const provesNothing = isUntested || isMissedInside || figure === "lost" && hasUntestedData;
+      // An outage of a probe may have gone on through the time in which it was not observed.
+      const mayBeLonger = !group.variant.traffic.includes(traffic) && ["gap", "outage", "outageSum"].includes(figure) &&
+        unmeasuredMs > 0 && (worst ?? 0) + unmeasuredMs > limit;
+      const provesNothing = isUntested || isMissedInside || mayBeLonger || figure === "lost" && hasUntestedData;
       const verdict = !holds ? "red" : provesNothing ? "inconclusive" : "green";
       return { variant: group.name, traffic: name, figure, limit, worst, ok: verdict === "green", verdict, caveats };
     });

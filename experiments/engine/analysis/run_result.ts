@@ -86,6 +86,8 @@ export interface RunResult extends Partial<RegistersResult> {
   readonly bystanders?: Bystanders;
   /** Whether its faults left no majority of the store that an apiserver and its clients could reach. */
   readonly lostQuorum?: true;
+  /** Whether a fault of a run with the probes lasted until the traffic ended. */
+  readonly endsBroken?: true;
   /** For traffic to the API or the store, the roles of the control plane's processes. */
   readonly processes?: readonly ProcessLane[];
   readonly setup: Setup;
@@ -155,6 +157,7 @@ export function resultOf(
   }
   return {
     ...identity,
+    ...availability && recording.endsBroken && { endsBroken: true },
     ...lostQuorum(recording) && { lostQuorum: true },
     ...omitUndefined({ availability, bystanders: recording.bystanders, processes: recording.controlPlane?.processes }),
     setup,

@@ -121,7 +121,7 @@ export class FaultLog {
       ) => name),
       ...(fault.disks ?? []).filter(({ full, stalled }) => full || stalled).map(({ component }) => component),
     ];
-    const cuts = (fault.links ?? []).filter(({ cut }) => cut);
+    const cuts = (fault.links ?? []).filter(({ cut, lossRate }) => cut || lossRate >= 1);
     this.spans.push({
       key: wordsKeyOf(fault),
       components,

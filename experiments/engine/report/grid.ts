@@ -73,9 +73,10 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
   });
 }
 
-/** A run that was stopped before a fault of it had ended has not measured what that costs. */
-function hasFigures({ availability, stoppedBy, timeline }: RunResult): boolean {
-  return availability !== undefined && (stoppedBy === undefined || timeline.some(({ event }) => event === "healed"));
+/** A run that was stopped before a fault, or during one, has not measured what that costs. */
+function hasFigures({ availability, stoppedBy, endsBroken, timeline }: RunResult): boolean {
+  if (availability === undefined) return false;
+  return stoppedBy === undefined || !endsBroken && timeline.some(({ event }) => event === "fault");
 }
 
 /** Returns a second row if a median hides a run that was down for longer, by more than the resolution or at all. */

@@ -18,7 +18,11 @@ export function gridHtml(rows: readonly GridRow[], report: ExperimentReport): st
     const { label, run, cells, checks, isWorst } = row;
     const figures = cells === null
       ? `<td colspan="${probeNames.length}"><small>not measured</small></td>`
-      : probeNames.map((probe) => cellHtml(cells[probe], probe, run, longestMs)).join("");
+      : probeNames.map((probe) => {
+        // The longest times of several probes may be from different runs.
+        const isOfRun = !isWorst || run?.availability?.[probe].downMs === cells[probe].downMs;
+        return cellHtml(cells[probe], probe, isOfRun ? run : undefined, longestMs);
+      }).join("");
     const harm = run?.bystanders === undefined ? "" : harmText(run.bystanders);
     const kind = { ok: "good", FAILED: "bad", harmed: "unsure", unsure: "unsure", "not measured": "" }[checks];
     const checked = checks === "not measured" || isWorst ? "" : checks === "harmed" ? harm : checks;

@@ -16,7 +16,16 @@ export function experimentJunit(report: ExperimentReport): string {
       name: runTitle(run),
       ...run.setup.system !== "virtual" && { seconds: run.durationMs / 1_000 },
       output: [...run.checks, ...run.caveats.map(({ text }) => text)],
-      ...failureOf([...run.problems, ...hasInconclusiveChecks(run) ? ["inconclusive: a step missed its aim"] : []]),
+      ...failureOf([
+        ...run.problems,
+        ...hasInconclusiveChecks(run)
+          ? [
+            `inconclusive: ${
+              run.endsBroken ? "a probe was left down, or a step missed its aim" : "a step missed its aim"
+            }`,
+          ]
+          : [],
+      ]),
     })),
     ...report.expectations.map((each) => {
       const found = verdictText(each, report);
