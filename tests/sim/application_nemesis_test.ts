@@ -113,7 +113,7 @@ Deno.test("the file of a red nemesis is refused until its redacted values are re
   const fields = {
     traffic: [...traffic, { service: "web", headers: { mode: "stale reads" } }],
     steps: [{ nemesis: "5s", on: "sts/db" }],
-    expect: { gap: "1ms" },
+    expect: { gap: "0ms" },
   };
   await assert.rejects(runAndRepeat(fields), /still has redacted values, on line \d+/);
 });
