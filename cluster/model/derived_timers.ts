@@ -1,6 +1,6 @@
 /** The internal timeouts and back-offs that follow from a cluster's timers, and the overrides that defeat them. */
 import type { ClusterTimers } from "./cluster_timers.ts";
-import { readTimer, type TimerName } from "./named_timers.ts";
+import { readTimer, type TimerName, timerOverrideOf, type TimerOverrides, withOverrides } from "./named_timers.ts";
 
 /** A heartbeat gets this many tries before its node is judged: one at each of five apiservers, and one to spare. */
 const heartbeatTries = 6;
@@ -20,14 +20,13 @@ export function outageBackoffMs({ node }: Pick<ClusterTimers, "node">): number {
   return Math.max(shortestBackoffMs, node.heartbeatMs / 1.5);
 }
 
-/** Returns a sentence for each way in which these timers let a failover harm something healthy. No profile has any. */
-export function timerWarnings(timers: ClusterTimers): string[] {
+type SafetyRule = readonly [name: TimerName, leastMs: number, from: readonly TimerName[], harm: string];
+
+function brokenRules(timers: ClusterTimers): SafetyRule[] {
   const { node, leaderElection } = timers;
-  const seconds = (ms: number) => `${Math.ceil(ms) / 1_000}s`;
-  const described = (name: TimerName) => `${name} (${seconds(readTimer(timers, name))})`;
   // An election takes up to 1.5 timeouts, and is repeated after a split vote.
   const storeFailoverMs = 3 * readTimer(timers, "storeElection");
-  const rules: readonly (readonly [name: TimerName, leastMs: number, from: readonly TimerName[], harm: string])[] = [
+  const rules: readonly SafetyRule[] = [
     [
       "nodeMonitorGrace",
       node.heartbeatMs + 2 * heartbeatHedgeMs(timers) + storeFailoverMs,
@@ -47,7 +46,36 @@ export function timerWarnings(timers: ClusterTimers): string[] {
       "an election of the store can end the term of the scheduler and the controller manager",
     ],
   ];
-  return rules.filter(([name, leastMs]) => readTimer(timers, name) < leastMs).map(([name, leastMs, from, harm]) =>
+  return rules.filter(([name, leastMs]) => readTimer(timers, name) < leastMs);
+}
+
+/**
+ * Raises the timers that a file leaves out, where the profile's values are too short for the timers that it sets. The
+ * file was written for a cluster with the timers `assumed`, so those are used if they suffice.
+ */
+export function raiseUnsafeTimers(
+  profile: ClusterTimers,
+  assumed: ClusterTimers,
+  given: TimerOverrides,
+): { readonly overrides: TimerOverrides; readonly changes: readonly string[] } {
+  const raised = brokenRules(withOverrides(profile, given))
+    .filter(([name]) => !given.some((each) => each.startsWith(`${name}=`)))
+    // The margin covers the delay of a heartbeat's copies, which grows with the grace period.
+    .map(([name, leastMs, , harm]) => ({
+      override: timerOverrideOf(name, Math.max(readTimer(assumed, name), Math.ceil(1.5 * leastMs))),
+      harm,
+    }));
+  return {
+    overrides: [...given, ...raised.map(({ override }) => override)],
+    changes: raised.map(({ override, harm }) => `using ${override}, since otherwise ${harm}`),
+  };
+}
+
+/** Returns a sentence for each way in which these timers let a failover harm something healthy. No profile has any. */
+export function timerWarnings(timers: ClusterTimers): string[] {
+  const seconds = (ms: number) => `${Math.ceil(ms) / 1_000}s`;
+  const described = (name: TimerName) => `${name} (${seconds(readTimer(timers, name))})`;
+  return brokenRules(timers).map(([name, leastMs, from, harm]) =>
     `${described(name)} is below the ${seconds(leastMs)} that follow from ${from.map(described).join(", ")}, so ${harm}`
   );
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { utf8 } from "../../base/bytes.ts";
 import { prng } from "../../base/prng.ts";
 import { readConfiguration } from "../compat/config/mod.ts";
-import { timerProblem, type TimerProfile, timersOf } from "../model/mod.ts";
+import { timerProblem, type TimerProfile, timersOf, timerWarnings } from "../model/mod.ts";
 import { configurableFlags, defaultValues, type OptionValues } from "../options/mod.ts";
 import { resolveConfiguration } from "./configuration.ts";
 
@@ -65,7 +65,7 @@ Deno.test("flags that disagree, contradict the profile or have no usable value g
     [
       ["kubelet-arg=node-status-update-frequency=4s"],
       "fast",
-      "nodeHeartbeat=4s,nodeMonitorGrace=50s",
+      "nodeHeartbeat=4s,nodeMonitorGrace=50s,podEviction=300s",
       /using nodeMonitorGrace/,
     ],
     [[toleration("unreachable", 60), toleration("not-ready", 5)], "fast", "podEviction=60s", /one such timer/],
@@ -100,6 +100,22 @@ Deno.test("no combination of failover flags gives timers that `up` refuses", () 
       const { timerOverrides = [], notes } = resolved(k3dFile(...args), profile);
       assert.equal(timerProblem(timersOf(profile), timerOverrides), null, args.join(" "));
       assert.doesNotMatch(notes, /ignored/);
+    }
+  }
+});
+
+Deno.test("the timers that a file leaves out are long enough for those that it sets", () => {
+  const random = prng(2);
+  for (let i = 0; i < 100; i++) {
+    const args = [
+      `etcd-arg=election-timeout=${500 * (2 + random.int(60))}`,
+      `kubelet-arg=node-status-update-frequency=${1 + random.int(60)}s`,
+      `kube-controller-manager-arg=node-monitor-period=${1 + random.int(20)}s`,
+      `kube-scheduler-arg=leader-elect-retry-period=${1 + random.int(20)}s`,
+    ].filter(() => random.int(2) === 0);
+    for (const profile of ["fast", "network", "upstream"] as const) {
+      const { timerOverrides = [] } = resolved(k3dFile(...args), profile);
+      assert.deepEqual(timerWarnings(timersOf(profile, timerOverrides)), [], args.join(" "));
     }
   }
 });
