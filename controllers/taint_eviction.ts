@@ -34,7 +34,7 @@ export function taintEvictionController(
 
   /**
    * Returns whether a node that is tainted as lost has returned while this process could not reach the API. The node
-   * monitor has then had no chance to remove the taint.
+   * monitor has then had no chance to remove the taint, or the cache has not seen its removal.
    */
   async function hasReturnedUnseen(node: Readonly<Node> | undefined, dueAt: number): Promise<boolean> {
     if (node === undefined || !noExecuteTaints(node).every(isEvictionTaint)) return false;
@@ -42,7 +42,9 @@ export function taintEvictionController(
       keyOf(node),
       (name) => getLiveObject<Node>(client, nodesInfo, name).finally(() => nodeReads.delete(name)),
     );
-    return live !== undefined && isNodeReady(live) && (!isNodeReady(node) || clock.monotonic() - dueAt > periodMs);
+    if (live === undefined) return false;
+    if (noExecuteTaints(live).length === 0) return true;
+    return isNodeReady(live) && (!isNodeReady(node) || clock.monotonic() - dueAt > periodMs);
   }
 
   return {
