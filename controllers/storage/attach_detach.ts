@@ -1,7 +1,7 @@
 import { uniqueVolumePrefix } from "../../api/csi.ts";
 import type { Node, PersistentVolume, Pod, VolumeAttachment } from "../../api/gen/types.ts";
 import { isBeingDeleted } from "../../api/meta.ts";
-import { persistentVolumes, volumeAttachments } from "../../api/resources.ts";
+import { nodes as nodesInfo, persistentVolumes, volumeAttachments } from "../../api/resources.ts";
 import { claimKeysOf, uniqueDiskName } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/mod.ts";
 import { attachmentName } from "../../platform/csi/mod.ts";
@@ -108,7 +108,12 @@ export function attachDetachController({ informers, client }: StorageContext): C
     const since = unwantedSince.get(key)?.get(holder) ?? now;
     if (isWanted) unwantedSince.delete(key);
     else unwantedSince.set(key, new Map([[holder, since]]));
-    await context.execute(attachDisk({ volume, pods: users, ...holdOf(holder, uniqueDiskName(key), now - since) }));
+    const view = { volume, pods: users, ...holdOf(holder, uniqueDiskName(key), now - since) };
+    const decision = attachDisk(view);
+    if (holder === "" || decision.actions.length === 0) return await context.execute(decision);
+    // The cache may lack the kubelet's latest report of the disks in use.
+    const node = await getLiveObject<Node>(client, nodesInfo, holder) ?? view.node;
+    await context.execute(attachDisk({ ...view, node }));
   }
 
   /** Deletes the unattached VolumeAttachments of a deleted volume. Those not named in our format belong to others. */

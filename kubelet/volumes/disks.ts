@@ -65,18 +65,25 @@ export class NodeDisks {
 
   /** @returns the path that the pod's containers mount @throws Error with a user-facing message */
   async setUp(pod: Readonly<Pod>, volume: Readonly<PersistentVolume>, backingDirectory: string): Promise<string> {
-    const { disk, reportInUse } = this.#deps;
+    const { client, disk, nodeName, reportInUse } = this.#deps;
     const name = volume.metadata?.name ?? "";
     const podUid = pod.metadata?.uid ?? "";
     await this.#waitUntilAttached(volume);
     return await this.#mutex.run(name, async () => {
-      if (this.#users.get(name)?.has(podUid) !== true) {
+      const isNewUser = this.#users.get(name)?.has(podUid) !== true;
+      if (isNewUser) {
         const pods = `${this.#root}/${name}/${diskPaths.pods}`;
         await disk.mkdir(pods);
         (await disk.open(`${pods}/${podUid}`, { create: true })).close();
         this.#users.getOrInsert(name, new Set()).add(podUid);
       }
       await reportInUse();
+      // The controller is free to move the disk until the report has arrived.
+      const problem = whyNotAttached(await client.get<PersistentVolume>(persistentVolumes, name), nodeName);
+      if (problem !== null) {
+        if (isNewUser) await this.#removeUser(name, podUid);
+        throw new Error(problem);
+      }
       return isCrashTestVolume(volume) ? await this.#mount(volume, backingDirectory) : backingDirectory;
     });
   }
@@ -93,12 +100,7 @@ export class NodeDisks {
   async release(podUid: string): Promise<void> {
     for (const [name, users] of [...this.#users]) {
       if (!users.has(podUid)) continue;
-      await this.#mutex.run(name, async () => {
-        if (!users.has(podUid)) return;
-        if (users.size > 1) await this.#deps.disk.remove(`${this.#root}/${name}/${diskPaths.pods}/${podUid}`);
-        else await this.#remove(name);
-        users.delete(podUid);
-      });
+      await this.#mutex.run(name, () => this.#removeUser(name, podUid));
       // The kubelet compares the Node with its volumes periodically, which makes up for a report that fails.
       await this.#deps.reportInUse().catch(() => {});
     }
@@ -136,6 +138,14 @@ export class NodeDisks {
     await disk.mkdir(mountPoint);
     await servers.start({ name, directory, backingDirectory, isStrict: annotations?.[strictSyncParameter] === "true" });
     return mountPoint;
+  }
+
+  async #removeUser(name: string, podUid: string): Promise<void> {
+    const users = this.#users.get(name);
+    if (!users?.has(podUid)) return;
+    if (users.size > 1) await this.#deps.disk.remove(`${this.#root}/${name}/${diskPaths.pods}/${podUid}`);
+    else await this.#remove(name);
+    users.delete(podUid);
   }
 
   async #remove(name: string): Promise<void> {

@@ -19,7 +19,7 @@ async function makeNode() {
     mounts,
     timers: new VirtualTime(),
     nodeName: "node",
-    client: readingClient({}),
+    client: readingClient({ "persistentvolumes/disk": volume }),
     reportInUse: async () => {},
     crashTestServers: {
       isServing: async () => servers.running > 0,
@@ -70,4 +70,18 @@ Deno.test("NodeDisks replaces a server that has outlived its mount, so that no p
 Deno.test("NodeDisks refuses a crash-test volume where the runtime cannot mount one", async () => {
   await using node = await makeNode();
   await assert.rejects(setUp(await node.startKubelet({ mounts: undefined }), "a"), /need --runtime container/);
+});
+
+Deno.test("NodeDisks does not set up a disk that moved to another node before it was reported as in use", async () => {
+  await using node = await makeNode();
+  const objects = { "persistentvolumes/disk": volume };
+  const moved = {
+    metadata: { name: "disk", annotations: { ...volume.metadata.annotations, [diskNodeAnnotation]: "b" } },
+  };
+  const disks = await node.startKubelet({
+    client: readingClient(objects),
+    reportInUse: async () => void (objects["persistentvolumes/disk"] = moved),
+  });
+  await assert.rejects(setUp(disks, "a"), /Multi-Attach error/);
+  assert.deepEqual([node.servers.started, disks.inUse()], [0, []]);
 });

@@ -46,7 +46,12 @@ export function createSimulatedVolumes(client: RestClient, disks?: SimulatedDisk
     if (disk?.metadata?.annotations?.[diskAnnotation] !== "true") return;
     const problem = whyNotAttached(disk, pod.spec?.nodeName ?? "");
     if (problem !== null) throw new VolumeError(volume.name, problem);
-    await disks?.use(pod.metadata?.uid ?? "", volumeName);
+    if (disks === undefined) return;
+    await disks.use(pod.metadata?.uid ?? "", volumeName);
+    // The controller is free to move the disk until the report has arrived.
+    const current = await client.get<PersistentVolume>(persistentVolumes, volumeName);
+    const moved = whyNotAttached(current, pod.spec?.nodeName ?? "");
+    if (moved !== null) throw new VolumeError(volume.name, moved);
   }
 
   return {
