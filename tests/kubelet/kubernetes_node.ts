@@ -28,7 +28,8 @@ async function shell(script: string): Promise<void> {
 }
 
 async function isolate(directory: string): Promise<void> {
-  if (!(await Deno.readTextFile("/proc/1/cmdline")).includes(Deno.execPath())) {
+  // Process 1 of these namespaces is the shell that was given this batch's directory.
+  if (Deno.ppid !== 1 || !(await Deno.readTextFile("/proc/1/cmdline")).split("\0").includes(directory)) {
     throw new Error("Kubernetes's kubelet may only run in namespaces that were made for it");
   }
   for (const path of ["/proc/sys/kernel", "/proc/sys/vm"]) {
