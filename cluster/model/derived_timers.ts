@@ -1,6 +1,13 @@
 /** The internal timeouts and back-offs that follow from a cluster's timers, and the overrides that defeat them. */
 import type { ClusterTimers } from "./cluster_timers.ts";
-import { readTimer, type TimerName, timerOverrideOf, type TimerOverrides, withOverrides } from "./named_timers.ts";
+import {
+  fitTimers,
+  readTimer,
+  type TimerName,
+  timerOverrideOf,
+  type TimerOverrides,
+  withOverrides,
+} from "./named_timers.ts";
 
 /** A heartbeat gets this many tries before its node is judged: one at each of five apiservers, and one to spare. */
 const heartbeatTries = 6;
@@ -50,24 +57,28 @@ function brokenRules(timers: ClusterTimers): SafetyRule[] {
 }
 
 /**
- * Raises the timers that a file leaves out, where the profile's values are too short for the timers that it sets. The
- * file was written for a cluster with the timers `assumed`, so those are used if they suffice.
+ * Fits a file's timers like {@linkcode fitTimers}, and raises those that it leaves out where the profile's values are too
+ * short for those that it sets. The file was written for the timers `assumed`, so those are used if they suffice.
  */
-export function raiseUnsafeTimers(
+export function fitTimersSafely(
   profile: ClusterTimers,
   assumed: ClusterTimers,
   given: TimerOverrides,
-): { readonly overrides: TimerOverrides; readonly changes: readonly string[] } {
-  const raised = brokenRules(withOverrides(profile, given))
+): ReturnType<typeof fitTimers> {
+  const fitted = fitTimers(profile, assumed, given);
+  const raised = brokenRules(withOverrides(profile, fitted.overrides))
     .filter(([name]) => !given.some((each) => each.startsWith(`${name}=`)))
     // The margin covers the delay of a heartbeat's copies, which grows with the grace period.
     .map(([name, leastMs, , harm]) => ({
       override: timerOverrideOf(name, Math.max(readTimer(assumed, name), Math.ceil(1.5 * leastMs))),
       harm,
     }));
+  if (raised.length === 0) return fitted;
+  const { overrides, changes } = fitTimers(profile, assumed, [...given, ...raised.map(({ override }) => override)]);
+  const kept = raised.filter(({ override }) => overrides.includes(override));
   return {
-    overrides: [...given, ...raised.map(({ override }) => override)],
-    changes: raised.map(({ override, harm }) => `using ${override}, since otherwise ${harm}`),
+    overrides,
+    changes: [...kept.map(({ override, harm }) => `using ${override}, since otherwise ${harm}`), ...changes],
   };
 }
 

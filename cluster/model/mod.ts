@@ -171,9 +171,8 @@ export {
 export { systemPodsOf } from "./system_pods.ts";
 export { controlPlaneRole, controlPlaneWorkersAmong, controlPlaneWorkersOf } from "./control_plane_workers.ts";
 export { clientRateLimitNames, clientRateLimitOf } from "./client_rate_limits.ts";
-export { heartbeatHedgeMs, outageBackoffMs, raiseUnsafeTimers, timerWarnings } from "./derived_timers.ts";
+export { fitTimersSafely, heartbeatHedgeMs, outageBackoffMs, timerWarnings } from "./derived_timers.ts";
 export {
-  fitTimers,
   readTimer,
   type TimerName,
   timerNames,

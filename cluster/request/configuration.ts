@@ -5,10 +5,9 @@ import {
   type Configuration,
   type ConfigurationRecord,
   controlPlaneWorkersAmong,
-  fitTimers,
+  fitTimersSafely,
   type FlagSources,
   noExtras,
-  raiseUnsafeTimers,
   resizeNodeList,
   type ResolvedSettings,
   resolveSettings,
@@ -82,11 +81,8 @@ export function resolveConfiguration(
 /** Kubernetes accepts timers that contradict each other here, and a file's few flags may not suit the profile's others. */
 function withFittingTimers({ values, origins }: ResolvedSettings, onNote: (line: string) => void): ResolvedSettings {
   const { timers = "fast", timerOverrides = [] } = values as OptionValues; // Each value came from its flag's parser.
-  const raised = raiseUnsafeTimers(timersOf(timers), timersOf("upstream"), timerOverrides);
-  const { overrides, changes } = fitTimers(timersOf(timers), timersOf("upstream"), raised.overrides);
-  for (const change of overrides.length === 0 ? changes : [...raised.changes, ...changes]) {
-    onNote(`${origins.timerOverrides}: ${change}`);
-  }
+  const { overrides, changes } = fitTimersSafely(timersOf(timers), timersOf("upstream"), timerOverrides);
+  for (const change of changes) onNote(`${origins.timerOverrides}: ${change}`);
   return { origins, values: { ...values, timerOverrides: overrides } };
 }
 

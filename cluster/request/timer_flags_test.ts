@@ -65,7 +65,7 @@ Deno.test("flags that disagree, contradict the profile or have no usable value g
     [
       ["kubelet-arg=node-status-update-frequency=4s"],
       "fast",
-      "nodeHeartbeat=4s,nodeMonitorGrace=50s,podEviction=300s",
+      "nodeHeartbeat=4s,podEviction=300s,nodeMonitorGrace=50s",
       /using nodeMonitorGrace/,
     ],
     [[toleration("unreachable", 60), toleration("not-ready", 5)], "fast", "podEviction=60s", /one such timer/],
@@ -108,6 +108,7 @@ Deno.test("the timers that a file leaves out are long enough for those that it s
   const random = prng(2);
   for (let i = 0; i < 100; i++) {
     const args = [
+      `etcd-arg=heartbeat-interval=${50 * (1 + random.int(20))}`,
       `etcd-arg=election-timeout=${500 * (2 + random.int(60))}`,
       `kubelet-arg=node-status-update-frequency=${1 + random.int(60)}s`,
       `kube-controller-manager-arg=node-monitor-period=${1 + random.int(20)}s`,
