@@ -57,7 +57,7 @@ function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRec
     (only ?? probe.name) === probe.name && atMs >= fromMs && atMs <= endMs + sightingMs
   );
   const isSettled = ending !== undefined && (endMs - ending.atMs <= sightingMs || ending.probe !== undefined);
-  const timeout = isSettled || setup.system === "kubernetes" ? null : timeoutText(toMs, endMs, probe, controlPlane);
+  const timeout = isSettled || setup.system === "kubernetes" ? null : timeoutText(outage, endMs, probe, controlPlane);
   if (timeout !== null) return { reason: timeout, unexplainedMs: 0 };
   if (ending !== undefined) {
     const isHealing = ending.isHealing === true;
@@ -68,7 +68,12 @@ function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRec
 }
 
 /** Names an internal timeout of Sauropod's that the end of an outage fits. The run has no event for either. */
-function timeoutText(toMs: number, endMs: number, probe: Probe, controlPlane: ControlPlaneRecording): string | null {
+function timeoutText(
+  { fromMs, toMs, share }: Outage,
+  endMs: number,
+  probe: Probe,
+  controlPlane: ControlPlaneRecording,
+): string | null {
   const component = componentOf[probe.name];
   const hasMoved = component !== undefined &&
     controlPlane.withBadApiServer.some((span) =>
@@ -79,7 +84,9 @@ function timeoutText(toMs: number, endMs: number, probe: Probe, controlPlane: Co
   }
   // An apiserver's watch stays on the member that it was opened on, which need not be the leader.
   const { clientSilenceMs, serverBeatMs } = storeLimits;
+  const onsetMs = sightingMs + resolutionOf(probe) + (1 / share - 1) * probe.intervalMs;
   const silent = controlPlane.silentMembers.find((span) =>
+    fromMs <= span.fromMs + onsetMs &&
     span.fromMs + clientSilenceMs - serverBeatMs - sightingMs <= toMs &&
     toMs <= Math.min(span.toMs, span.fromMs + clientSilenceMs) + resolutionOf(probe)
   );
