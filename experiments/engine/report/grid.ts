@@ -43,7 +43,9 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
     const median = sorted[measured.length >> 1];
     const troubled = own.find(({ problems }) => problems.length > 0);
     const harmed = own.find(({ bystanders }) => bystanders !== undefined && isHarmed(bystanders));
-    const isFailed = troubled !== undefined || expectations.some((each) => each.variant === variant && !each.ok);
+    const verdicts = expectations.filter((each) => each.variant === variant).map(({ verdict }) => verdict);
+    const isFailed = troubled !== undefined || verdicts.includes("red");
+    const isUnsure = own.some(hasInconclusiveChecks) || verdicts.includes("inconclusive");
     const cellOf = (probe: ProbeName) => summaryOf(measured.flatMap(({ availability }) => availability?.[probe] ?? []));
     const failure = own[0]?.case;
     const isPeer = failure !== undefined && own[0]?.setup.system === "kubernetes";
@@ -53,7 +55,7 @@ export function gridOf({ runs, notMeasured = [], expectations }: ExperimentRepor
       run: troubled ?? harmed ?? median,
       cells: measured.length === 0 ? null : cellsOf(cellOf),
       isPeer,
-      checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : own.some(hasInconclusiveChecks) ? "unsure" : "ok",
+      checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : isUnsure ? "unsure" : "ok",
     };
     const skipped = notMeasured.filter((each) =>
       each.case.target === failure?.target && each.case.fault === failure.fault
