@@ -56,6 +56,8 @@ export const unknownResourceTimeoutMs = 60_000;
 export const unknownResourcePollMs = 2_000;
 /** A volume stays attached this long to a node that is not ready and may still have it mounted (upstream's wait). */
 export const forceDetachMs = 6 * 60_000;
+/** A disk that only the live Node lists as in use is looked at again after this long. */
+export const diskRecheckMs = 1_000;
 /** The maximum back-off before a failed storage driver call is retried. */
 export const driverRetryMaxMs = 30_000;
 export const snapshotPollMs = 5_000;

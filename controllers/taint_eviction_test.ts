@@ -34,7 +34,7 @@ async function isEvicted(cached: Node, live: Node): Promise<boolean> {
   return actions > 0;
 }
 
-Deno.test("a pod is evicted at its deadline only if the API still has the taint that the cache has", async () => {
+Deno.test("a pod is evicted from a lost node only if the API still has the taint that the cache has", async () => {
   for (const ready of ["True", "Unknown"]) {
     assert.equal(await isEvicted(nodeWith(ready, true), nodeWith(ready, true)), true, ready);
     assert.equal(await isEvicted(nodeWith(ready, true), nodeWith(ready, false)), false, ready);

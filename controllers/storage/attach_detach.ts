@@ -113,7 +113,9 @@ export function attachDetachController({ informers, client }: StorageContext): C
     if (holder === "" || decision.actions.length === 0) return await context.execute(decision);
     // The cache may lack the kubelet's latest report of the disks in use.
     const node = await getLiveObject<Node>(client, nodesInfo, holder) ?? view.node;
-    await context.execute(attachDisk({ ...view, node }));
+    const checked = attachDisk({ ...view, node });
+    // A cache that lists again may never show that report, so no event is certain to follow.
+    await context.execute(checked.actions.length > 0 ? checked : makeDecision([], limits.diskRecheckMs));
   }
 
   /** Deletes the unattached VolumeAttachments of a deleted volume. Those not named in our format belong to others. */
