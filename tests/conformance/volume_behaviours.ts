@@ -182,7 +182,8 @@ function ofEmpty(medium: "default" | "tmpfs"): VolumeBehaviour[] {
       `EmptyDir volumes volume on ${medium === "tmpfs" ? medium : "default medium"} should have the correct mode`,
       volumes,
       `${ready} stat -c %a 0`,
-      "777",
+      // Kubernetes mounts a tmpfs without a mode, so that it has the kernel's sticky bit.
+      medium === "tmpfs" ? "1777" : "777",
     ),
   ];
 }
