@@ -14,7 +14,7 @@ import { pack, packCommand, tarballName, whyCannotPack } from "./packed.ts";
 export const readme = "../README.md";
 const pageWithSharedCluster = "how-it-works.md";
 const separator = "-- next command --";
-const timeoutMs = 300_000;
+const timeoutMs = 600_000;
 
 /** Returns a page's steps. Before its last step removes the shared cluster, other pages' first commands use it. */
 function stepsOf(page: string): Step[] {

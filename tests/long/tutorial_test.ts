@@ -1,4 +1,4 @@
-import { tutorials } from "../manual/openings.ts";
+import { slowTutorials, tutorials } from "../manual/openings.ts";
 import { testPages } from "./follow_pages.ts";
 
-testPages(tutorials);
+testPages(tutorials.filter((page) => !slowTutorials.includes(page)));

@@ -14,6 +14,9 @@ export const tutorials: readonly string[] = [
   "survey-tutorial.md",
 ];
 
+/** These tutorials take too long for CI, so tests/soak/tutorial_test.ts runs them instead. */
+export const slowTutorials: readonly string[] = ["control-plane-tutorial.md"];
+
 /** These tutorials need programs that CI does not have, so it runs their command with a small scheduler of our own. */
 export const tutorialsWithOtherPrograms: readonly string[] = ["job-schedulers-tutorial.md"];
 

@@ -23,10 +23,15 @@ const needsRegistry: readonly string[] = [
   "tests/long/site_test.ts",
   "tests/soak/site_test.ts",
   "tests/long/tutorial_test.ts",
+  "tests/soak/tutorial_test.ts",
 ];
 
 /** Tests that download from npm, but start their clusters in network namespaces that they make themselves. */
-const makesOwnNetworks: readonly string[] = ["tests/long/readme_test.ts", "tests/long/tutorial_test.ts"];
+const makesOwnNetworks: readonly string[] = [
+  "tests/long/readme_test.ts",
+  "tests/long/tutorial_test.ts",
+  "tests/soak/tutorial_test.ts",
+];
 
 /** Tests that start clusters. Each file has a process of its own. */
 const live: readonly string[] = ["tests/e2e/", "tests/long/", "tests/soak/"];
