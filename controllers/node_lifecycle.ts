@@ -290,6 +290,7 @@ export function nodeLifecycleController(
           evictionHeld: lost && isHeld,
           taintingHeld: turnMs > 0,
           isChangeUnnoticed,
+          hasLease: memory.renewTime !== undefined,
         },
         timers.graceMs,
         context.now,

@@ -31,6 +31,8 @@ export interface NodeView {
   readonly taintingHeld: boolean;
   /** The node monitor has yet to notice a change of the Ready condition, so the NoExecute taint stays as it is. */
   readonly isChangeUnnoticed?: boolean;
+  /** The node monitor has seen a Lease of the node. */
+  readonly hasLease?: boolean;
 }
 
 export function isNodeReady(node: Readonly<Node>): boolean {
@@ -60,6 +62,7 @@ export function reconcileNode(view: NodeView, graceMs: number, now: number): Dec
       return makeDecision([
         { kind: "updateStatus", info: nodes, object },
         ...(wasReady ? [statusEvent(node)] : []),
+        ...(hasNeverReported(view) ? [noKubeletEvent(node)] : []),
       ]);
     }
   }
@@ -104,6 +107,23 @@ function unknownConditions(node: Readonly<Node>, now: number): NodeCondition[] |
 function statusEvent(node: Readonly<Node>): Action {
   const message = `Node ${node.metadata?.name ?? ""} status is now: NodeNotReady`;
   return { kind: "announce", event: eventsFor(nodes, node)("Normal", "NodeNotReady", message) };
+}
+
+/** A Ready condition without a heartbeat since the Node's creation came with its manifest. */
+function hasNeverReported({ node, hasLease }: NodeView): boolean {
+  const { status, lastHeartbeatTime = "" } = findCondition(node, "Ready") ?? {};
+  return !hasLease && status !== "Unknown" && lastHeartbeatTime < (node.metadata?.creationTimestamp ?? "");
+}
+
+/**
+ * Upstream has no such Event. It is for users of kwok, who apply Nodes and expect them to be simulated. kwok can select
+ * them by any label or annotation, or take all, so no mark tells them from other Nodes without a kubelet.
+ */
+function noKubeletEvent(node: Readonly<Node>): Action {
+  const message = `Node ${node.metadata?.name ?? ""} has no kubelet, so it is not Ready, and pods that need it stay ` +
+    "Pending. Unlike kwok, Sauropod does not simulate a Node that you apply. " +
+    "For a simulated node, run: sauropod node add --hollow";
+  return { kind: "announce", event: eventsFor(nodes, node)("Warning", "NoKubelet", message) };
 }
 
 export function nodeRegistrationEvent(node: Readonly<Node>, reason: "RegisteredNode" | "RemovingNode"): Action {

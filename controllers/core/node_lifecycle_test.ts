@@ -73,6 +73,25 @@ Deno.test("reconcileNode() reports that the kubelet never posted status for a no
   assert.deepEqual([ready?.reason, ready?.message], ["NodeStatusNeverUpdated", "Kubelet never posted node status."]);
 });
 
+Deno.test("reconcileNode() warns once about a Node that no kubelet has ever reported on, and about no other", () => {
+  function warningsOf(view: Parameters<typeof reconcile>[0]): string[] {
+    return reconcile({ silentForMs: graceMs, ...view }).actions.flatMap((action) =>
+      action.kind === "announce" && action.event.type === "Warning" ? action.event.message : []
+    );
+  }
+  const withoutHeartbeat = { ...node(undefined), status: { conditions: [{ type: "Ready", status: "True" }] } };
+  const copiedFromDump = { ...node("True"), metadata: { name: "n", creationTimestamp: "2026-01-01T11:30:00Z" } };
+  for (const applied of [node(undefined), withoutHeartbeat, copiedFromDump]) {
+    assert.match(warningsOf({ node: applied }).join(), /^Node n has no kubelet.*Pending.*sauropod node add --hollow$/);
+    assert.deepEqual(warningsOf({ node: applied, silentForMs: graceMs - 1 }), []);
+    assert.deepEqual(warningsOf({ node: applied, hasLease: true }), []);
+    const [update] = reconcile({ node: applied, silentForMs: graceMs }).actions;
+    assert.ok(update?.kind === "updateStatus");
+    assert.deepEqual(warningsOf({ node: update.object as Node }), []);
+  }
+  assert.deepEqual(warningsOf({ node: node("True") }), []);
+});
+
 Deno.test("reconcileNode() taints a node by its conditions, keeps other taints, and removes its own on recovery", () => {
   const foreign: Taint = { key: "gpu", effect: "NoSchedule", value: "yes" };
   const patchOf = (decision: ReturnType<typeof reconcile>) => {

@@ -16,6 +16,9 @@ export const promises: Readonly<Record<string, string>> = {
     spares the pod if the node has returned unseen => tests/sim/bystanders/run_test.ts => harms neither that node's pods
     also if the term ends while the leader is paused => tests/sim/client_rate_limits_test.ts => paused beyond their terms
   `,
+  "configuration.md": `
+    gets the Warning Event => controllers/core/node_lifecycle_test.ts => no kubelet has ever reported on
+  `,
   "versions.md": `
     Going down or skipping a version is refused => tests/long/kubernetes_upgrade_test.ts => cannot skip a version
     If the command is interrupted, run it again => tests/long/sim/reshape_interruption_test.ts => a killed upgrade of the Kubernetes version

@@ -164,6 +164,7 @@ Deno.test("kwokctl config: nodes are simulated, and the file may also hold kwok'
   ok(
     notes.some((note) => note.includes("manageAllNodes")),
   );
+  ok(notes.some((note) => /Node that you apply.*node add --hollow/.test(note)));
   equal(valuesOf(kwok("KwokctlConfiguration", "options: {disableKubeScheduler: true}")).scheduler, "none");
   throws(() => read(`${text}---\napiVersion: kwok.x-k8s.io/v1alpha1\nkind: Stage`), /a Stage changes how/);
 });

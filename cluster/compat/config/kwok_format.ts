@@ -18,6 +18,7 @@ export function readKwokConfig(draft: ConfigBuilder, documents: readonly Documen
   draft.set("controlPlanes", 1, documents[0] ?? { kind: "scalar", text: "", line: 1, path: "" });
   draft.notes.push(
     "kwokctl's clusters begin without nodes, this one with a simulated one: --hollow-nodes N makes more",
+    "unlike in kwok, a Node that you apply is not simulated and stays NotReady: use sauropod node add --hollow",
   );
 }
 

@@ -168,6 +168,12 @@ const totalLoss: Scenario = {
   races: /^Node\/ns-b1\.spec\.taints|Cancelling deletion of Pod .*-b1/,
 };
 
+/** A scenario may silence a node before its first round of heartbeats, and only our controller warns of such a node. */
+function withoutKubeletWarnings(scenario: Scenario): Scenario {
+  const sources = ["Warning NoKubelet", ...scenario.races ? [scenario.races.source] : []];
+  return { ...scenario, races: new RegExp(sources.join("|")) };
+}
+
 export async function compareLostNodes({ only, target }: SuiteOptions): Promise<Result[]> {
   const group = "lost nodes";
   const waves = [partialLosses, [totalLoss]].map((wave) => wave.filter(({ name }) => only.test(`${group}: ${name}`)));
@@ -184,7 +190,9 @@ export async function compareLostNodes({ only, target }: SuiteOptions): Promise<
     for (const { client } of clusters) {
       for (const { metadata } of (await client.list(nodes)).items) await client.delete(nodes, metadata?.name ?? "");
     }
-    const plays = wave.map((scenario) => play({ group, scenario, namespace: `s${++serial}`, clusters, patienceMs }));
+    const plays = wave.map(withoutKubeletWarnings).map((scenario) =>
+      play({ group, scenario, namespace: `s${++serial}`, clusters, patienceMs })
+    );
     results.push(...await Promise.all(plays));
   }
   return results;
