@@ -40,7 +40,7 @@ export interface LiveClusterOptions {
   /** Real nodes, if any. This process must then run in its own network namespace: see `containers/run.ts`. */
   readonly workers?: WorkerOptions;
   readonly eventTtlMs?: number;
-  readonly settings?: Pick<UpRequest, "featureGates" | "schedulerProfiles">;
+  readonly settings?: Pick<UpRequest, "controllers" | "featureGates" | "kubernetesVersion" | "schedulerProfiles">;
   /** The directory for CPU profiles. SIGUSR2 starts and stops profiling in a process. */
   readonly profile?: string;
   readonly log: (line: string) => void;

@@ -18,7 +18,7 @@ import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
 import { percentile } from "../experiments/engine/common/statistics.ts";
 import { selectNode } from "../scheduler/core/cycle.ts";
-import { podInfo } from "../scheduler/core/node_info.ts";
+import { type PodInfo, podInfo } from "../scheduler/core/node_info.ts";
 import type { Evaluator } from "../scheduler/core/profile.ts";
 import { referenceEvaluator } from "../scheduler/core/reference.ts";
 import { Snapshot } from "../scheduler/core/snapshot.ts";
@@ -41,7 +41,8 @@ export interface ScoreResult {
   readonly hash: number;
 }
 
-function cluster(count: number): Snapshot {
+/** Returns nodes of sixteen shapes, each with five pods of random sizes. */
+export function randomCluster(count: number): Snapshot {
   const random = prng(seed);
   const snapshot = new Snapshot();
   for (let i = 0; i < count; i++) {
@@ -60,7 +61,7 @@ function cluster(count: number): Snapshot {
 }
 
 /** Returns pods like those of ReplicaSets, with few distinct signatures and no host ports. */
-function candidates() {
+export function variedPods(): PodInfo[] {
   const random = prng(seed + 1);
   return Array.from({ length: 64 }, (_, i) => {
     const { spec } = randomPod(random, "shape");
@@ -70,7 +71,7 @@ function candidates() {
   });
 }
 
-function hashOf(evaluator: Evaluator, snapshot: Snapshot, pods: ReturnType<typeof candidates>): number {
+function hashOf(evaluator: Evaluator, snapshot: Snapshot, pods: readonly PodInfo[]): number {
   const numbers: number[] = [];
   for (const each of pods) {
     const evaluation = evaluator.evaluate(snapshot, each);
@@ -81,8 +82,8 @@ function hashOf(evaluator: Evaluator, snapshot: Snapshot, pods: ReturnType<typeo
 }
 
 function measure(way: ScoreResult["way"], evaluator: Evaluator, count: number, quick: boolean): ScoreResult {
-  const snapshot = cluster(count);
-  const pods = candidates();
+  const snapshot = randomCluster(count);
+  const pods = variedPods();
   const hash = hashOf(evaluator, snapshot, pods);
   const touched = podInfo(pod("touch", { requests: { cpu: "1m" } }));
   const podsPerRound = Math.max(

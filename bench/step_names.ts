@@ -17,3 +17,6 @@ export type ClusterStep = typeof clusterSteps[number];
 export const costBreakdownSteps = ["write", "pod", "rest", "floor-write", "floor-pod"] as const;
 
 export const slowedParts = ["extender", "plugin", "command"] as const;
+
+export const podKinds = ["plain", "spread", "anti-affinity"] as const;
+export type PodKind = typeof podKinds[number];

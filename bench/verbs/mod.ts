@@ -5,6 +5,7 @@ import { cluster, endurance, scale } from "./cluster.ts";
 import { containers } from "./containers.ts";
 import { controllers } from "./controllers.ts";
 import { dashboard } from "./dashboard.ts";
+import { decisions } from "./decisions.ts";
 import { envtest } from "./envtest.ts";
 import { failover } from "./failover.ts";
 import { federation } from "./federation.ts";
@@ -21,6 +22,7 @@ import { volumes } from "./volumes.ts";
 
 export const benchmarks: readonly Verb[] = [
   scheduling,
+  decisions,
   account,
   resolution,
   failover,

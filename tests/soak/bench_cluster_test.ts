@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { IntervalFigures } from "../../bench/cluster/drift.ts";
 import type { ClusterResult } from "../../bench/cluster/run.ts";
+import type { DecisionRow } from "../../bench/decisions/live.ts";
 import { namespaces } from "../../api/resources.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { run } from "../e2e/harness.ts";
@@ -47,4 +48,17 @@ Deno.test("the endurance benchmark runs pods through their lifecycle repeatedly 
   );
   assert.ok(pods > 64, `${pods}`);
   assert.deepEqual(stretches.map(({ failures }) => failures), [0, 0, 0]);
+});
+
+testWith(["kube-scheduler"], "bench decisions times each kind of pod in every scheduler, at each size", async () => {
+  const args = "task --quiet bench decisions --nodes=40,20 --pods=12 --seconds=600 --warm-up=0 --output=json";
+  const { code, stdout, stderr } = await run(Deno.execPath(), args.split(" "));
+  assert.equal(code, 0, stderr);
+  const { decisions }: { decisions: DecisionRow[] } = JSON.parse(stdout);
+  assert.deepEqual(
+    decisions.map((
+      { nodes, kind, pods, meanUs },
+    ) => [nodes, kind, pods, Object.values(meanUs).filter((us) => us > 0).length]),
+    [20, 40].flatMap((nodes) => ["plain", "spread", "anti-affinity"].map((kind) => [nodes, kind, 12, 3])),
+  );
 });
