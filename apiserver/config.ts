@@ -132,6 +132,8 @@ export interface ServerDeps extends Pick<Platform, "clock" | "timers" | "random"
   readonly ciphers?: Ciphers;
   /** Receives request spans. If omitted, tracing is disabled. */
   readonly tracer?: Tracer;
+  /** Returns milliseconds since the epoch with their fraction, by which pods are timed. The default is `clock.now`. */
+  readonly preciseNow?: () => number;
   /** The last filter of the chain, for authorized requests. Tests inject faults with it. */
   readonly filter?: Filter | undefined;
 }

@@ -13,6 +13,8 @@ export interface Exchange {
   readonly url: URL;
   readonly info: RequestInfo;
   readonly auditId: string;
+  /** Milliseconds since the epoch. It is set only while pods are timed. */
+  readonly arrivedAtMs?: number | undefined;
   user: User;
   /** The request body, or an empty array if there is none. */
   body: Uint8Array<ArrayBuffer>;

@@ -155,6 +155,9 @@ export const limits = {
   availabilityRetryMs: 2000,
   /** The maximum size of an extension apiserver's discovery or OpenAPI document. */
   remoteDocumentBytes: 16 * 1024 * 1024,
+  /** The timing of pods ends this long after a benchmark's last request, and keeps this many marks until the next. */
+  podTimingMs: 60_000,
+  podTimingMarks: 200_000,
   /** The maximum number of objects per conversion webhook request. */
   conversionBatch: 500,
   /** The sweep interval and capacity of the cache for compiled CRD schemas and OpenAPI documents. */

@@ -1,6 +1,6 @@
 import { createNamespace } from "./bootstrap/objects.ts";
 import { invariant } from "../base/assert.ts";
-import { flowSchemas, priorityLevelConfigurations, type ResourceInfo } from "../api/resources.ts";
+import { flowSchemas, pods, priorityLevelConfigurations, type ResourceInfo } from "../api/resources.ts";
 import { kindsOf } from "../api/kinds/gated.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import { type AdmissionChain, createAdmissionChain } from "./admission/admit.ts";
@@ -19,6 +19,7 @@ import type { ServerConfig, ServerDeps } from "./config.ts";
 import { createEncryptingStore } from "./encryption/store.ts";
 import { FlowControl } from "./flowcontrol/control.ts";
 import { limits } from "./limits.ts";
+import { PodTimer } from "./pod_timer.ts";
 import { QuorumCheck } from "./quorum_check.ts";
 import { parseServiceRanges } from "./registry/cidr.ts";
 import { EventLeases } from "./registry/event_leases.ts";
@@ -70,6 +71,7 @@ export function createComponents(
     gate: new RevisionReadBatcher(store),
     quorum,
     pacers: new WatchPacers(deps, config.timers.watchFlushMs ?? limits.watchFlushMs),
+    podTimer: new PodTimer(() => strategy(pods).cache, deps.timers, deps.preciseNow ?? (() => clock.now())),
     clock: deps.clock,
     timers: deps.timers,
     random: deps.random,

@@ -2,6 +2,7 @@ import type { FieldValidation } from "../api/codec/mod.ts";
 import { parseFieldSelector, requiredValue } from "../api/fields.ts";
 import { quote } from "../api/go_text.ts";
 import type { KubeObject } from "../api/meta.ts";
+import { pods } from "../api/resources.ts";
 import { ApiError, badRequest, failure, notAcceptable, notFound } from "../api/status.ts";
 import { type Exchange, noteDeprecation } from "./exchange.ts";
 import { acceptedTypes, acceptsServedMediaType, negotiate, type NegotiatedFormat } from "./negotiate.ts";
@@ -10,6 +11,7 @@ import type { LongRunningDeps } from "./long_running.ts";
 import type { ServerConfig } from "./config.ts";
 import type { ApplyDeps } from "./registry/writing.ts";
 import type { WatchPacers } from "./watchcache/pacer.ts";
+import type { PodTimer } from "./pod_timer.ts";
 import { parseBooleanParameter } from "./query.ts";
 import { isApply, writeOptions } from "./write_options.ts";
 import { apply } from "./registry/apply.ts";
@@ -38,6 +40,7 @@ import { preferredBatchDelayMs } from "./watchcache/pacer.ts";
 export type ResourceDeps = ApplyDeps & ReadDeps & LongRunningDeps & {
   readonly config: ServerConfig;
   readonly pacers: WatchPacers;
+  readonly podTimer: PodTimer;
 };
 
 /** Handles requests for objects, collections, and subresources of the same kind (such as `status`). */
@@ -193,7 +196,9 @@ async function handleList(registry: ResourceDeps, exchange: Exchange, request: R
   const selection = selectionOf(strategy.cache.resource, request.query, registry.features);
   const options = parseListOptions(request.query, false, registry.features);
   const page = await list(registry, strategy.cache, namespaceOf(request), selection, options);
-  return respondList(request.info, page, output(registry, exchange, negotiated, strategy));
+  const response = respondList(request.info, page, output(registry, exchange, negotiated, strategy));
+  if (request.info === pods && registry.podTimer.isOn) registry.podTimer.observerFor(exchange, null).sent(page.objects);
+  return response;
 }
 
 /** Returns "" for cluster-scoped resources, including Namespaces, whose path does contain a namespace. */
@@ -206,6 +211,7 @@ async function handleWatch(registry: ResourceDeps, exchange: Exchange, request: 
   const query = watchQuery(request);
   const options = parseListOptions(query, true, registry.features);
   const timeoutSeconds = options.timeoutSeconds > 0 ? options.timeoutSeconds : defaultTimeoutSeconds(registry);
+  const gatherMs = preferredBatchDelayMs(exchange.request.headers.get("prefer"));
   const slot = reserveLongRunningSlot(registry);
   try {
     const watcher = await startWatch(registry, {
@@ -214,7 +220,8 @@ async function handleWatch(registry: ResourceDeps, exchange: Exchange, request: 
       selection: selectionOf(strategy.cache.resource, query, registry.features),
       options: { ...options, timeoutSeconds },
       format: watchFormat(request.info, output(registry, exchange, negotiated, strategy)),
-      gatherMs: preferredBatchDelayMs(exchange.request.headers.get("prefer")),
+      gatherMs,
+      observer: request.info === pods ? registry.podTimer.observerFor(exchange, gatherMs) : undefined,
       onEnd: slot.release,
     });
     const response = new Response(watcher.body, { headers: { "content-type": negotiated.contentType } });
@@ -250,6 +257,7 @@ async function handleCreate(registry: ResourceDeps, exchange: Exchange, request:
   const context = writeContext(exchange);
   const object = decodeBody(exchange, strategy);
   const writeResult = await create(registry, context, strategy, namespaceOf(request), object);
+  if (request.info === pods && !context.dryRun) registry.podTimer.created(object);
   return respondObject(
     writeResult.code,
     request.info,

@@ -11,7 +11,7 @@ export async function startApiServer(
   store: Store,
   more: Pick<
     ServerDeps,
-    "callHttps" | "certificates" | "ciphers" | "objectRandom" | "postHttps" | "tracer" | "upgradeHttps"
+    "callHttps" | "certificates" | "ciphers" | "objectRandom" | "postHttps" | "preciseNow" | "tracer" | "upgradeHttps"
   > = {},
 ): Promise<Component & { url: string }> {
   const kubeletClient = platform.network.http.client({ tls: config.kubeletClient, http2: false, direct: true });

@@ -2,6 +2,7 @@ import { errorMessage } from "../base/errors.ts";
 import { isReview } from "../api/resources.ts";
 import { kindsOf } from "../api/kinds/gated.ts";
 import { batchPath } from "../api/batch.ts";
+import { podTimingPath } from "../api/pod_timing.ts";
 import { writeStreamPath } from "../api/write_stream.ts";
 import { featuresOf } from "../api/versions/mod.ts";
 import { ApiError, badRequest, methodNotServed } from "../api/status.ts";
@@ -166,6 +167,7 @@ export function createApiServer(config: ServerConfig, given: ServerDeps): ApiSer
       parts.store.stop();
       endWatches();
       parts.pacers.stop();
+      parts.podTimer.stop();
       idleCache.stop();
     },
   };
@@ -309,6 +311,7 @@ function route(own: ServerComponents, deps: ServerDeps, plain: NonResourceDeps):
             ? await handleSchedulingExplanation(parts.config, info)
             : pageNotFound();
         }
+        if (info.path === podTimingPath) return parts.podTimer.handle(exchange);
         if (isIssuerDiscovery(info.path)) return await handleIssuerDiscovery(parts, exchange);
         return await handleNonResource(plain, exchange);
       }
@@ -348,7 +351,8 @@ function exchangeOf(
   const auditId = givenAuditId(request) ?? parts.random.uuid();
   // A write stream outlives the check that the HTTP server made when it was opened.
   const context = withoutExpiredPeer(given, parts.clock.now());
-  return { request, context, url, info, auditId, user: anonymous, body: noBody, warnings: [] };
+  const arrivedAtMs = parts.podTimer.arrivalTime();
+  return { request, context, url, info, auditId, arrivedAtMs, user: anonymous, body: noBody, warnings: [] };
 }
 
 /** Returns the Audit-ID sent by the client (such as an aggregator), if it is valid. */

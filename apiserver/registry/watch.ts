@@ -37,6 +37,7 @@ export interface WatchRequest {
   readonly format: WatchFormat;
   /** How long events may be delayed for batching, or null if the client specified no delay. */
   readonly gatherMs: number | null;
+  readonly observer?: WatcherOptions["observer"];
   /** Called once, when the body has ended. */
   readonly onEnd: () => void;
 }
@@ -143,6 +144,7 @@ function makeWatcher(
       : (object) => object.namespace === namespace && selection.matches(object),
     encode: format.encode,
     sharedAs: format.sharedAs,
+    observer: request.observer,
     initial,
     afterInitial,
     after,

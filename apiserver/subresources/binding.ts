@@ -1,5 +1,6 @@
 import { podTopologyLabels, withTopologyLabels } from "../admission/pod_topology.ts";
 import type { ServerConfig } from "../config.ts";
+import type { PodTimer } from "../pod_timer.ts";
 import { decodeRequest } from "../request_body.ts";
 import { joinFieldErrors, notSupported, required } from "../../api/field_errors.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -22,7 +23,7 @@ const bindingKind = { group: "", version: "v1", kind: "Binding" };
 
 /** Handles POST to pods/NAME/binding or bindings: sets spec.nodeName and the PodScheduled condition. */
 export async function handleBinding(
-  registry: WriteDeps & { readonly config: ServerConfig },
+  registry: WriteDeps & { readonly config: ServerConfig; readonly podTimer: PodTimer },
   exchange: Exchange,
   request: ResourceRequest,
 ): Promise<Response> {
@@ -50,6 +51,7 @@ export async function handleBinding(
   });
   const node = targetOf(binding);
   const { uid, resourceVersion } = binding.metadata ?? {};
+  let boundUid = "";
   await modifyWithRetry(registry, context, {
     strategy,
     namespace: request.namespace,
@@ -64,9 +66,11 @@ export async function handleBinding(
       if (registry.config.admissionPlugins?.disable?.includes(podTopologyLabels.name) !== true) {
         pod.metadata = withTopologyLabels(registry, pod.metadata ?? {}, node);
       }
+      boundUid = pod.metadata?.uid ?? "";
       return { kind: "put", object: pod };
     },
   });
+  if (!context.dryRun) registry.podTimer.bound(boundUid, exchange);
   return respondValue(
     201,
     { kind: "Status", apiVersion: "v1", metadata: {}, status: "Success", code: 201 },

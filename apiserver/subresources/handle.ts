@@ -5,6 +5,7 @@ import { invariant } from "../../base/assert.ts";
 import { admitConnect } from "../admission/unstored.ts";
 import { attributesOf } from "../authz/attributes.ts";
 import { decideWhenLoaded, forbiddenError } from "../authz/loaded.ts";
+import type { PodTimer } from "../pod_timer.ts";
 import type { ServerConfig, ServerDeps } from "../config.ts";
 import type { Exchange } from "../exchange.ts";
 import { streamOverWebSocket } from "../over_web_socket.ts";
@@ -28,6 +29,7 @@ import { canProxyUpgrade, proxyUpgrade } from "./upgrade.ts";
 export type SubresourceDeps = ApplyDeps & ReadDeps & LongRunningDeps & {
   readonly tokens: ServiceAccountTokenIssuer;
   readonly config: ServerConfig;
+  readonly podTimer: PodTimer;
 };
 
 export function isSameKindSubresource(subresource: string): boolean {

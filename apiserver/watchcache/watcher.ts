@@ -4,7 +4,14 @@ import type { Change, FrameEncoder } from "./change.ts";
 import type { FlushPacer } from "./pacer.ts";
 import type { Subscriber } from "./resource_cache.ts";
 
+/** Learns which objects a watch has handed to its connection. */
+export interface SendObserver {
+  isOn(): boolean;
+  sent(objects: readonly CachedObject[]): void;
+}
+
 export interface WatcherOptions {
+  readonly observer?: SendObserver | undefined;
   readonly pacer: FlushPacer;
   readonly trigger: string | null;
   readonly matches: (object: CachedObject) => boolean;
@@ -34,6 +41,8 @@ export class Watcher implements Subscriber {
   #afterInitialSent: boolean;
   #queue: Uint8Array<ArrayBuffer>[] = [];
   #queuedBytes = 0;
+  /** The objects of the next chunk, while the observer is on. */
+  readonly #observed: CachedObject[] = [];
   /** The part of the queue that is the watch's backlog, to which the limits do not apply. */
   #backlogBytes = 0;
   #backlogEvents = 0;
@@ -91,6 +100,7 @@ export class Watcher implements Subscriber {
     const frame = change.frame(type, this.#options.encode, this.#options.sharedAs);
     if (frame === null) return;
     this.#revision = change.revision;
+    if (type !== "DELETED" && change.object !== null) this.#observe(change.object);
     this.#push(frame, isBacklog);
   }
 
@@ -129,6 +139,10 @@ export class Watcher implements Subscriber {
     return !this.#ended && !this.#ending;
   }
 
+  #observe(object: CachedObject): void {
+    if (this.#options.observer?.isOn()) this.#observed.push(object);
+  }
+
   #push(frame: Uint8Array<ArrayBuffer>, isBacklog = false): void {
     this.#queue.push(frame);
     this.#queuedBytes += frame.length;
@@ -154,6 +168,7 @@ export class Watcher implements Subscriber {
     if (parts.length > 0) {
       this.#hasDemand = false;
       this.#controller?.enqueue(this.#options.pacer.joined(parts));
+      if (this.#observed.length > 0) this.#options.observer?.sent(this.#observed.splice(0));
     }
     if (this.#ending && this.#isEmpty()) this.#finish("server");
   }
@@ -167,7 +182,9 @@ export class Watcher implements Subscriber {
     const parts: Uint8Array<ArrayBuffer>[] = [];
     let length = 0;
     while (this.#initial.length > 0 && length < limits.chunkBytes) {
-      const frame = encode("ADDED", this.#initial.pop() as CachedObject);
+      const object = this.#initial.pop() as CachedObject;
+      const frame = encode("ADDED", object);
+      this.#observe(object);
       parts.push(frame);
       length += frame.length;
     }

@@ -1,6 +1,7 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { Component } from "../../platform/mod.ts";
 import { callHttps, certificates, loadCiphers, upgradeHttps, warmUpEntropy } from "../../platform/deno/mod.ts";
+import { preciseNow } from "../../platform/deno/clock.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { clusterInfoPath } from "../operations/machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../host/apiserver/api_server_options.ts";
@@ -35,7 +36,7 @@ export async function apiserver(entry: EntryContext): Promise<Component> {
     },
     { ...platform, network: { ...platform.network, http } },
     store,
-    { postHttps, callHttps, upgradeHttps, certificates, ...ciphers, tracer },
+    { postHttps, callHttps, upgradeHttps, certificates, ...ciphers, tracer, preciseNow },
   );
   return closing({
     ready: server.ready,

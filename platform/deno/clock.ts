@@ -8,6 +8,11 @@ export function createClock(): Clock {
   return { now: () => Date.now(), monotonic: () => performance.now() };
 }
 
+/** Returns milliseconds since the epoch with their fraction. The processes of a machine agree on it unless its clock is set. */
+export function preciseNow(): number {
+  return performance.timeOrigin + performance.now();
+}
+
 export function createTimers(): Timers {
   function schedule(delayMs: number, fn: () => void): { cancel(): void } {
     let remainingMs = Math.max(0, delayMs);
