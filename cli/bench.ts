@@ -2,6 +2,7 @@
 import { exitCode } from "../cluster/system/mod.ts";
 import { oneLine } from "../experiments/engine/report/text.ts";
 import { type BenchOptions, runBench } from "../experiments/bench/pipeline.ts";
+import { durationText, runText } from "../experiments/bench/report/tables.ts";
 import { benchText } from "../experiments/bench/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
@@ -13,13 +14,14 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
     const report = await runBench(options, {
       signal,
       onStatus: (text) => progress.show(text),
-      onFinished({ run, workload, pods, bound, problems: [problem] }, runs, label, isAnswer) {
+      onFinished({ run, workload, pods, bound, latencyMs, problems: [problem] }, runs, label, isAnswer) {
         progress.clear();
         // The answer to a question has a verdict of its own.
         if (isAnswer) return;
-        const outcome = problem ?? `${bound} of ${pods} pods bound`;
+        const latency = latencyMs === null ? "" : `, p99 ${durationText(latencyMs.p99)}`;
+        const outcome = problem ?? `${bound} of ${pods} pods bound${latency}`;
         (problem === undefined ? ok : printFailure)(
-          oneLine(`run ${run} of ${runs}, ${workload}, ${label}: ${outcome}`),
+          oneLine(`${runText(run, runs)}, ${workload}, ${label}: ${outcome}`),
         );
       },
     }).finally(progress.clear);

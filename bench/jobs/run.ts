@@ -2,11 +2,13 @@
 import type { Job } from "../../api/gen/types.ts";
 import { jobs } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
+import { cliPlatform } from "../../cluster/mod.ts";
+import { startKubernetes } from "../../experiments/bench/live/kubernetes.ts";
 import type { MeasuredCluster } from "../../experiments/bench/live/measure.ts";
 import { pollUntil } from "../../platform/async/mod.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { profileCluster } from "../profile.ts";
-import { measuredSauropod, startKubernetes } from "../scheduling/clusters.ts";
+import { measuredSauropod } from "../scheduling/clusters.ts";
 import { inParallel } from "../workers.ts";
 import { startStandInNodes } from "./stand_in_nodes.ts";
 
@@ -43,7 +45,7 @@ export async function costOnSauropod(
 }
 
 export async function costOnKubernetes({ jobs, nodes }: JobsOptions): Promise<JobsCost> {
-  await using cluster = await startKubernetes(1, { hasControllers: true });
+  await using cluster = await startKubernetes({ etcdMembers: 1, hasControllers: true }, cliPlatform());
   using standIns = await startStandInNodes({ count: nodes, runMs }, cluster.client, cluster.platform);
   return await measure(cluster, jobs, standIns.check);
 }

@@ -7,11 +7,11 @@ import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
+import { kubernetesPrograms } from "../../experiments/bench/live/kubernetes.ts";
 import type { MeasuredCluster } from "../../experiments/bench/live/measure.ts";
-import { startUpstream, upstreamPrograms } from "../../tests/long/upstream.ts";
+import { requirePrograms } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
 
 function cpuReader(pids: ReadonlyMap<string, number>): () => Map<string, number> {
   return () => new Map(pids.entries().map(([name, pid]) => [name, cpuSeconds(pid)]));
@@ -23,41 +23,10 @@ export async function measuredSauropod({ spec, platform, direct, pids }: LiveClu
 }
 
 /** @throws CliError if a program of Kubernetes is not on the PATH */
-export function requireKubernetes(): void {
-  const missing = requires(...upstreamPrograms());
-  if (missing !== null) throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
-}
-
-/** Starts etcd, one kube-apiserver and one kube-scheduler, with the same client as Sauropod gets. */
-export async function startKubernetes(
-  etcdMembers: number,
-  { hasControllers = false } = {},
-): Promise<MeasuredCluster & AsyncDisposable> {
-  await using stack = new AsyncDisposableStack();
-  const apiServerFlags = ["--disable-admission-plugins=TaintNodesByCondition"];
-  const upstream = stack.use(await startUpstream({ members: etcdMembers, apiServerFlags }));
-  await upstream.startScheduler();
-  // The nodes have no kubelets, and send no heartbeats.
-  if (hasControllers) upstream.startControllerManager(["--controllers=*,-node-lifecycle-controller"]);
-  const platform = cliPlatform();
-  const access = readKubeconfig(await Deno.readTextFile(upstream.kubeconfig));
-  const transport = stack.adopt(
-    createTransport({ ...access, remote: false, http2: "only" }, platform),
-    ({ close }) => close(),
-  );
-  const names = [
-    ...Array.from({ length: etcdMembers }, (_, i) => `store-${i}`),
-    "apiserver",
-    "scheduler",
-    "controller-manager",
-  ];
-  const running = stack.move();
-  return {
-    platform,
-    client: createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
-    cpuSeconds: cpuReader(new Map(upstream.pids.map((pid, i) => [names[i] ?? "other", pid]))),
-    [Symbol.asyncDispose]: () => running.disposeAsync(),
-  };
+export function requireKubernetes(...others: readonly string[]): Promise<void> {
+  return requirePrograms([...kubernetesPrograms, ...others]).catch((cause) => {
+    throw cause instanceof CliError ? new CliError(exitCode.usage, cause.message, { cause, hint: cause.hint }) : cause;
+  });
 }
 
 /** @throws CliError if the file cannot be read, or its cluster does not respond */

@@ -3,6 +3,7 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { paced } from "../../experiments/bench/input/arrivals.ts";
 import { benchmarkPod, copiesOf, defaultNode, type Operation } from "../../experiments/bench/input/workload.ts";
 import { type MeasuredCluster, type Measurement, measureWorkload } from "../../experiments/bench/live/measure.ts";
+import type { RunRecording } from "../../experiments/bench/pod_log.ts";
 import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 
 export interface Load {
@@ -42,8 +43,15 @@ export async function fillCluster(cluster: MeasuredCluster, nodes: number, load:
 
 /** Creates pods and waits until they are bound. @throws CliError if one gets no node, or changes its node */
 export async function runPodLoad(cluster: MeasuredCluster, load: Load): Promise<LoadResult> {
-  const { log, spentSeconds } = await perform(cluster, [], load);
-  const elapsedMs = log.boundMs.reduce((last, atMs) => Math.max(last, atMs), 0);
+  return loadResultOf(await perform(cluster, [], load), load);
+}
+
+export function loadResultOf(
+  { log, spentSeconds = new Map() }: Pick<RunRecording, "log" | "spentSeconds">,
+  load: Load,
+): LoadResult {
+  const elapsedMs = log.boundMs.reduce((last, atMs) => Math.max(last, atMs), 0) - log.measuredSinceMs;
+  const measured = (column: readonly number[]) => histogramOf(column.filter((_, row) => log.isMeasured[row]));
   const perPod = (spent: readonly (readonly [string, number])[]) =>
     round(spent.reduce((sum, [, seconds]) => sum + seconds, 0) * 1_000 / load.pods, 3);
   const byKind = Map.groupBy(spentSeconds, ([name]) => name.replace(/-\d+$/, ""));
@@ -51,21 +59,25 @@ export async function runPodLoad(cluster: MeasuredCluster, load: Load): Promise<
     elapsedMs: round(elapsedMs, 1),
     podsPerSecond: round(1_000 * load.pods / elapsedMs, 1),
     latencies: {
-      createToBound: histogramOf(log.boundMs.map((_, row) => log.waitMsOf(row))),
-      create: histogramOf(log.stagesMs.create),
-      queue: histogramOf(log.stagesMs.queue),
-      decision: histogramOf(log.decisionsMs),
-      bind: histogramOf(log.stagesMs.bind),
+      createToBound: measured(log.boundMs.map((_, row) => log.waitMsOf(row))),
+      create: measured(log.stagesMs.create),
+      queue: measured(log.stagesMs.queue),
+      decision: measured(log.decisionsMs),
+      bind: measured(log.stagesMs.bind),
     },
     cpuMsPerPod: perPod([...spentSeconds]),
     cpuMsPerPodByKind: Object.fromEntries(byKind.entries().map(([kind, spent]) => [kind, perPod(spent)])),
   };
 }
 
+export function creationOf({ pods: count, rate, seed = 1 }: Load, collectMetrics = true): Operation {
+  const pods = paced(copiesOf(benchmarkPod(), count), { rate: rate ?? undefined }, seed);
+  return { opcode: "createPods", namespace: "default", pods, collectMetrics };
+}
+
 async function perform(cluster: MeasuredCluster, setUp: readonly Operation[], load: Load): Promise<Measurement> {
-  const { rate, concurrency, seed = 1 } = load;
-  const pods = paced(copiesOf(benchmarkPod(), load.pods), { rate: rate ?? undefined }, seed);
-  const operations = [...setUp, { opcode: "createPods", namespace: "default", pods, collectMetrics: true } as const];
+  const { concurrency, seed = 1 } = load;
+  const operations = [...setUp, creationOf(load)];
   const measurement = await measureWorkload(cluster, { name: "", operations }, { concurrency, seed });
   const { log, violations: [violation] } = measurement;
   const waiting = log.nodes.indexOf("");

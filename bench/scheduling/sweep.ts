@@ -1,13 +1,11 @@
-/** Runs SchedulingBasic at several rates on one cluster, and arranges the measurements as points of a curve. */
-import { setTimeout as sleep } from "node:timers/promises";
-import { TransportError } from "../../client/mod.ts";
-import { type MeasuredCluster, totalOf } from "../../experiments/bench/live/measure.ts";
-import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
+/** Makes a live run of `sauropod bench` for each of several rates, and arranges them as this task's JSON. */
+import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { defaultNode } from "../../experiments/bench/input/workload.ts";
+import { runLive } from "../../experiments/bench/live/run.ts";
 import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
-import { startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
-import { measuredSauropod, requireKubernetes, startKubernetes } from "./clusters.ts";
-import { fillCluster, podsPerNode, requireCapacity, runPodLoad } from "./pod_load.ts";
+import { requireKubernetes } from "./clusters.ts";
+import { creationOf, loadResultOf, podsPerNode, requireCapacity } from "./pod_load.ts";
 
 /** Options for measuring latency against offered load, optionally next to Kubernetes. See METHOD.md. */
 export interface SweepOptions {
@@ -52,10 +50,11 @@ const saturatedMs = 1_000;
 
 export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
   const { log, ...input } = options;
-  const { rates, nodes, initPods, controlPlanes, allInOne = false, against } = input;
-  const planned = rates === "sweep" ? sweptRates.slice(0, 1) : rates;
-  requireCapacity(planned.reduce((sum, rate) => sum + podsAt(rate, options), initPods), nodes);
-  if (against !== undefined) requireKubernetes();
+  const { rates, nodes, initPods, against } = input;
+  for (const rate of rates === "sweep" ? sweptRates.slice(0, 1) : rates) {
+    requireCapacity(initPods + podsAt(rate, options), nodes);
+  }
+  if (against !== undefined) await requireKubernetes();
   const machine = await describeMachine();
   const points: SweepPoint[] = [];
   const overloaded: Pick<SweepPoint, "subject" | "rate">[] = [];
@@ -63,15 +62,15 @@ export async function benchSweep(options: SweepOptions): Promise<SweepResult> {
     ? ["Sauropod"]
     : ["Kubernetes", "Sauropod", "Sauropod", "Kubernetes"];
   for (const subject of order) {
-    await using stack = new AsyncDisposableStack();
-    const cluster = subject === "Sauropod"
-      ? await measuredSauropod(stack.use(await startLiveCluster({ controlPlanes, allInOne, hollowNodes: 0, log })))
-      : stack.use(await startKubernetes(1));
-    for await (const point of measureRates(subject, cluster, options)) {
-      if ("createToBoundMs" in point) points.push(point);
-      else overloaded.push(point);
-      const outcome = "createToBoundMs" in point ? `p50 ${point.createToBoundMs.p50} ms` : "overloaded";
-      log(`${subject}, ${point.rate} pods/s: ${outcome}`);
+    for (const rate of rates === "sweep" ? sweptRates : rates) {
+      if (initPods + podsAt(rate, options) > nodes * podsPerNode) {
+        log(`${subject}: no room for ${rate} pods/s`);
+        break;
+      }
+      const point = await measurePoint(subject, rate, options);
+      if (point === null) overloaded.push({ subject, rate });
+      else points.push(point);
+      if (point === null || point.isSaturated && rates === "sweep") break;
     }
   }
   return { benchmark: "scheduling", input, machine, points, overloaded };
@@ -81,39 +80,50 @@ function podsAt(rate: number, { pods, seconds }: SweepOptions): number {
   return pods ?? Math.ceil(rate * seconds);
 }
 
-async function* measureRates(
+/** Returns null if a creation got no response. @throws CliError if the run failed in another way */
+async function measurePoint(
   subject: SweepPoint["subject"],
-  cluster: MeasuredCluster,
+  rate: number,
   options: SweepOptions,
-): AsyncGenerator<SweepPoint | Pick<SweepPoint, "subject" | "rate">> {
-  const { rates, nodes, initPods, concurrency, log } = options;
-  await fillCluster(cluster, nodes, { pods: initPods, concurrency });
-  let created = initPods;
-  for (const rate of rates === "sweep" ? sweptRates : rates) {
-    const pods = podsAt(rate, options);
-    created += pods;
-    if (created > nodes * podsPerNode) return log(`${subject}: no room for ${rate} pods/s`);
-    await untilQuiet(() => totalOf(cluster.cpuSeconds?.() ?? new Map()), sleep);
-    const run = await runPodLoad(cluster, { pods, rate, concurrency }).catch((error) => {
-      if (error instanceof TransportError) return null;
-      throw error;
-    });
-    if (run === null) return yield { subject, rate };
-    const { podsPerSecond, cpuMsPerPod, cpuMsPerPodByKind } = run;
-    const { createToBound, ...stages } = run.latencies;
-    const createToBoundMs = createToBound.summary("ms");
-    const isSaturated = createToBoundMs.p50 > saturatedMs;
-    const measured = Object.entries(stages).filter(([, { count }]) => count > 0);
-    yield {
-      subject,
-      rate,
-      podsPerSecond,
-      isSaturated,
-      createToBoundMs,
-      stagesMs: Object.fromEntries(measured.map(([stage, latency]) => [stage, latency.summary("ms")])),
-      cpuMsPerPod,
-      cpuMsPerPodByKind,
-    };
-    if (isSaturated && rates === "sweep") return;
+): Promise<SweepPoint | null> {
+  const { nodes, initPods, concurrency, controlPlanes, allInOne, log } = options;
+  const load = { pods: podsAt(rate, options), rate, concurrency };
+  const operations = [
+    { opcode: "createNodes", count: nodes, template: () => defaultNode } as const,
+    creationOf({ pods: initPods, rate: null, concurrency }, false),
+    creationOf(load),
+  ];
+  const isKubernetes = subject === "Kubernetes";
+  const recording = await runLive({ name: "", operations }, { name: subject, isKubernetes }, 1, {
+    ...isKubernetes ? {} : { controlPlanes, allInOne },
+    concurrency,
+    // The initial pods are the warm-up.
+    warmUp: 0,
+    followsJobs: false,
+    signal: new AbortController().signal,
+    onStatus() {},
+  });
+  if (recording.isUnanswered) {
+    log(`${subject}, ${rate} pods/s: overloaded`);
+    return null;
   }
+  const [problem] = [...recording.problems, ...recording.log.nodes.includes("") ? ["A pod got no node"] : []];
+  if (problem !== undefined) throw new CliError(exitCode.violated, problem);
+  const { podsPerSecond, cpuMsPerPod, cpuMsPerPodByKind, latencies: { createToBound, ...stages } } = loadResultOf(
+    recording,
+    load,
+  );
+  const createToBoundMs = createToBound.summary("ms");
+  const measured = Object.entries(stages).filter(([, { count }]) => count > 0);
+  log(`${subject}, ${rate} pods/s: p50 ${createToBoundMs.p50} ms`);
+  return {
+    subject,
+    rate,
+    podsPerSecond,
+    isSaturated: createToBoundMs.p50 > saturatedMs,
+    createToBoundMs,
+    stagesMs: Object.fromEntries(measured.map(([stage, latency]) => [stage, latency.summary("ms")])),
+    cpuMsPerPod,
+    cpuMsPerPodByKind,
+  };
 }

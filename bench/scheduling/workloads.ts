@@ -8,6 +8,8 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { finishedRun } from "../../experiments/bench/analysis/run_result.ts";
 import { isSelected, readPerfConfig, withPacing } from "../../experiments/bench/input/perf/config.ts";
 import { featureGatesFor, type Workload } from "../../experiments/bench/input/workload.ts";
+import { cliPlatform } from "../../cluster/mod.ts";
+import { startKubernetes } from "../../experiments/bench/live/kubernetes.ts";
 import { type MeasuredCluster, type MeasureOptions, measureWorkload } from "../../experiments/bench/live/measure.ts";
 import { ObjectFactory, WorkloadError } from "../../experiments/bench/live/object_factory.ts";
 import { PodLog, type RunRecording } from "../../experiments/bench/pod_log.ts";
@@ -15,7 +17,7 @@ import type { DataItem, RunIdentity } from "../../experiments/bench/report/types
 import type { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
-import { measuredSauropod, openKubeconfig, requireKubernetes, startKubernetes } from "./clusters.ts";
+import { measuredSauropod, openKubeconfig, requireKubernetes } from "./clusters.ts";
 import { comparisonSections, comparisonText, readRuns } from "./comparison.ts";
 import { histogramOf } from "./pod_load.ts";
 import { standardWorkloads } from "./suite.ts";
@@ -78,7 +80,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
       : " can run";
     throw new CliError(exitCode.usage, `No such workload${names}`);
   }
-  if (options.against !== undefined) requireKubernetes();
+  if (options.against !== undefined) await requireKubernetes();
   const previousRuns = (await Promise.all(options.compare?.map(readRuns) ?? [])).flat();
   const machine = await describeMachine();
   const latencies: Record<string, LatencyHistogram> = {};
@@ -184,7 +186,7 @@ async function onKubernetes(
   workload: Workload,
   { controlPlanes, concurrency, seed }: WorkloadOptions,
 ): Promise<RunRecording> {
-  await using cluster = await startKubernetes(controlPlanes);
+  await using cluster = await startKubernetes({ etcdMembers: controlPlanes }, cliPlatform());
   return await measure(cluster, workload, { concurrency, seed });
 }
 

@@ -21,7 +21,7 @@ export const jobs = defineVerb({
     const { costOnKubernetes, costOnSauropod } = await import("../jobs/run.ts");
     const { requireKubernetes } = await import("../scheduling/clusters.ts");
     const chosen = given.only ?? systems;
-    if (chosen.includes("kubernetes")) requireKubernetes();
+    if (chosen.includes("kubernetes")) await requireKubernetes("kube-controller-manager");
     const machine = await describeMachine();
     const costs: Record<string, JobsCost> = {};
     for (const system of chosen) {

@@ -3,11 +3,13 @@ import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
 import {
+  ascending,
   parseAmounts,
   parseFactor,
   parseLifetime,
   parseLoadFactors,
   parseRate,
+  parseRates,
 } from "../../experiments/bench/input/flag_values.ts";
 import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
@@ -39,12 +41,14 @@ const policyList = repeatable((text: string) => text.split(",").map(policyWord))
 const pathList = repeatable((text: string) => [path(text)]);
 const textList = repeatable((text: string) => [text]);
 const objectNameList = repeatable((text: string) => [parseObjectName(text)]);
+const nodeCountList = (text: string, before: readonly number[] = []): readonly number[] =>
+  ascending([...before, ...text.split(",").map((each) => positiveIntegerParser(limits.maxNodes)(each.trim()))]);
 const recordFlags = ["kubeconfig", "context", "for", "out"];
 
 export const bench = defineVerb({
   name: "bench",
   summary:
-    "benchmark a scheduler on your own workload, or ask what fits in your cluster; `bench record` writes a cluster's trace and dump",
+    "measure a scheduler's latency and placements on your own workload, or ask what fits in your cluster; `bench record` writes a cluster's trace and dump",
   takes: {
     input: {
       help: "a cluster's dump, manifests with pods, a trace, a scheduler_perf file, or the word record",
@@ -90,7 +94,7 @@ export const bench = defineVerb({
     schedulerFile: {
       value: "<file>",
       help:
-        "a file that installs and starts a scheduler of jobs, such as Volcano or Kueue; its commands run as you; repeatable",
+        "a file that installs and starts a scheduler, such as kube-scheduler, Volcano or Kueue; its commands run as you; repeatable",
       parse: pathList,
     },
     schedulerName: {
@@ -128,6 +132,26 @@ export const bench = defineVerb({
       help: "how many pods arrive each second, or max; it replaces the arrival times of a trace",
       parse: parseRate,
       defaultText: "100",
+    },
+    rates: {
+      value: "<list>",
+      help: "measure the latency at each of these rates, such as 50,100,200",
+      parse: parseRates,
+    },
+    nodeCounts: {
+      value: "<list>",
+      help: "measure the latency on each of these numbers of nodes, such as 100,1000",
+      parse: nodeCountList,
+    },
+    slo: {
+      value: "<duration>",
+      help: "search for the highest rate at which the p99 of the latency stays within this time, such as 100ms",
+      parse: duration,
+    },
+    against: {
+      value: "<peer>",
+      help: "also run the pods on etcd, kube-apiserver and kube-scheduler from the PATH",
+      choices: ["kubernetes"],
     },
     arrivals: {
       value: "<kind>",
@@ -230,6 +254,7 @@ export const bench = defineVerb({
   },
   flagGroups: {
     "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
+    "Latency": ["rates", "nodeCounts", "slo", "against"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
     "Charts and manifests": [...manifestFlagNames, "setString", "releaseName", "resetValues"],
     "Generated pods": ["pods", "requests", "rate", "arrivals", "lifetime"],
@@ -252,16 +277,18 @@ export const bench = defineVerb({
   },
   examples: [
     "deno task cluster bench",
+    "deno task cluster bench --rates 50,100,200,400 --against kubernetes --out report",
+    "deno task cluster bench --policy default --scheduler-file examples/schedulers/kube-scheduler.yaml --slo 100ms",
     "deno task cluster bench pods.csv --nodes-file nodes.csv --virtual --policy default,best-fit --repeat 5 --out report",
     "deno task cluster bench sacct.txt --nodes 8 --node-shape cpu=32,memory=128Gi --virtual --policy fcfs,easy",
-    "deno task cluster bench --policy default --scheduler-command 'kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0'",
+    "deno task cluster bench --policy default --scheduler-command 'kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0 --kube-api-qps 5000 --kube-api-burst 5000'",
     "deno task cluster bench cluster.yaml --add app.yaml",
     "deno task cluster bench --kubeconfig prod.yaml --without-nodes zone=zone-c --out report",
     "deno task cluster bench cluster.yaml --fewest-nodes --node-shape cpu=16,memory=64Gi",
     "deno task cluster bench record --for 1h --out trace",
   ],
   notes:
-    "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, or the answer to a question is not that all fits.",
+    "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, no rate met --slo, or the answer to a question is not that all fits.",
   async run({ output, kubeconfig, context, for: forMs = 0, ...given }, sources) {
     const isRecord = given.input === "record";
     const stray = [...sources.keys()].find((name) => isRecord ? !recordFlags.includes(name) : name === "for");

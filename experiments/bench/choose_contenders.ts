@@ -13,7 +13,10 @@ import { needsVirtualArrivals, parsePolicy } from "./policy_names.ts";
 import { isQueuePolicy } from "./queue/policies.ts";
 
 export interface ContenderOptions
-  extends Pick<InputOptions, "virtual" | "policy">, Omit<LiveOptions, "signal" | "onStatus" | "followsJobs"> {
+  extends
+    Pick<InputOptions, "virtual" | "policy">,
+    Omit<LiveOptions, "signal" | "onStatus" | "followsJobs" | "concurrency"> {
+  readonly against?: "kubernetes" | undefined;
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;
   readonly schedulerFile?: readonly string[] | undefined;
@@ -47,7 +50,7 @@ export async function contendersOf(
   notes: string[],
 ): Promise<Contender[]> {
   const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerFile = [] } = options;
-  const liveOnly = (["schedulerCommand", "schedulerFile", "controlPlanes", "allInOne", "warmUp"] as const)
+  const liveOnly = (["schedulerCommand", "schedulerFile", "against", "controlPlanes", "allInOne", "warmUp"] as const)
     .find((name) => options[name] !== undefined && options[name] !== false);
   if (virtual && liveOnly) {
     throw usageError(`--${kebabCase(liveOnly)} needs a live cluster: leave out ${virtualFlag ?? "--virtual"}`);
@@ -100,7 +103,12 @@ export async function contendersOf(
     }
     contenders.push({ name, file, definition, schedulerName, ...periodMs !== undefined && { periodMs } });
   }
-  if (contenders.length === 0) return [{ name: "default", policy: "default" }];
+  if (contenders.length === 0) contenders.push({ name: "default", policy: "default" });
+  if (options.against !== undefined) {
+    const { kubernetesPrograms } = await import("./live/kubernetes.ts");
+    await (await import("../engine/subjects/kubernetes_programs.ts")).requirePrograms(kubernetesPrograms);
+    contenders.push({ name: "kubernetes", isKubernetes: true });
+  }
   const names = numberRepeats(contenders.map(({ name }) => name));
   const labels = numberRepeats(contenders.map(({ name, label }) => label ?? name));
   return contenders.map(({ label: _label, ...each }, i) => {

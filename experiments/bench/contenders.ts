@@ -21,6 +21,8 @@ export interface Contender {
   /** The path of a scheduler file, and its content, which is not published. */
   readonly file?: string;
   readonly definition?: SchedulerFile;
+  /** Whether it is Kubernetes's own control plane, in place of Sauropod's. */
+  readonly isKubernetes?: boolean;
   /** The time between the scheduler's cycles, if its file states one. */
   readonly periodMs?: number;
   /** Whether it runs in virtual time, although the others run live. */
@@ -49,6 +51,10 @@ export function profilesFor(contender: Contender, workload: Workload): readonly 
 
 export function hasQueue({ queue, hasQueuePlugin = false }: Contender): boolean {
   return queue !== undefined || hasQueuePlugin;
+}
+
+export function hasBuiltInScheduler({ definition, command, isKubernetes }: Contender): boolean {
+  return !isKubernetes && (definition?.builtInScheduler ?? command === undefined);
 }
 
 export function hasUserPlugins({ plugin, profiles = [] }: Contender): boolean {

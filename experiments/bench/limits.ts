@@ -46,6 +46,21 @@ export const logExcerpt = { lines: 5, lineLength: 500 };
 /** The time that a scheduler gets to see new nodes, since they reach it by another watch than pods. */
 export const nodeSettleMs = 500;
 
+/** A backlog grows if it gains more than this share of the arrivals, and more than this many pods. */
+export const backlogGrowth = { share: 0.02, pods: 2 };
+/** If a pod has waited this long at the last arrival, this many waiting pods are read, to see whether they lack room. */
+export const inspectedAfterMs = 100;
+export const inspectedPods = 20;
+/** A process is saturated from this share of a core, and the machine from this share of all. Below `idle`, CPU time is not its limit. */
+export const cpuUse = { saturated: 0.9, idle: 0.15 };
+/** Without `--pods`, a point of a curve has `pods`, or more to last `seconds`, or fewer to end after `longestSeconds` or fit the nodes. */
+export const point = { pods: 1_000, seconds: 10, longestSeconds: 40, fewestPods: 40, filledShare: 0.8 };
+/**
+ * The search of `--slo` ends when a rate that misses the limit is within `resolution` of one that meets it. It gives up
+ * after `fruitlessRuns` rates that kept up and missed it.
+ */
+export const rateSearch = { resolution: 0.08, lowestRate: 1, shortestRunMs: 1_000, fruitlessRuns: 3, maxSteps: 20 };
+
 /** The warm-up schedules batches until two in a row are not this much cheaper than the cheapest before. */
 export const warmUp = { batchPods: 500, gain: 0.05, maxPods: 6_000, maxMs: 25_000 };
 

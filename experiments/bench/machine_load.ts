@@ -2,6 +2,7 @@
 import { procStatField } from "../../base/proc_stat.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Platform } from "../../platform/mod.ts";
+import { machineTicksIn } from "../engine/common/cpu_time.ts";
 import { mean } from "../engine/common/statistics.ts";
 
 /** The shares of all cores that processes outside the benchmark used. */
@@ -46,10 +47,7 @@ export class LoadSampler {
 
   async sample(): Promise<void> {
     const own = await this.#ownTicks();
-    // The fields are user, nice, system, idle, iowait, irq, softirq and steal. Stolen time is another guest's.
-    const ticks = (await this.#read("stat")).split(/\s+/, 9).slice(1).map(Number);
-    const all = ticks.reduce((sum, each) => sum + each, 0);
-    const busy = all - (ticks[3] ?? 0) - (ticks[4] ?? 0);
+    const { all, busy } = machineTicksIn(await this.#read("stat"));
     const last = this.#last;
     this.#last = { all, busy, own };
     // An orphan takes its time with it when it exits, and then the interval says nothing.

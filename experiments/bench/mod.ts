@@ -27,6 +27,10 @@ export interface BenchmarkOptions {
   readonly pods?: number;
   readonly requests?: string;
   readonly rate?: number | "max";
+  readonly rates?: readonly number[];
+  readonly nodeCounts?: readonly number[];
+  readonly slo?: string;
+  readonly against?: "kubernetes";
   readonly arrivals?: "steady" | "poisson";
   readonly lifetime?: string;
   readonly nodes?: number;

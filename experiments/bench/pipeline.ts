@@ -19,25 +19,28 @@ import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
 import { publishedContenders } from "./report/redact.ts";
 import { type Contender, hasQueue, hasUserPlugins, unusedProfileNotes } from "./contenders.ts";
 import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
-import type { InputOptions } from "./input/options.ts";
+import { curveFlagOf, type CurveOptions, type InputOptions } from "./input/options.ts";
+import { type CurveInput, readCurveInput } from "./input/points.ts";
 import { questionFlagOf } from "./input/question.ts";
 import { demandOf } from "./input/shapes.ts";
-import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import { nodesOfWorkload, podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
 import { consistsOfJobs } from "./live/job_plan.ts";
 import { LoadSampler } from "./machine_load.ts";
 import type { RunRecording } from "./pod_log.ts";
 import { parsePolicy } from "./policy_names.ts";
+import { sustainedRatesOf } from "./rate_search.ts";
 import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
 import { jobNotes } from "./report/job_tables.ts";
-import { durationText, isPlainReplay } from "./report/tables.ts";
+import { durationText, isPlainReplay, runText } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
 import { warningsOf } from "./report/warnings.ts";
-import { jobStepOf } from "./virtual/jobs.ts";
+import { planRuns, searchRuns } from "./run_plan.ts";
+import { jobsEnd, jobStepOf } from "./virtual/jobs.ts";
 import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
-export interface BenchOptions extends InputOptions, ContenderOptions {
+export interface BenchOptions extends InputOptions, ContenderOptions, CurveOptions {
   readonly repeat?: number | undefined;
   readonly seed?: number | undefined;
   readonly out?: string | undefined;
@@ -48,7 +51,8 @@ export interface BenchHooks {
   readonly signal: AbortSignal;
   /** Receives a line about the present run, as often as it changes. */
   readonly onStatus: (text: string) => void;
-  readonly onFinished: (result: BenchRun, runs: number, label: string, isAnswer: boolean) => void;
+  /** @param runs the number of all runs, or null during a search */
+  readonly onFinished: (result: BenchRun, runs: number | null, label: string, isAnswer: boolean) => void;
 }
 
 const interruptedProblem = "the run was interrupted";
@@ -63,7 +67,9 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   const notes: string[] = [];
   const versionSettings = resolveVersionSettings(options, (line) => notes.push(line));
   const contenders = await contendersOf(options, virtualFlag, notes);
-  const input = await readInput(options);
+  const curveFlag = curveFlagOf(options);
+  if (curveFlag !== undefined) checkCurve(curveFlag, virtualFlag ?? (virtual ? "--virtual" : undefined), contenders);
+  const input: CurveInput = await (curveFlag === undefined ? readInput(options) : readCurveInput(options, curveFlag));
   const skipped = [...input.skipped];
   const question = await questionOf(input, options, contenders, versionSettings);
   const cases = question
@@ -82,17 +88,18 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     throw usageError(["Nothing can run:", ...skipped.map(({ name, reason }) => `${name}: ${reason}`)].join("\n   "));
   }
   checkQueues(contenders, cases, question !== null);
-  if (cases.length * contenders.length * repeat > limits.maxRuns) {
+  const steps = input.searches === undefined ? 1 : limits.rateSearch.maxSteps;
+  if (cases.length * contenders.length * repeat * steps > limits.maxRuns) {
     throw usageError(`Too many runs: the limit is ${limits.maxRuns}`);
   }
   checkSharedGpus(contenders, cases, seed);
-  const planned = planRuns(cases, contenders, seed, repeat);
   const runWarnings = new Set<string>();
   const sampler = new LoadSampler(hostPlatform.disk, Deno.pid);
   const machineAtStart = virtual
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
-  const isRunAsJobs = (workload: Workload) => contenders.some(needsJobs) || consistsOfJobs(workload);
+  const isRunAsJobs = (workload: Workload) =>
+    contenders.some((each) => needsJobs(each, workload, curveFlag !== undefined)) || consistsOfJobs(workload);
   const kinds = {
     isLive: !virtual,
     hasLiveJobs: !virtual && cases.some((each) => isRunAsJobs(each.workloadFor(seed))),
@@ -104,14 +111,21 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   /** A run that was interrupted, or whose scheduler failed, is reported, but would distort a comparison. */
   const broken = new Set<FinishedRun>();
   const { signal } = hooks;
-  for (const [i, { benchCase, contender, seed }] of planned.entries()) {
+  const planned = input.searches === undefined || options.slo === undefined
+    ? planRuns(cases, contenders, { seed, repeat })
+    : searchRuns(input.searches, contenders, { seed, repeat, sloMs: options.slo }, finished);
+  const total = Array.isArray(planned) ? planned.length : null;
+  const nodesByWorkload = new Map<string, number>();
+  for await (const { benchCase, contender, seed } of planned) {
     if (signal.aborted) break;
+    const i = finished.length;
     const label = contender.label ?? contender.name;
-    const onStatus = (text: string) => hooks.onStatus(`run ${i + 1} of ${planned.length}, ${label}: ${text}`);
+    const onStatus = (text: string) => hooks.onStatus(`${runText(i + 1, total)}, ${label}: ${text}`);
     const plain = benchCase.workloadFor(seed);
     const workload = hasUserPlugins(contender) || (contender.command ?? contender.file) !== undefined
       ? withJobAnnotations(plain)
       : plain;
+    if (curveFlag !== undefined) nodesByWorkload.set(benchCase.name, nodesOfWorkload(plain).length);
     const followsJobs = !virtual && isRunAsJobs(plain);
     if (question === null) notes.push(...unusedProfileNotes(contender, plain));
     const deps = {
@@ -151,7 +165,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
         await writeFiles(out, { [`logs/run-${i + 1}-${name}.log`]: text });
       }
     }
-    hooks.onFinished(run.result, planned.length, label, question !== null);
+    hooks.onFinished(run.result, total, label, question !== null);
   }
 
   const runs = finished.map(({ result }) => result);
@@ -181,8 +195,12 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   }
   const schedulers = publishedContenders(contenders);
   const machine = machineAtStart && { ...machineAtStart, otherLoad: sampler.result() };
+  const sustained = options.slo === undefined
+    ? []
+    : sustainedRatesOf(finished, options.slo, (workload) => nodesByWorkload.get(workload) ?? 0);
   const report: BenchReport = {
-    green: !signal.aborted && runs.every(({ problems }) => problems.length === 0),
+    green: !signal.aborted && runs.every(({ problems }) => problems.length === 0) &&
+      sustained.every(({ rate }) => rate !== null),
     interrupted: signal.aborted,
     clock,
     version: ownVersion(),
@@ -215,6 +233,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     summaries,
     comparisons: comparisons.filter(({ workload }) => comparable.has(workload)),
     runs,
+    sustained,
     dataItems: shown.flatMap(({ dataItems }) => dataItems),
     assumptions: question?.assumptions ?? input.assumptions ?? [],
     capacity,
@@ -238,21 +257,6 @@ async function questionOf(
   });
 }
 
-/** Interleaves the schedulers, in an order that is reversed each time, so that a drift of the machine meets all alike. */
-function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[], firstSeed: number, repeat: number) {
-  return cases.flatMap((benchCase) =>
-    Array.from(
-      { length: repeat },
-      (_, i) =>
-        (i % 2 === 0 ? contenders : contenders.toReversed()).map((contender) => ({
-          benchCase,
-          contender,
-          seed: firstSeed + i,
-        })),
-    ).flat()
-  );
-}
-
 /** @throws CliError if a live scheduler would get more room than a simulated policy beside it */
 function checkSharedGpus(contenders: readonly Contender[], cases: readonly BenchCase[], seed: number): void {
   const simulated = contenders.find(({ isSimulated }) => isSimulated);
@@ -267,15 +271,19 @@ function checkSharedGpus(contenders: readonly Contender[], cases: readonly Bench
   );
 }
 
-function needsJobs(contender: Contender): boolean {
-  return hasQueue(contender) || contender.file !== undefined;
+/** A scheduler file gets plain pods if it allows them, and if they never end or only their latency is asked for. */
+function needsJobs(contender: Contender, workload: Workload, isCurve: boolean): boolean {
+  const isPlain = !workload.hasGangs && (isCurve || !workload.mayLeavePods && !jobsEnd(workload));
+  return hasQueue(contender) || contender.definition !== undefined && !(contender.definition.plainPods && isPlain);
 }
 
-/** @throws CliError if a queue policy or a scheduler file is among the contenders, and the input has no single stream of jobs */
+/** @throws CliError if a queue policy or a scheduler file needs jobs, and the input has no single stream of them */
 function checkQueues(contenders: readonly Contender[], cases: readonly BenchCase[], isQuestion: boolean): void {
-  const queued = contenders.find(needsJobs);
+  const others = cases.map(({ workloadFor }) => workloadFor(0)).filter((each) =>
+    isQuestion || jobStepOf(each) === null
+  );
+  const queued = contenders.find((contender) => others.some((workload) => needsJobs(contender, workload, false)));
   if (queued === undefined) return;
-  if (!isQuestion && cases.every(({ workloadFor }) => jobStepOf(workloadFor(0)) !== null)) return;
   throw usageError(
     `${queued.label ?? queued.name} is a ${
       hasQueue(queued) ? "queue policy" : "scheduler file"
@@ -283,6 +291,16 @@ function checkQueues(contenders: readonly Contender[], cases: readonly BenchCase
     {
       hint: "give a trace, or --pods with --rate and --lifetime",
     },
+  );
+}
+
+/** @throws CliError if a curve is asked of runs in which a decision takes no time */
+function checkCurve(flag: string, virtualFlag: string | undefined, contenders: readonly Contender[]): void {
+  if (virtualFlag !== undefined) throw usageError(`${flag} needs a live cluster: leave out ${virtualFlag}`);
+  const simulated = contenders.find(({ isSimulated }) => isSimulated);
+  if (simulated === undefined) return;
+  throw usageError(
+    `${flag} measures latency, which ${simulated.label ?? simulated.name} lacks, because it is simulated`,
   );
 }
 
@@ -299,15 +317,15 @@ function liveProblem(workload: Workload): string | null {
 function notesOn(
   runs: readonly BenchRun[],
   contenders: readonly Contender[],
-  { warmUp, allInOne, virtual, inflate, repeat = 1 }: BenchOptions,
+  options: BenchOptions,
 ): string[] {
+  const { warmUp, allInOne, virtual, inflate, repeat = 1 } = options;
   const unbound = runs.find(({ unbound }) => unbound > 0);
   const cold = runs.filter(({ live }) =>
     warmUp === undefined && live?.warmUp.isLevel === false && live.warmUp.pods > 0
   );
-  const areExternal = contenders.filter(({ isSimulated }) => !isSimulated).map(({ command, file }) =>
-    (command ?? file) !== undefined
-  );
+  const areExternal = contenders.filter(({ isSimulated, isKubernetes }) => !isSimulated && !isKubernetes)
+    .map(({ command, file }) => (command ?? file) !== undefined);
   const ended = runs.filter(({ live, ended }) => live === null && ended > 0);
   const differInLength = Map.groupBy(ended, ({ seed, workload }) => `${seed} ${workload}`).values()
     .some((paired) => new Set(paired.map(({ durationMs }) => durationMs)).size > 1);
@@ -317,7 +335,9 @@ function notesOn(
   const notes = [
     unbound && hasTimes && unbound.jobs === null && "A pod without a node counts as waiting until the end of its run.",
     unbound?.problems.length === 0 && unbound.unboundReason !== null && `One such pod: ${unbound.unboundReason}`,
-    hasTimes && sparse !== undefined &&
+    curveFlagOf(options) !== undefined && runs.some(({ pods }) => pods * repeat < 1_000) &&
+    "Where a point has fewer than 1,000 pods, its p99 rests on fewer than ten.",
+    hasTimes && sparse !== undefined && curveFlagOf(options) === undefined &&
     `A percentile is left out where fewer than ten ${sparse.jobs === null ? "pods" : "jobs"} lie beyond it.`,
     differInLength &&
     "The schedulers' runs differ in length, and each mean is over its own run: the same work gives a higher mean in a shorter run.",

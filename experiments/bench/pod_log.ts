@@ -1,20 +1,28 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
 import type { Node, Pod } from "../../api/gen/types.ts";
+import type { SchedulerSteps } from "./analysis/pod_paths.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
 import type { JobLog } from "./job_log.ts";
 import type { CapacityAnswer } from "./report/capacity_types.ts";
+import type { PathPart } from "./report/latency_types.ts";
 import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 
 export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
+  /** Whether the run ended because a request got no response. */
+  readonly isUnanswered?: boolean;
   readonly notes?: readonly string[];
   readonly warnings?: readonly string[];
   /** The output of the commands of a scheduler file, by their names. */
   readonly logs?: ReadonlyMap<string, string> | undefined;
   readonly live?: LiveFigures;
+  /** The steps that the scheduler's metrics have shown. */
+  readonly steps?: SchedulerSteps | null;
+  /** The CPU seconds that each process of the cluster spent on the measured pods. */
+  readonly spentSeconds?: ReadonlyMap<string, number>;
   /** Whether somebody's program took part in the scheduling. */
   readonly isExternal?: boolean;
   /** A run has it if it followed its measured pods as jobs. */
@@ -56,6 +64,18 @@ export class PodLog {
     podCreation: [],
     binding: [],
   };
+  /** The parts of a live pod's path. They are sparse too. */
+  readonly pathMs: Readonly<Record<PathPart, number[]>> = {
+    submit: [],
+    deliver: [],
+    decide: [],
+    commit: [],
+    notify: [],
+  };
+  /** How long after its due time the generator began to create a pod. */
+  readonly lateMs: number[] = [];
+  /** The pods for which the scheduler was seen to find no node. */
+  readonly rejected = new Set<number>();
   /** The whole decision of a live scheduler, of which filtering and scoring are parts. It is sparse too. */
   readonly decisionsMs: number[] = [];
   readonly usage: ClusterUsage;
@@ -135,6 +155,7 @@ export class PodLog {
 
   explain(row: number, reason: string): void {
     this.#reasons.set(row, reason);
+    this.rejected.add(row);
   }
 
   reasonOf(row: number): string | undefined {

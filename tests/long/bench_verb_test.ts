@@ -39,29 +39,58 @@ Deno.test("the scheduling benchmark places pods identically on live and simulate
   const medianMs = live.map(tookMs).sort((a, b) => a - b)[5] ?? NaN;
   for (const row of live) {
     assert.equal(row.slow_cause !== "", tookMs(row) > 3 * medianMs, `only a slow pod has a cause: ${row.name}`);
-    assert.ok(["create", "queue", "filter", "score", "bind"].every((stage) => row[`${stage}_ms`] !== ""));
+    assert.ok(["create", "queue", "filter", "score", "bind", "path_decide"].every((stage) => row[`${stage}_ms`]));
   }
   assert.equal(succeeded(await test.cluster(["list", "-o", "json"])).trim(), "[]");
 });
 
-testWith(["kube-scheduler"], "bench measures the real kube-scheduler through --scheduler-command", async () => {
-  await using test = await TestHome.make();
-  const command = "--scheduler-command=kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0";
-  const flags = [
-    "--all-in-one",
-    "--kubernetes-version=1.34",
-    "--warm-up=0",
-    "--pods=40",
-    "--nodes=3",
-    "--lifetime=300ms",
-    "--rate=20",
-  ];
-  const { runs: [run] } = reportOf(
-    await test.cluster(["bench", command, ...flags, "--output=json"], { timeoutMs: 180_000 }),
-  );
-  assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
-  assert.ok(run && run.ended > 0 && run.preempted === 0 && (run.live?.schedulerCpuMs ?? 0) > 0);
-});
+testWith(
+  ["kube-scheduler", "kube-apiserver", "etcd"],
+  "bench measures kube-scheduler by its file and Kubernetes beside it, and fails a limit that neither meets",
+  async () => {
+    await using test = await TestHome.make();
+    const ran = await test.cluster([
+      ...["bench", "--scheduler-file=examples/schedulers/kube-scheduler.yaml", "--against=kubernetes", "--all-in-one"],
+      ...["--rates=20", "--slo=1ms", "--warm-up=0", "--pods=30", "--nodes=3", `--out=${test.home}/out`],
+    ], { timeoutMs: 180_000 });
+    assert.equal(ran.code, 4, ran.stderr);
+    assert.match(ran.stdout, /^Within a p99 of 1 ms on 3 nodes, kube-scheduler sustains none of the rates tried and/);
+    const { runs, sustained }: BenchReport = JSON.parse(await Deno.readTextFile(`${test.home}/out/report.json`));
+    const [own, real] = runs;
+    assert.deepEqual(runs.map(({ bound, rate, problems }) => [bound, rate, problems]), [[30, 20, []], [30, 20, []]]);
+    assert.deepEqual(sustained.map(({ rate }) => rate), [null, null]);
+    const sumMs = Object.values(own?.pathMs ?? {}).reduce((sum, { mean }) => sum + mean, 0);
+    assert.ok(Math.abs(sumMs - (own?.waitMs.mean ?? NaN)) < 0.01);
+    assert.ok((own?.decideMs?.filter ?? 0) > 0 && (own?.live?.schedulerCpuMs ?? 0) > 0);
+    assert.equal(real?.pathMs, null);
+    assert.match(await Deno.readTextFile(`${test.home}/out/latency-run-2.hgrm`), /Total count += +30\]/);
+  },
+);
+
+testWith(
+  ["kube-scheduler"],
+  "bench says that kube-scheduler falls behind if its client's rate limit is too low",
+  async () => {
+    await using test = await TestHome.make();
+    const limit = "--kube-api-qps 10 --kube-api-burst 1";
+    const command =
+      `--scheduler-command=kube-scheduler --kubeconfig $KUBECONFIG --secure-port 0 --leader-elect=false ${limit}`;
+    const flags = [
+      "--all-in-one",
+      "--kubernetes-version=1.34",
+      "--warm-up=0",
+      "--pods=40",
+      "--nodes=3",
+      "--lifetime=300ms",
+    ];
+    const { runs: [run] } = reportOf(
+      await test.cluster(["bench", command, ...flags, "--rate=40", "--output=json"], { timeoutMs: 180_000 }),
+    );
+    assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
+    assert.ok(run && run.ended > 0 && run.preempted === 0);
+    assert.deepEqual([run.keptUp, run.overload?.part], [false, "decide"]);
+  },
+);
 
 Deno.test("a live benchmark reports an extender's time as a stage, and fails if a plug-in was disabled", async () => {
   await using test = await TestHome.make();
@@ -88,7 +117,7 @@ Deno.test("a live benchmark reports an extender's time as a stage, and fails if 
   assert.match(run?.problems.join() ?? "", /plugin "Broken" is off.*oops/);
   assert.equal(run?.stagesMs.extender?.count, 5);
   const [first = {}] = await podsIn(`${test.home}/out`);
-  assert.deepEqual(Object.keys(first).slice(-4), ["bind_ms", "slow_cause", "slow_process", "extender_ms"]);
+  assert.deepEqual(Object.keys(first).slice(13, 17), ["bind_ms", "slow_cause", "slow_process", "extender_ms"]);
   assert.ok(Number(first.extender_ms) > 0);
 });
 

@@ -5,15 +5,19 @@ import { type JobTable, jobTableOf } from "../job_table.ts";
 import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
 import { verdictText } from "../report/capacity_tables.ts";
+import { type PathPart, pathParts } from "../report/latency_types.ts";
 import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
 import { auditRun } from "./audit.ts";
+import { overloadOf } from "./backlog.ts";
 import { distributionOf, jobFiguresOf, jobSamplesOf } from "./job_figures.ts";
+import { builtInStepsOf, decideMeansOf, partTimesOf, pathTimesOf } from "./pod_paths.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
 export interface FinishedRun {
   readonly result: BenchRun;
   readonly waitsMs: Float64Array;
   readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
+  readonly pathMs: ReadonlyMap<PathPart, Float64Array>;
   readonly jobs: JobTable | null;
   /** Returns the values behind the distributions of the jobs. Only plots need them, so they are not kept. */
   readonly jobSamples: () => ReturnType<typeof jobSamplesOf> | null;
@@ -30,9 +34,9 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
 export function finishedRun(
   identity: RunIdentity,
   recording: RunRecording,
-  { mayLeavePods = false, resultName = identity.workload, speed = 1 }: Pick<
+  { mayLeavePods = false, resultName = identity.workload, speed = 1, rate }: Pick<
     Workload,
-    "mayLeavePods" | "resultName" | "speed"
+    "mayLeavePods" | "resultName" | "speed" | "rate"
   >,
 ): FinishedRun {
   const { log, jobs: jobLog, problems: reported, live, answer } = recording;
@@ -64,6 +68,12 @@ export function finishedRun(
   const lastsLong = (i: number) =>
     (usage.rows[i + 1]?.[0] ?? 0) - (usage.rows[i]?.[0] ?? 0) > log.endMs / limits.plotPoints;
   const stride = Math.ceil(usage.rows.length / limits.plotPoints);
+  const partValues = (part: PathPart) =>
+    Float64Array.from(live === undefined ? [] : rows.flatMap((row) => log.pathMs[part][row] ?? []));
+  const pathMs = new Map(pathParts.map((part) => [part, partValues(part)]));
+  const path = pathTimesOf((part) => pathMs.get(part) ?? new Float64Array());
+  const steps = path && (recording.steps ?? builtInStepsOf(log, rows));
+  const overload = rate === undefined || rows.length === 0 ? null : overloadOf(log, rows, live);
   return {
     result: {
       ...identity,
@@ -78,7 +88,13 @@ export function finishedRun(
       preempted: log.preempted.size,
       durationMs: log.endMs,
       podsPerSecond: live === undefined || bound === 0 ? null : 1_000 * bound / (lastMs - log.measuredSinceMs),
+      rate: rate ?? null,
+      keptUp: rate === undefined ? null : rows.length > 0 && overload === null,
+      overload,
       waitMs: distributionOf(waitsMs),
+      latencyMs: live === undefined || rows.length === 0 ? null : partTimesOf(waitsMs),
+      pathMs: path,
+      decideMs: decideMeansOf(steps, path, unbound.length),
       stagesMs: Object.fromEntries([...stagesMs].map(([stage, values]) => [stage, supportedOnly(percentiles(values))])),
       // The cast is safe, because every name is mapped.
       usage: Object.fromEntries(gaugeNames.map((name) => [name, usage.summaryOf(name)])) as BenchRun["usage"],
@@ -90,6 +106,7 @@ export function finishedRun(
     },
     waitsMs,
     stagesMs,
+    pathMs,
     jobs,
     jobSamples: samplerOf(jobs),
     points: usage.rows.filter((_, i, { length }) => i % stride === 0 || i === length - 1 || lastsLong(i)),

@@ -1,16 +1,19 @@
 /** Pools the runs of each scheduler, and compares the schedulers. */
 import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
 import type { JobFigures } from "../report/job_types.ts";
+import type { DecideMeans } from "../report/latency_types.ts";
 import { haveSameWork } from "../report/same_work.ts";
 import {
   type BenchComparison,
   type BenchRun,
   type BenchSummary,
   type Gauge,
+  type LatencyFigures,
   stageNames,
   type Unit,
 } from "../report/types.ts";
 import { distributionOf, jobSummaryOf } from "./job_figures.ts";
+import { partTimesOf, pathTimesOf } from "./pod_paths.ts";
 import type { FinishedRun } from "./run_result.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
@@ -59,7 +62,10 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
     figure("scheduler's CPU a pod", "ms", ({ live }) => live?.schedulerCpuMs ?? null),
   ];
   const cluster = figure("cluster's CPU a pod", "ms", ({ live }) => live?.clusterCpuMs ?? null);
-  const latencies = (["p50", "p99"] as const).map((at) => figure(`${at} to bound`, "ms", ({ waitMs }) => waitMs[at]));
+  // Behind a growing backlog, a latency depends on the number of pods, and says little about the scheduler.
+  const latencies = paired.some(({ keptUp }) => keptUp === false)
+    ? []
+    : (["p50", "p99"] as const).map((at) => figure(`${at} to bound`, "ms", ({ waitMs }) => waitMs[at]));
   const losses = lossFigures(runs);
   // A pod that is bound in vain improves the figures of pods and of allocation, so only those of jobs are compared then.
   const hasVainPods = paired.some(({ audit, jobs, preempted }) =>
@@ -125,6 +131,25 @@ function pooled(parts: readonly Float64Array[]): Float64Array {
   return all;
 }
 
+function latencyFiguresOf(runs: readonly FinishedRun[]): LatencyFigures {
+  const results = runs.map(({ result }) => result);
+  if (results.some(({ latencyMs }) => latencyMs === null)) return { latencyMs: null, pathMs: null, decideMs: null };
+  const pods = results.reduce((sum, run) => sum + run.pods, 0);
+  const step = (name: keyof DecideMeans) =>
+    results.reduce((sum, run) => sum + (run.decideMs?.[name] ?? NaN) * run.pods, 0) / pods;
+  return {
+    latencyMs: partTimesOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
+    pathMs: pathTimesOf((part) => pooled(runs.flatMap(({ pathMs }) => pathMs.get(part) ?? []))),
+    decideMs: Number.isNaN(step("rest")) ? null : {
+      queue: step("queue"),
+      filter: step("filter"),
+      score: step("score"),
+      extender: step("extender"),
+      rest: step("rest"),
+    },
+  };
+}
+
 /** @param schedulers the first is the baseline */
 export function summarize(
   finished: readonly FinishedRun[],
@@ -154,6 +179,7 @@ export function summarize(
         scheduler,
         runs: runs.length,
         waitMs: distributionOf(pooled(runs.map(({ waitsMs }) => waitsMs))),
+        ...latencyFiguresOf(runs),
         stagesMs: Object.fromEntries(stages),
         jobs: ofJobs.length === 0 ? null : jobSummaryOf(ofJobs),
         slowPods: countSlowPods(runs.flatMap(({ result }) => result.slowPods)),

@@ -69,6 +69,14 @@ function pacedRow(row: TraceRow, { rate, lifetime, speed = 1, loadFactor = 1 }: 
   };
 }
 
+/** Returns the pods a second that a rate of jobs offers, or undefined if there is no steady rate. */
+export function podRateOf({ count, continuesJobAt }: PodList, rate: number | undefined): number | undefined {
+  if (rate === undefined || rate === Infinity) return undefined;
+  let jobs = count;
+  for (let i = 1; continuesJobAt !== undefined && i < count; i++) if (continuesJobAt(i)) jobs--;
+  return jobs === count ? rate : rate * count / jobs;
+}
+
 export function paced(list: PodList, pacing: Pacing, seed: number): PodList {
   const { rate, arrivals, lifetime, speed = 1, loadFactor = 1 } = pacing;
   const { count, arrivalAt, lifetimeAt, rowAt, ...rest } = list;

@@ -40,6 +40,19 @@ export function parseRate(text: string): number {
   return text.trim().toLowerCase() === "max" ? Infinity : parseFactor(text.replace(/\s*(pods)?(\/s|rps|pps)\s*$/i, ""));
 }
 
+/** Parses a list of rates, and adds it to those of earlier flags. */
+export function parseRates(text: string, before: readonly number[] = []): readonly number[] {
+  const rates = text.split(",").map(parseRate);
+  if (rates.includes(Infinity)) {
+    throw new ValueError("Not a list of numbers, such as 50,100,200. max goes with --rate.");
+  }
+  return ascending([...before, ...rates]);
+}
+
+export function ascending(values: readonly number[]): number[] {
+  return [...new Set(values)].sort((a, b) => a - b);
+}
+
 /** Parses `30s`, `10s-5m` or `exp:30s`. */
 export function parseLifetime(text: string): Lifetime {
   const [, mean] = /^\s*exp(?:onential)?\s*[:=](.*)$/i.exec(text) ?? [];

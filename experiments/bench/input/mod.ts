@@ -7,9 +7,9 @@ import { usageError } from "../../../cluster/system/mod.ts";
 import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
 import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
 import type { ReplayLoad, TableReading } from "../report/reading_types.ts";
-import { filtered, inflated, inOrderOfArrival, paced } from "./arrivals.ts";
+import { filtered, inflated, inOrderOfArrival, paced, podRateOf } from "./arrivals.ts";
 import { forSchedulerUnderTest, repeating } from "./drawing.ts";
-import { readInputFile, readKubeconfigCluster } from "./files.ts";
+import { type InputFile, readInputFile, readKubeconfigCluster } from "./files.ts";
 import { type ManifestParts, partsOf, suspensionsOf } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
 import { readNodeTable } from "./node_table.ts";
@@ -42,7 +42,7 @@ export interface BenchInput {
 }
 
 /** The pod is scheduler_perf's default. */
-const defaults = {
+export const defaults = {
   pods: 1_500,
   rate: 100,
   pod: { cpu: 100, memory: 500 * 2 ** 20, gpuMilli: 0 },
@@ -67,14 +67,23 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
 }
 
 /** @throws CliError for a bad file, or a flag that does not apply to it */
-export async function readInput(given: InputOptions): Promise<BenchInput> {
-  // The CLI passes false for a switch that was not given, and only a flag that was given may be refused.
-  const options = {
+export async function readInput(options: InputOptions): Promise<BenchInput> {
+  return await casesOf(await readSource(options), options);
+}
+
+/** The CLI passes false for a switch that was not given, and only a flag that was given may be refused. */
+function withoutUnsetSwitches(given: InputOptions): InputOptions {
+  return {
     ...given,
     skipBadRows: given.skipBadRows || undefined,
     splitJobs: given.splitJobs || undefined,
     recursive: given.recursive || undefined,
   };
+}
+
+/** Reads the file or the cluster that is the input, or returns null if there is none. @throws CliError */
+export async function readSource(given: InputOptions): Promise<InputFile | null> {
+  const options = withoutUnsetSwitches(given);
   const { kubeconfig, context } = options;
   const clusterFlag = kubeconfigFlagOf(options);
   if (clusterFlag !== undefined && options.input !== undefined) {
@@ -83,11 +92,16 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
     });
   }
   const manifestOptions = await manifestOptionsOfInput(options);
-  const input = clusterFlag !== undefined
+  return clusterFlag !== undefined
     ? await readKubeconfigCluster(kubeconfig, context, Boolean(options.add?.length))
     : options.input === undefined
     ? null
     : await readInputFile(options.input, (options.format ?? options.header) !== undefined, manifestOptions);
+}
+
+/** @throws CliError for a bad file, or a flag that does not apply to it */
+export async function casesOf(input: InputFile | null, given: InputOptions): Promise<BenchInput> {
+  const options = withoutUnsetSwitches(given);
   if (input?.format !== "manifests" && !options.add?.length) {
     refuse(options, ["namespace", "recursive"], "is for manifests");
   }
@@ -187,6 +201,7 @@ export async function readInput(given: InputOptions): Promise<BenchInput> {
       operations,
       mayLeavePods,
       speed: options.speed,
+      rate: podRateOf(chosen, rate),
       hasGangs: groups.length > 0,
       ...parts && { context: parts.context },
     };

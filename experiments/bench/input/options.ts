@@ -1,3 +1,4 @@
+import { kebabCase } from "../../../base/values/mod.ts";
 import type { ManifestOptions } from "../../engine/input/mod.ts";
 import type { Pacing } from "./arrivals.ts";
 import type { ColumnMapping } from "./columns.ts";
@@ -47,4 +48,17 @@ export interface InputOptions extends Omit<Pacing, "loadFactor">, QuestionOption
   readonly splitJobs?: boolean | undefined;
   readonly only?: readonly string[] | undefined;
   readonly labels?: readonly string[] | undefined;
+}
+
+export interface CurveOptions {
+  readonly rates?: readonly number[] | undefined;
+  readonly nodeCounts?: readonly number[] | undefined;
+  /** The limit of the 99th percentile, in milliseconds. */
+  readonly slo?: number | undefined;
+}
+
+/** Returns the first of the flags that ask for a curve, or undefined. */
+export function curveFlagOf(options: { readonly [Name in keyof CurveOptions]?: unknown }): string | undefined {
+  const name = (["rates", "nodeCounts", "slo"] as const).find((each) => options[each] !== undefined);
+  return name && `--${kebabCase(name)}`;
 }

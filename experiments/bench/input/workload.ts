@@ -15,6 +15,8 @@ export interface Workload {
   readonly mayLeavePods?: boolean;
   /** The factor by which `--speed` has shortened its times. */
   readonly speed?: number | undefined;
+  /** The pods that `--rate` offers a second. */
+  readonly rate?: number | undefined;
   readonly hasGangs?: boolean;
   /** The namespaces, owners and Services that exist from the start. No controller acts on them. */
   readonly context?: readonly KubeObject[];
@@ -82,6 +84,12 @@ export function namespaceFor(step: OperationOf<"createPods">, pod: Readonly<Pod>
 /** Returns the pods of all operations that create some. */
 export function podListsOf({ operations }: Workload): PodList[] {
   return operations.flatMap((each) => each.opcode === "createPods" ? each.pods : []);
+}
+
+export function nodesOfWorkload({ operations }: Workload): Node[] {
+  return operations.flatMap((each) =>
+    each.opcode === "createNodes" ? Array.from({ length: each.count }, (_, i) => each.template(i)) : []
+  );
 }
 
 /** Returns about `count` pods of a workload, at even distances but for a shift that keeps a cycle from hiding some. */

@@ -1,10 +1,12 @@
 /** Installs and starts the scheduler of a file, on any cluster of this machine. */
 import { encodeYaml } from "../../../api/codec/yaml.ts";
+import { createTransport, type Transport } from "../../../client/mod.ts";
 import { createAuthority } from "../../../cluster/host/authority/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
 import { writeFiles } from "../../engine/common/output_files.ts";
 import { runIfKilled } from "../../engine/subjects/live.ts";
-import { podListsOf, type Workload } from "../input/workload.ts";
+import { nodesOfWorkload, podListsOf, type Workload } from "../input/workload.ts";
+import { jobStepOf } from "../virtual/jobs.ts";
 import { planJobs } from "./job_plan.ts";
 import { type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";
 import type { LiveTarget } from "./workload_run.ts";
@@ -19,6 +21,8 @@ export interface FileScheduler extends OwnScheduler {
   readonly scopes: Scopes;
   /** The ports of 127.0.0.1 at which its webhooks will listen, by their names. */
   readonly webhookPorts: ReadonlyMap<string, number>;
+  /** Leads to the port that the file names under `metrics`. */
+  readonly metrics: Transport | undefined;
 }
 
 /** @throws WorkloadError if the cluster refuses an object of `install` */
@@ -65,10 +69,18 @@ export async function startFileScheduler(
     file.commands,
     ([name, script]) => stack.use(startOwnScheduler({ name, script, variables }, cluster.platform)),
   );
+  const metrics = file.metrics === undefined ? undefined : stack.adopt(
+    createTransport(
+      { endpoints: [`https://127.0.0.1:${ports.get(file.metrics)}`], tls: { ca: authority.cert } },
+      cluster.platform,
+    ),
+    ({ close }) => close(),
+  );
   const running = stack.move();
   return {
     file,
     scopes,
+    metrics,
     webhookPorts: new Map(file.webhooks.values().map((name) => [name, ports.get(name) ?? 0])),
     ended: AbortSignal.any(commands.map(({ ended }) => ended)),
     cpuSeconds: () => commands.reduce((sum, each) => sum + each.cpuSeconds(), 0),
@@ -80,10 +92,8 @@ export async function startFileScheduler(
 function factsOf(workload: Workload): ClusterFacts {
   const listed = <T>(length: number, at: (index: number) => T) => Array.from({ length }, (_, i) => at(i));
   return {
-    nodes: workload.operations.flatMap((each) =>
-      each.opcode === "createNodes" ? listed(each.count, each.template) : []
-    ),
+    nodes: nodesOfWorkload(workload),
     residents: podListsOf(workload).slice(0, -1).flatMap(({ count, podAt }) => listed(count, podAt)),
-    users: [...new Set(planJobs(workload).jobs.map(({ user }) => user))],
+    users: jobStepOf(workload) === null ? [""] : [...new Set(planJobs(workload).jobs.map(({ user }) => user))],
   };
 }

@@ -210,6 +210,7 @@ export class JobRun {
     const template = must(pods.get(index), "a job has its pods");
     const name = nameAt?.(index) ?? template.metadata?.name ?? `pod-${index + 1}`;
     const row = this.#log.arrive(name, template, atMs, true);
+    this.#log.lateMs[row] = this.#nowMs - atMs;
     const facts = { name, group, priority: template.spec?.priority ?? 0, pod: template };
     this.#jobs.addPod(facts, rowAt?.(index), { durationMs: lifetimeAt?.(index) ?? Infinity, minimum });
     this.#clock.arrived();

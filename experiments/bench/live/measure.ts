@@ -1,23 +1,33 @@
 /** Measures one workload on a running cluster. Every live scheduling benchmark goes through this function. */
 import type { Features } from "../../../api/versions/mod.ts";
-import type { RestClient } from "../../../client/mod.ts";
+import type { RestClient, Transport } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import { addPaths, type SchedulerSteps } from "../analysis/pod_paths.ts";
 import type { Workload } from "../input/workload.ts";
+import type { CpuUse } from "../report/latency_types.ts";
+import { CpuMeter, totalOf } from "./cpu_meter.ts";
 import type { JobRecording } from "./job_run.ts";
 import { ObjectFactory } from "./object_factory.ts";
+import { PathReader } from "./path_reader.ts";
 import { type JobOptions, runJobs } from "./run_jobs.ts";
+import { readTotals, type SchedulerTotals, stepsBetween } from "./scheduler_metrics.ts";
 import { TimingReader } from "./timing_reader.ts";
 import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run.ts";
+
+export { totalOf };
 
 /** Any Kubernetes API that has a scheduler. */
 export interface MeasuredCluster {
   readonly client: RestClient;
-  readonly platform: Platform;
+  readonly platform: LiveTarget["platform"];
   /** Defaults to those of the default version. */
   readonly features?: Features | undefined;
   /** The cluster whose built-in schedulers are asked for the stages of each pod. Without it, only `create` is timed. */
   readonly timedBy?: ClusterSpec | undefined;
+  /** The apiservers that time each pod's path, and the time since the epoch at which this process's monotonic clock was 0. */
+  readonly pathTiming?: { readonly apiServers: readonly Transport[]; readonly monotonicOriginMs: number } | undefined;
+  /** Leads to a scheduler that has the metrics of kube-scheduler. */
+  readonly schedulerMetrics?: Transport | undefined;
   /** Returns the CPU seconds of each process so far, by its name. It is absent if the processes are somebody else's. */
   readonly cpuSeconds?: (() => ReadonlyMap<string, number>) | undefined;
 }
@@ -33,35 +43,53 @@ export interface MeasureOptions
 export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "jobs" | "notes" | "warnings">> {
   /** The CPU seconds that each process spent while pods were measured. */
   readonly spentSeconds: ReadonlyMap<string, number>;
+  readonly cpuUse: CpuUse;
+  /** The steps that `schedulerMetrics` has shown. */
+  readonly steps: SchedulerSteps | null;
 }
 
 export async function measureWorkload(
-  { client, platform, features, timedBy, cpuSeconds }: MeasuredCluster,
+  { client, platform, features, timedBy, pathTiming, schedulerMetrics, cpuSeconds }: MeasuredCluster,
   workload: Workload,
   { factory = new ObjectFactory(client, features), asJobs, ...options }: MeasureOptions,
 ): Promise<Measurement> {
   using timings = timedBy === undefined ? null : new TimingReader(timedBy, platform);
-  const spentSeconds = new Map<string, number>();
+  using paths = pathTiming === undefined ? null : new PathReader(pathTiming.apiServers);
+  await paths?.start(platform);
+  const meter = new CpuMeter(cpuSeconds, platform.clock);
+  const totals: { before: SchedulerTotals | null } = { before: null };
   const target: LiveTarget = {
     ...options,
     client,
     platform,
     factory,
     cpuSeconds: cpuSeconds && (() => totalOf(cpuSeconds())),
-    onMeasuring(isOn) {
-      for (const [name, seconds] of cpuSeconds?.() ?? []) {
-        spentSeconds.set(name, (spentSeconds.get(name) ?? 0) + (isOn ? -seconds : seconds));
-      }
-    },
+    afterSetUp: schedulerMetrics && (async () => void (totals.before = await readTotals(schedulerMetrics))),
+    onMeasuring: (isOn) => meter.set(isOn),
   };
-  const recording = asJobs === undefined
+  const recording: LiveRecording & Pick<Measurement, "warnings"> = asJobs === undefined
     ? await new WorkloadRun(target, workload).perform()
     : await runJobs(target, workload, asJobs, features);
   await timings?.addTo(recording);
-  return { ...recording, violations: [...timings?.pluginFailures ?? [], ...recording.violations], spentSeconds };
-}
-
-/** Adds up the processes whose names begin with `prefix`. */
-export function totalOf(byProcess: ReadonlyMap<string, number>, prefix = ""): number {
-  return byProcess.entries().reduce((sum, [name, value]) => sum + (name.startsWith(prefix) ? value : 0), 0);
+  const { log, rows, originMs } = recording;
+  const pathWarnings = paths && pathTiming
+    ? addPaths(log, rows, await paths.finish(), pathTiming.monotonicOriginMs + originMs)
+    : [];
+  const after = schedulerMetrics && await readTotals(schedulerMetrics);
+  const steps = totals.before && after ? stepsBetween(totals.before, after) : null;
+  const lacksMetrics = schedulerMetrics !== undefined && steps === null && !options.signal?.aborted;
+  return {
+    ...recording,
+    violations: [...timings?.pluginFailures ?? [], ...recording.violations],
+    warnings: [
+      ...recording.warnings ?? [],
+      ...pathWarnings,
+      ...lacksMetrics
+        ? ["The port that its file names under metrics shows no bound pods, so decide is not split."]
+        : [],
+    ],
+    spentSeconds: meter.spentSeconds,
+    cpuUse: meter.use(),
+    steps,
+  };
 }

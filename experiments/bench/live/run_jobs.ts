@@ -57,6 +57,7 @@ export async function runJobs(
     const possible = plan.jobs.filter((_, job) => !tooLarge.has(job) && !unplaceable.has(job));
     await runTrialJobs({ ...target, submitter, stallMs: file.startTimeoutMs }, possible, 1 + warmUp);
   }
+  await target.afterSetUp?.();
   const settled = timers.sleep(limits.nodeSettleMs);
   if (cpuSeconds !== undefined) await untilQuiet(cpuSeconds, (ms) => timers.sleep(ms));
   await settled;

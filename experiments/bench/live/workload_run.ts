@@ -40,6 +40,8 @@ export interface LiveTarget {
   readonly cpuSeconds?: (() => number) | undefined;
   /** Called when half of an operation's measured pods are created. */
   readonly halfway?: (() => Promise<void>) | undefined;
+  /** Called before pods are created, as long as none was measured. */
+  readonly afterSetUp?: (() => Promise<void>) | undefined;
   /** Called when measuring starts and stops. */
   readonly onMeasuring?: ((isOn: boolean) => void) | undefined;
   readonly onProgress?: ((bound: number) => void) | undefined;
@@ -249,6 +251,7 @@ export class WorkloadRun {
     for (const namespace of namespaces) await factory.namespace(namespace);
     // Once pods are being measured, a pause would count against the scheduler.
     if (this.#isMeasured === null || this.#log.measuredSinceMs === Infinity) {
+      await this.#target.afterSetUp?.();
       if (cpuSeconds !== undefined && this.#lastSetUpAtMs > -Infinity) {
         await untilQuiet(cpuSeconds, (ms) => this.#sleep(ms));
       }
@@ -272,6 +275,7 @@ export class WorkloadRun {
         { namespace },
       );
       const row = this.#log.arrive(nameAt?.(i) ?? metadata?.name ?? "", template, dueAtMs - originMs, isMeasured);
+      this.#log.lateMs[row] = platform.clock.monotonic() - dueAtMs;
       const annotations = { ...metadata?.annotations, [tieBreakAnnotation]: tieBreakKey(seed, row) };
       const pod = {
         ...rest,
@@ -291,6 +295,7 @@ export class WorkloadRun {
     };
     if (arrivalAt === undefined) await this.#inParallel(count, (i) => create(i, platform.clock.monotonic()));
     else await runOpenLoop({ count, dueAt: arrivalAt, signal: this.#signal }, create, platform);
+    if (arrivalAt !== undefined && this.#hasBacklog()) await this.#explainWaiting(limits.inspectedPods);
     if (steadyMs !== undefined) await this.#sleep(Math.max(0, steadyUntilMs - this.#nowMs));
     if (!step.skipWaitToCompletion) await this.#awaitBound(isThisStep);
     if (collectMetrics) this.#measure(measuredBefore);
@@ -404,13 +409,19 @@ export class WorkloadRun {
     this.#problems.push(`${1 + others.length} unmeasured pods never got a node: ${reason}`);
   }
 
-  /** Records what the scheduler has said about each waiting pod. */
-  async #explainWaiting(): Promise<void> {
+  #hasBacklog(): boolean {
+    const [oldest] = this.#waiting.values();
+    return oldest !== undefined && this.#nowMs - (this.#log.arrivedMs[oldest.row] ?? 0) > limits.inspectedAfterMs;
+  }
+
+  /** Records what the scheduler has said about the waiting pods, or about `limit` of them. */
+  async #explainWaiting(limit?: number): Promise<void> {
     if (this.#waiting.size === 0) return;
     const { client, factory } = this.#target;
     const { items } = await client.list<Pod>(pods, {
       labelSelector: factory.selector,
       fieldSelector: "spec.nodeName=",
+      ...limit !== undefined && { limit },
     });
     for (const pod of items) {
       const waiting = this.#waiting.get(keyOf(pod));

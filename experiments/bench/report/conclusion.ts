@@ -1,6 +1,7 @@
 /** Says what a benchmark has shown. Each claim rests on one of the report's comparisons, which the audit has allowed. */
 import { mean } from "../../engine/common/statistics.ts";
 import { counted } from "../../engine/report/tables.ts";
+import { overloadText } from "./overload_text.ts";
 import { haveSameWork } from "./same_work.ts";
 import { isPlainReplay, signedText, valueText } from "./tables.ts";
 import type { BenchComparison, BenchReport, BenchRun, Unit } from "./types.ts";
@@ -80,7 +81,7 @@ function comparisonOf(report: BenchReport, own: readonly BenchRun[], base: reado
     (against.length > 0 ? ` But it is ${opposite} in ${against.join(" and ")}.` : "");
 }
 
-function sentencesOn(report: BenchReport, runs: readonly BenchRun[]): string[] {
+export function sentencesOn(report: BenchReport, runs: readonly BenchRun[]): string[] {
   const all = report.schedulers.map(({ name, label = name }) => {
     const own = runs.filter(({ scheduler }) => scheduler === label);
     return { name: label, own, failed: own.filter(({ problems }) => problems.length > 0).length };
@@ -106,7 +107,10 @@ function sentencesOn(report: BenchReport, runs: readonly BenchRun[]): string[] {
     ];
   });
   const leftOut = Math.max(0, ...(base ?? []).map(({ jobs }) => jobs ? jobs.tooLarge + jobs.unplaceable : 0));
+  // Jobs that wait for room are what a replay measures, so only another bottleneck is worth a sentence.
+  const behind = all.filter(({ own }) => own.some(({ overload }) => overload && overload.bottleneck !== "room"));
   return [
+    ...behind.map(({ name, own }) => `${name} ${overloadText(own)}`),
     ...results,
     ...caveats,
     base?.length === 1 && isPlainReplay(report) &&

@@ -8,8 +8,9 @@ import type { FinishedRun } from "../analysis/run_result.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
-import { plotFileName, plotsOf } from "./plots.ts";
-import { svgPlot, svgStart } from "./svg_plot.ts";
+import { pathParts } from "./latency_types.ts";
+import { plotFileName, plotsOf, svgOf } from "./plots.ts";
+import { svgStart } from "./svg_plot.ts";
 import { type BenchReport, gaugeNames } from "./types.ts";
 
 const podColumns = ["run", "name", "arrived_ms", "bound_ms", "ended_ms", "node", "attempts", "preempted", "measured"];
@@ -18,6 +19,8 @@ const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
 const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
 const jobStages = ["admission", "podCreation", "binding"] as const;
 const jobStageColumns = ["admission_ms", "pod_creation_ms", "binding_ms"];
+const pathColumns = pathParts.map((part) => `path_${part}_ms`);
+const histogramFileName = /^latency-run-\d+\.hgrm$/;
 const jobColumns = [
   "run",
   "name",
@@ -53,7 +56,12 @@ export async function beginDirectory(directory: string, { isLive, hasLiveJobs }:
   await refuseToReplace(`${directory}/job-results.csv`, "run,name,user,");
   await writeFiles(directory, {
     "job-results.csv": csvLine(jobColumns),
-    "pods.csv": csvLine([...podColumns, ...isLive ? liveColumns : [], ...hasLiveJobs ? jobStageColumns : []]),
+    "pods.csv": csvLine([
+      ...podColumns,
+      ...isLive ? liveColumns : [],
+      ...hasLiveJobs ? jobStageColumns : [],
+      ...isLive ? pathColumns : [],
+    ]),
     "timeline.csv": csvLine(["run", "at_ms", ...gaugeNames]),
     "runs.csv": csvLine(["run", "workload", "scheduler", "seed"]),
     "report.json": "",
@@ -61,15 +69,17 @@ export async function beginDirectory(directory: string, { isLive, hasLiveJobs }:
     "junit.xml": "",
     "data-items.json": "",
   });
-  await removeEarlierPlots(directory);
+  await removeEarlierFiles(directory);
 }
 
-/** An earlier benchmark may have had other plots, which would pass for this one's. */
-async function removeEarlierPlots(directory: string): Promise<void> {
+/** An earlier benchmark may have had other plots and runs, which would pass for this one's. */
+async function removeEarlierFiles(directory: string): Promise<void> {
   const { disk } = hostPlatform;
-  for (const name of (await disk.list(directory)).filter((each) => plotFileName.test(each))) {
+  for (const name of await disk.list(directory)) {
+    const start = plotFileName.test(name) ? svgStart : histogramFileName.test(name) ? "Value" : null;
+    if (start === null) continue;
     const text = await disk.readFile(`${directory}/${name}`).then(fromUtf8).catch(() => "");
-    if (text.startsWith(svgStart)) await disk.remove(`${directory}/${name}`);
+    if (text.trimStart().startsWith(start)) await disk.remove(`${directory}/${name}`);
   }
 }
 
@@ -103,7 +113,7 @@ function jobCells(table: JobTable, job: number): (string | number)[] {
 
 export async function appendRun(
   directory: string,
-  { result: { run, workload, scheduler, seed }, jobs }: FinishedRun,
+  { result: { run, workload, scheduler, seed, latencyMs }, jobs, waitsMs }: FinishedRun,
   log: PodLog,
   { isLive, hasLiveJobs }: RunKinds,
 ): Promise<void> {
@@ -116,6 +126,7 @@ export async function appendRun(
       slow?.process ?? "",
       rounded(log.stagesMs.extender[row]),
       ...hasLiveJobs ? jobStages.map((stage) => rounded(log.stagesMs[stage][row])) : [],
+      ...pathParts.map((part) => rounded(log.pathMs[part][row])),
     ];
   };
   const podLine = (row: number) =>
@@ -128,6 +139,12 @@ export async function appendRun(
     `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;
   await appendLines(directory, "pods.csv", log.count, podLine);
   await appendLines(directory, "timeline.csv", log.usage.rows.length, timeLine);
+  const histogramFile = `latency-run-${run}.hgrm`;
+  if (latencyMs !== null && !(await hostPlatform.disk.list(directory)).includes(histogramFile)) {
+    const histogram = new (await import("../../engine/common/histogram.ts")).LatencyHistogram();
+    for (const ms of waitsMs) histogram.record(ms);
+    await writeFiles(directory, { [histogramFile]: histogram.hgrm() });
+  }
   if (jobs === null) return;
   await appendLines(directory, "job-results.csv", jobs.log.count, (job) => csvLine([run, ...jobCells(jobs, job)]));
 }
@@ -158,17 +175,22 @@ export async function finishDirectory(
     ...problems[0] !== undefined && { failure: { message: problems[0], text: problems.join("\n") } },
   }));
   const interruption = { classname: "bench", name: "all runs", failure: { message: "interrupted", text: "" } };
+  const limits = report.sustained.map(({ scheduler, nodes, rate }) => ({
+    classname: "slo",
+    name: `${scheduler} on ${nodes} nodes`,
+    ...rate === null && { failure: { message: "no rate met the limit", text: "" } },
+  }));
   const plots = plotsOf(report, finished);
   await writeFiles(directory, {
     "report.json": json(report),
     "report.html": benchHtml(report, plots),
-    "junit.xml": junitSuite(suiteName(report), [...cases, ...report.interrupted ? [interruption] : []]),
+    "junit.xml": junitSuite(suiteName(report), [...cases, ...limits, ...report.interrupted ? [interruption] : []]),
     "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
   });
   // A file that is still there is the user's own. The page has its plot too, so nothing is lost.
   const taken = new Set(await hostPlatform.disk.list(directory));
   await writeFiles(
     directory,
-    Object.fromEntries(plots.filter(({ file }) => !taken.has(file)).map((plot) => [plot.file, svgPlot(plot)])),
+    Object.fromEntries(plots.filter(({ file }) => !taken.has(file)).map((plot) => [plot.file, svgOf(plot)])),
   );
 }

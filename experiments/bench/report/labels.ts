@@ -13,6 +13,7 @@ export function withLabels(report: BenchReport): BenchReport {
   return {
     ...report,
     runs: report.runs.map(labelled),
+    sustained: report.sustained.map(labelled),
     summaries: report.summaries.map(labelled),
     comparisons: report.comparisons.map((each) => ({ ...labelled(each), baseline: labelOf(report, each.baseline) })),
   };

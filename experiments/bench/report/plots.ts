@@ -5,17 +5,23 @@ import type { FinishedRun } from "../analysis/run_result.ts";
 import { plotPoints } from "../limits.ts";
 import type { JobTimes } from "./job_types.ts";
 import { labelOf, withLabels } from "./labels.ts";
+import { latencyCurves, pathCharts, tailPlot } from "./latency_plots.ts";
 import { curvePlots } from "./load_curve.ts";
 import { mainResourceOf } from "./requested.ts";
-import type { FilePlot } from "./svg_plot.ts";
+import { type BarChart, svgBars } from "./svg_bars.ts";
+import { type FilePlot, svgPlot } from "./svg_plot.ts";
 import { timeUnitFor } from "./tables.ts";
 import { type BenchReport, type Gauge, gaugeNames } from "./types.ts";
 import { sharePlots } from "./user_shares.ts";
 
-export interface ReportPlot extends FilePlot {
+export type ReportPlot = (FilePlot | BarChart) & {
   readonly file: string;
   /** It is null for a plot across workloads. */
   readonly workload: string | null;
+};
+
+export function svgOf(plot: ReportPlot): string {
+  return "bars" in plot ? svgBars(plot) : svgPlot(plot);
 }
 
 export const plotFileName = /^plot-[\w-]+\.svg$/;
@@ -135,24 +141,29 @@ function workloadPlots(runs: RunsByScheduler, { clock, options }: BenchReport): 
     ),
     gaugePlot("pods that wait", "pending", runs, x),
   ];
-  const waitPlot = (label: string) =>
-    percentilePlot(
-      label,
-      "pods",
-      Array.from(runs, ([name, own]) => ({ name, values: own.flatMap(({ waitsMs }) => [...waitsMs]) })),
-      "time",
+  const waits = () =>
+    Array.from(
+      runs,
+      ([name, own]) => ({ name, values: Float64Array.from(own.flatMap(({ waitsMs }) => [...waitsMs])) }),
     );
   const ofJobs = all.some(({ jobs }) => jobs !== null) ? jobPlots(runs) : [];
-  if (clock === "live") return [...ofJobs, waitPlot("time from creation to binding"), ...gauges];
-  return ofJobs.length > 0 || isInflated ? [...ofJobs, ...gauges] : [...gauges, waitPlot("wait")];
+  if (clock === "live") return [...ofJobs, tailPlot(waits()), ...gauges];
+  return ofJobs.length > 0 || isInflated
+    ? [...ofJobs, ...gauges]
+    : [...gauges, percentilePlot("wait", "pods", waits(), "time")];
 }
 
 /** A file's name has the number of its workload if there are several, and never a user's text. */
 export function plotsOf(report: BenchReport, finished: readonly FinishedRun[]): ReportPlot[] {
   if (report.capacity.length > 0) return [];
+  const labelled = withLabels(report);
   const workloads = [...Map.groupBy(report.summaries, ({ workload }) => workload)];
   return [
-    ...curvePlots(withLabels(report)).map((plot) => ({ ...plot, workload: null, file: `plot-${plot.id}.svg` })),
+    ...[...curvePlots(labelled), ...latencyCurves(labelled)].map((plot) => ({
+      ...plot,
+      workload: null,
+      file: `plot-${plot.id}.svg`,
+    })),
     ...workloads.flatMap(([workload, summaries], i) => {
       const runs = new Map(summaries.map(({ scheduler }) => [
         labelOf(report, scheduler),
@@ -161,7 +172,12 @@ export function plotsOf(report: BenchReport, finished: readonly FinishedRun[]): 
         ),
       ]));
       const prefix = workloads.length > 1 ? `plot-${i + 1}` : "plot";
-      return workloadPlots(runs, report).map((plot) => ({ ...plot, workload, file: `${prefix}-${plot.id}.svg` }));
+      const paths = pathCharts(labelled.summaries.filter((each) => each.workload === workload));
+      return [...paths, ...workloadPlots(runs, report)].map((plot) => ({
+        ...plot,
+        workload,
+        file: `${prefix}-${plot.id}.svg`,
+      }));
     }),
   ];
 }

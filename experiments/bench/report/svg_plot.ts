@@ -15,11 +15,11 @@ export interface FilePlot extends Plot {
 /** Every file starts like this, which tells it from a user's own. */
 export const svgStart = '<svg class="sauropod-bench" xmlns="http://www.w3.org/2000/svg"';
 
-const width = 420;
+export const width = 420;
 const frame = { left: 58, right: 404, top: 10, bottom: 220 };
 const legend = { top: 272, rowHeight: 17, keyWidth: 30, characterWidth: 7, maxCharacters: 44 };
 /** The first seven are Okabe and Ito's, which colour-blind readers can tell apart. */
-const colours = [
+export const colours = [
   "#0072b2",
   "#d55e00",
   "#009e73",
@@ -45,7 +45,7 @@ function scaleOf({ scale }: Axis, values: readonly number[], [from, to]: readonl
   const sorted = Float64Array.from(values, transform).filter(Number.isFinite).sort();
   const min = sorted[0] ?? 0;
   const max = sorted.at(-1) ?? 0;
-  const rough = Math.max((max - min || 1) / 7, isLog ? 1 : 0);
+  const rough = Math.max((max - min || 1) / 7, isLog || scale === "tail" ? 1 : 0);
   const step = [1, 2, 5, 10].map((each) => each * 10 ** Math.floor(Math.log10(rough))).find((each) => each >= rough) ??
     1;
   const first = Math.floor(min / step + 1e-6);
@@ -57,17 +57,18 @@ function scaleOf({ scale }: Axis, values: readonly number[], [from, to]: readonl
 }
 
 function tickText({ scale }: Axis, value: number): string {
+  if (scale === "tail") return `p${Number((100 - 100 / 10 ** value).toFixed(value))}`;
   if (scale === "log") return `10<tspan dy="-5" font-size="9">${Math.round(Math.log10(value))}</tspan>`;
   const round = Number(value.toPrecision(6));
   return round >= 1e5 || round > 0 && round < 1e-3 ? round.toExponential().replace("+", "") : `${round}`;
 }
 
 /** XML allows no control characters, not even as references. */
-function escapeXml(words: string): string {
+export function escapeXml(words: string): string {
   return escapeHtml(words.toWellFormed().replace(/[\p{Cc}\ufffe\uffff]/gu, " "));
 }
 
-function text(x: number, y: number, anchor: string, xml: string): string {
+export function svgText(x: number, y: number, anchor: string, xml: string): string {
   return `<text x="${x}" y="${y}" text-anchor="${anchor}">${xml}</text>`;
 }
 
@@ -81,10 +82,10 @@ function axesOf(plot: Plot, x: Scale, y: Scale): string[] {
     `<path stroke="#000" fill="none" d="M${left} ${top}V${bottom}H${right}${
       x.ticks.map((tick) => `M${x.place(tick)} ${bottom}v4`).join("")
     }"/>`,
-    ...x.ticks.map((tick) => text(x.place(tick), bottom + 17, "middle", tickText(plot.x, tick))),
-    ...y.ticks.map((tick) => text(left - 5, y.place(tick) + 4, "end", tickText(plot.y, tick))),
-    text((left + right) / 2, bottom + 34, "middle", titleOf(plot.x)),
-    `<g transform="rotate(-90)">${text(-(top + bottom) / 2, 13, "middle", titleOf(plot.y))}</g>`,
+    ...x.ticks.map((tick) => svgText(x.place(tick), bottom + 17, "middle", tickText(plot.x, tick))),
+    ...y.ticks.map((tick) => svgText(left - 5, y.place(tick) + 4, "end", tickText(plot.y, tick))),
+    svgText((left + right) / 2, bottom + 34, "middle", titleOf(plot.x)),
+    `<g transform="rotate(-90)">${svgText(-(top + bottom) / 2, 13, "middle", titleOf(plot.y))}</g>`,
   ];
 }
 
@@ -112,19 +113,23 @@ function curveOf(plot: FilePlot, points: Series["points"], index: number, scales
     `<path ${paintOf(plot, index)} d="${path}${plot.isStacked ? `V${frame.bottom}H${frame.left}Z` : ""}"/>${markers}`;
 }
 
-function legendOf(plot: FilePlot): { entries: string[]; height: number } {
+/** Long names are paths or commands, which may differ at either end. */
+export function shortened(name: string): string {
   const half = legend.maxCharacters / 2;
+  return name.length > legend.maxCharacters ? `${name.slice(0, half)}…${name.slice(1 - half)}` : name;
+}
+
+function legendOf(plot: FilePlot): { entries: string[]; height: number } {
   const longest = Math.min(legend.maxCharacters, Math.max(...plot.series.map(({ name }) => name.length)));
   const length = legend.keyWidth + legend.characterWidth * longest + 10;
   const columns = Math.max(1, Math.floor((width - frame.left) / length));
   const yOf = (i: number) => legend.top + legend.rowHeight * Math.floor(i / columns);
   const entries = plot.series.map(({ name }, i) => {
-    // Long names are paths or commands, which may differ at either end.
-    const words = name.length > legend.maxCharacters ? `${name.slice(0, half)}…${name.slice(1 - half)}` : name;
+    const words = shortened(name);
     const x = frame.left + i % columns * length;
     const y = yOf(i);
     const key = plot.isStacked ? `M${x} ${y}h25v-9h-25Z` : `M${x} ${y - 4}h25`;
-    return `<path ${paintOf(plot, i)} d="${key}"/>${text(x + legend.keyWidth, y, "start", escapeXml(words))}`;
+    return `<path ${paintOf(plot, i)} d="${key}"/>${svgText(x + legend.keyWidth, y, "start", escapeXml(words))}`;
   });
   return { entries, height: yOf(entries.length - 1) + 8 };
 }
@@ -140,14 +145,20 @@ export function svgPlot(plot: FilePlot): string {
   const y = scaleOf(plot.y, [0, plot.isStacked ? 100 : 0, ...points.map(([, y]) => y)], [frame.bottom, frame.top]);
   const drawn = curves.map((each, i) => curveOf(plot, each, i, { x, y }));
   const { entries, height } = legendOf(plot);
-  return [
-    `${svgStart} role="img" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="Helvetica, Arial, sans-serif" font-size="12">`,
-    `<title>${escapeXml(plot.title)}</title>`,
-    `<rect width="${width}" height="${height}" fill="#fff"/>`,
+  // Each band is filled down to the axis, so the lower ones are drawn last.
+  return svgDocument(plot.title, height, [
     ...axesOf(plot, x, y),
-    // Each band is filled down to the axis, so the lower ones are drawn last.
     ...plot.isStacked ? drawn.reverse() : drawn,
     ...entries,
+  ]);
+}
+
+export function svgDocument(title: string, height: number, elements: readonly string[]): string {
+  return [
+    `${svgStart} role="img" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="Helvetica, Arial, sans-serif" font-size="12">`,
+    `<title>${escapeXml(title)}</title>`,
+    `<rect width="${width}" height="${height}" fill="#fff"/>`,
+    ...elements,
     "</svg>\n",
   ].join("\n");
 }

@@ -37,6 +37,11 @@ export function valueText(value: number | null | undefined, unit: Unit): string 
   return unit === "share" ? `${(100 * value).toFixed(2)} %` : `${Number(value.toFixed(1))}`;
 }
 
+/** @param total the number of all runs, if it is known */
+export function runText(run: number, total: number | null): string {
+  return total === null ? `run ${run}` : `run ${run} of ${total}`;
+}
+
 export function provenanceText({ runs, version, kubernetesVersion, machine, options }: BenchReport): string {
   const topology = options.allInOne ? "all in one" : counted(Number(options.controlPlanes ?? 1), "control plane");
   const where = machine === null

@@ -6,6 +6,8 @@ import { capacityText } from "./capacity_text.ts";
 import { conclusionsOf } from "./conclusion.ts";
 import { groupTables, jobTable } from "./job_tables.ts";
 import { withLabels } from "./labels.ts";
+import { isAboutLatency, isCurve, latencySentences, pointsOf, sloMsOf } from "./latency_answer.ts";
+import { latencyTable, pointTable } from "./latency_tables.ts";
 import { curveTable, curveTitle } from "./load_curve.ts";
 import { otherNotes, readingText, replayLoadText } from "./reading.ts";
 import { withoutUnrequested } from "./requested.ts";
@@ -13,12 +15,51 @@ import * as tables from "./tables.ts";
 import type { BenchReport } from "./types.ts";
 
 function aligned(table: Table, isRightAligned: (column: number) => boolean): string {
-  return alignColumns(table.map((row) => row.map(oneLine)), { gap: "   ", isRightAligned }).join("\n");
+  // The parts of a figure are indented below it.
+  const cellText = (cell: string) => cell.replace(/^( *)(.*)$/s, (_, indent, rest) => indent + oneLine(rest));
+  return alignColumns(table.map((row) => row.map(cellText)), { gap: "   ", isRightAligned }).join("\n");
+}
+
+function warningsText({ warnings }: BenchReport): string {
+  return warnings.map((words) => `Warning: ${oneLine(words)}`).join("\n");
+}
+
+function closingParts(report: BenchReport): string[] {
+  return [
+    [...otherNotes(report), ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
+    tables.findingsOf(report).map(oneLine).join("\n"),
+  ];
+}
+
+function latencyParts(report: BenchReport): string[] {
+  const workloadTables = () =>
+    Array.from(Map.groupBy(report.summaries, ({ workload }) => workload), ([workload, summaries]) =>
+      [
+        oneLine(tables.workloadTitle(report, workload)),
+        ...replayLoadText(report, workload),
+        aligned(latencyTable(summaries), (column) => column > 0),
+      ].join("\n"));
+  return [
+    latencySentences(report).map(oneLine).join("\n"),
+    warningsText(report),
+    ...isCurve(report)
+      ? [aligned(pointTable(pointsOf(report), sloMsOf(report)), (column) => column > 0 && column < 6)]
+      : workloadTables(),
+    report.tables.map(readingText).join("\n"),
+    tables.provenanceText(report),
+    ...closingParts(report),
+  ];
 }
 
 export function benchText(result: BenchReport): string {
   if (result.capacity.length > 0) return capacityText(result);
   const report = withoutUnrequested(withLabels(result));
+  return (isAboutLatency(report) ? latencyParts(report) : placementParts(report)).filter((part) => part !== "").join(
+    "\n\n",
+  );
+}
+
+function placementParts(report: BenchReport): string[] {
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
     const figures = aligned(tables.figureTable(report, summaries), (column) => column > 0);
@@ -40,13 +81,12 @@ export function benchText(result: BenchReport): string {
   });
   const curve = curveTable(report);
   return [
-    report.warnings.map((words) => `Warning: ${oneLine(words)}`).join("\n"),
+    warningsText(report),
     ...conclusionsOf(report).map(({ title, sentences }) => [title, ...sentences].map(oneLine).join("\n  ")),
     curve === null ? "" : `${curveTitle}\n${aligned(curve, (column) => column > 0)}`,
     [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
     report.tables.map(readingText).join("\n"),
     ...sections,
-    [...otherNotes(report), ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
-    tables.findingsOf(report).map(oneLine).join("\n"),
-  ].filter((part) => part !== "").join("\n\n");
+    ...closingParts(report),
+  ];
 }

@@ -1,6 +1,7 @@
 /** The report of a benchmark, which `-o json` prints. */
 import type { Assumption } from "../../engine/input/mod.ts";
 import type { CapacityAnswer } from "./capacity_types.ts";
+import type { CpuUse, DecideMeans, Overload, PartTimes, PathTimes, SustainedRate } from "./latency_types.ts";
 import type { OtherLoad } from "../machine_load.ts";
 import type { ReplayLoad, TableReading } from "./reading_types.ts";
 import type { Distribution, JobFigures, JobSummary, RunAudit } from "./job_types.ts";
@@ -72,6 +73,7 @@ export interface LiveFigures {
   /** CPU milliseconds for each measured pod. They are null where they cannot be told apart, or without /proc. */
   readonly schedulerCpuMs: number | null;
   readonly clusterCpuMs: number | null;
+  readonly cpuUse?: CpuUse;
   readonly warmUp: { readonly pods: number; readonly isLevel: boolean };
 }
 
@@ -85,7 +87,17 @@ export interface RunIdentity {
 
 export type Waits = Distribution;
 
-export interface BenchRun extends RunIdentity {
+/** Each is null in virtual time. */
+export interface LatencyFigures {
+  /** The time from arrival to binding, to which the means of the path add up. */
+  readonly latencyMs: PartTimes | null;
+  /** It is null on real Kubernetes. */
+  readonly pathMs: PathTimes | null;
+  /** It is null unless the scheduler tells its steps, and has bound every pod. */
+  readonly decideMs: DecideMeans | null;
+}
+
+export interface BenchRun extends RunIdentity, LatencyFigures {
   readonly nodes: number;
   readonly hasGpus: boolean;
   /** These count the measured pods. Those that `waited` were not bound at the instant of their arrival. */
@@ -101,6 +113,12 @@ export interface BenchRun extends RunIdentity {
   readonly durationMs: number;
   /** From the start of the measurement to its last binding. It is null in virtual time. */
   readonly podsPerSecond: number | null;
+  /** The pods that are offered a second. It is null for `--rate max`, and for the arrivals of a trace. */
+  readonly rate: number | null;
+  /** It is false if the backlog grew or nothing was measured, and null where `rate` is. */
+  readonly keptUp: boolean | null;
+  /** It is null unless the backlog grew. */
+  readonly overload: Overload | null;
   /** From arrival to binding. A pod without a node counts until its end or the run's. */
   readonly waitMs: Waits;
   readonly stagesMs: Partial<Record<Stage, Percentiles>>;
@@ -124,7 +142,7 @@ export interface DataItem {
 export type Unit = "ms" | "share" | "count" | "perSecond" | "ratio";
 
 /** The figures of all runs of one scheduler on one workload. Percentiles are of the pooled pods, and the rest are means. */
-export interface BenchSummary {
+export interface BenchSummary extends LatencyFigures {
   readonly workload: string;
   readonly scheduler: string;
   readonly runs: number;
@@ -146,7 +164,7 @@ export interface BenchComparison extends Difference {
 }
 
 export interface BenchReport {
-  /** Whether every run measured something without a problem. */
+  /** Whether every run measured something without a problem, and each scheduler met `--slo` at some rate. */
   readonly green: boolean;
   readonly interrupted: boolean;
   readonly clock: "live" | "virtual";
@@ -163,6 +181,7 @@ export interface BenchReport {
     readonly name: string;
     readonly label?: string;
     readonly periodMs?: number | undefined;
+    readonly isSimulated?: boolean;
   }[];
   readonly skipped: readonly { readonly name: string; readonly reason: string }[];
   readonly notes: readonly string[];
@@ -175,6 +194,8 @@ export interface BenchReport {
   readonly summaries: readonly BenchSummary[];
   readonly comparisons: readonly BenchComparison[];
   readonly runs: readonly BenchRun[];
+  /** It has an entry for each number of nodes and scheduler with `--slo`, and is empty otherwise. */
+  readonly sustained: readonly SustainedRate[];
   readonly dataItems: readonly DataItem[];
   /** The stand-ins for what the input lacks, and the parts of it that were left out. */
   readonly assumptions: readonly Assumption[];

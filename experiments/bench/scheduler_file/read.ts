@@ -47,6 +47,8 @@ const fileShape = shape.object({
   schedulerName: parsedBy(parseObjectName),
   builtInScheduler: shape.boolean,
   namespacePerUser: shape.boolean,
+  plainPods: shape.boolean,
+  metrics: shape.text,
   kubernetesVersion: scalar,
   featureGates: shape.list(shape.text),
   period: duration,
@@ -117,12 +119,18 @@ export function parseSchedulerFile(
   if (podTemplates.length > 1) {
     throw new ValueError("job uses both $(job.template) and $(task.template), which would double its pods");
   }
+  const forJobs = (["webhooks", "setup", "queue", "pod", "admitted", "namespacePerUser"] as const)
+    .find((name) => given[name]);
+  if (given.plainPods && forJobs !== undefined) {
+    throw new ValueError(`plainPods goes without ${forJobs}, which applies only to jobs`);
+  }
   const file: SchedulerFile = {
     path,
     directory: dirname(resolve(path)),
     schedulerName: "default-scheduler",
     builtInScheduler: false,
     namespacePerUser: false,
+    plainPods: false,
     featureGates: [],
     ports: [],
     files: new Map(),
@@ -151,7 +159,7 @@ export function parseSchedulerFile(
   return file;
 }
 
-function checkNames({ variables, ports, files, commands, webhooks, builtInScheduler }: SchedulerFile): void {
+function checkNames({ variables, ports, files, commands, webhooks, metrics, builtInScheduler }: SchedulerFile): void {
   if (commands.size === 0 && !builtInScheduler) throw new ValueError("it needs commands, or builtInScheduler: true");
   if (ports.length > limits.maxSchedulerPorts) throw new ValueError(`it has over ${limits.maxSchedulerPorts} ports`);
   const names = new Set(ownVariables);
@@ -171,6 +179,9 @@ function checkNames({ variables, ports, files, commands, webhooks, builtInSchedu
   if (taken !== undefined) throw new ValueError(`files.${taken}: the webhooks' certificate has that name`);
   for (const [service, port] of webhooks) {
     if (!ports.includes(port)) throw new ValueError(`webhooks.${service}: ${port} is not among the names under ports`);
+  }
+  if (metrics !== undefined && !ports.includes(metrics)) {
+    throw new ValueError(`metrics: ${metrics} is not among the names under ports`);
   }
   for (const [command, script] of commands) {
     const name = variablesIn(script).find((each) => names.has(each));

@@ -7,6 +7,10 @@ export interface SchedulerFile {
   readonly schedulerName: string;
   readonly builtInScheduler: boolean;
   readonly namespacePerUser: boolean;
+  /** Whether the scheduler also places pods that belong to no job. */
+  readonly plainPods: boolean;
+  /** The name of the port at which it serves kube-scheduler's metrics. */
+  readonly metrics?: string;
   readonly kubernetesVersion?: string;
   readonly featureGates: readonly string[];
   readonly periodMs: number | undefined;

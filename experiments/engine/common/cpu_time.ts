@@ -6,9 +6,9 @@ import { hostSystem } from "../../../cluster/system/mod.ts";
 /** USER_HZ is 100 on every Linux that Deno runs on. */
 const clockTicksPerSecond = 100;
 
-function statOf(pid: number | string): string {
+function readProc(path: string): string {
   try {
-    return readFileSync(`/proc/${pid}/stat`, "utf8");
+    return readFileSync(`/proc/${path}`, "utf8");
   } catch {
     return "";
   }
@@ -20,12 +20,24 @@ function seconds(stat: string, ...fields: number[]): number {
 
 /** Returns a process's user and system time, or 0 if it has exited. */
 export function cpuSeconds(pid: number): number {
-  return hostSystem.hasProcfs ? seconds(statOf(pid), 14, 15) : NaN;
+  return hostSystem.hasProcfs ? seconds(readProc(`${pid}/stat`), 14, 15) : NaN;
 }
 
 /** Returns the time of a process and of the children that it has waited for, from its /proc/PID/stat. */
 export function cpuSecondsWithChildren(stat: string): number {
   return seconds(stat, 14, 15, 16, 17);
+}
+
+/** Returns the clock ticks of all cores together, and those in which they were not idle, from the text of /proc/stat. */
+export function machineTicksIn(stat: string): { readonly all: number; readonly busy: number } {
+  // The fields are user, nice, system, idle, iowait, irq, softirq and steal. Stolen time is another guest's.
+  const ticks = stat.split(/\s+/, 9).slice(1).map(Number);
+  const all = ticks.reduce((sum, each) => sum + each, 0);
+  return { all, busy: all - (ticks[3] ?? 0) - (ticks[4] ?? 0) };
+}
+
+export function machineTicks(): ReturnType<typeof machineTicksIn> {
+  return machineTicksIn(readProc("stat"));
 }
 
 const quiet = { windowMs: 500, busyShare: 0.3, maxWindows: 20 };

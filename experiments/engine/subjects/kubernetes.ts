@@ -22,7 +22,7 @@ import {
 } from "../../../cluster/model/mod.ts";
 import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings } from "../../../cluster/operations/lifecycle/mod.ts";
-import { failedError, findOnPath, requireLinux, usageError } from "../../../cluster/system/mod.ts";
+import { failedError, usageError } from "../../../cluster/system/mod.ts";
 import { simulatedFaultsOf } from "../../../cluster/wiring/mod.ts";
 import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
 import { type SimulatedFaults, startHollowNodes } from "../../../kubelet/mod.ts";
@@ -32,7 +32,13 @@ import type { Platform } from "../../../platform/mod.ts";
 import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
-import { apiServerFlags, Program, writeIdentities } from "./kubernetes_programs.ts";
+import {
+  apiServerFlags,
+  type Program,
+  requirePrograms,
+  startBoundToThisProcess,
+  writeIdentities,
+} from "./kubernetes_programs.ts";
 import { runIfKilled } from "./live.ts";
 import { startOwnBalancer } from "./own_balancer.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
@@ -63,14 +69,8 @@ const restartMs = 500;
 const statusTimeoutMs = 500;
 
 /** @throws CliError if a program is missing */
-export async function requireKubernetesPrograms(): Promise<void> {
-  requireLinux("--against kubernetes");
-  for (const name of [...Object.values(programs), "setpriv"]) {
-    if (await findOnPath(name) !== null) continue;
-    throw failedError(`--against kubernetes needs ${name} on the PATH`, {
-      hint: "it runs etcd and the server binaries of a Kubernetes release, through setpriv of util-linux",
-    });
-  }
+export function requireKubernetesPrograms(): Promise<void> {
+  return requirePrograms(Object.values(programs));
 }
 
 export function kubernetesProblems({ given, request }: ClusterDescription): string[] {
@@ -283,12 +283,7 @@ class ControlPlane implements AsyncDisposable {
       this.#isClosed || this.#held.down.has(name) || this.#held.off.has(name) ||
       this.#running.get(name)?.hasEnded === false
     ) return;
-    const program = new Program(
-      "setpriv",
-      ["--pdeathsig=KILL", programs[kind] ?? "", ...this.#argsOf(instance)],
-      this.#directory,
-      true,
-    );
+    const program = startBoundToThisProcess(programs[kind] ?? "", this.#argsOf(instance), this.#directory);
     this.#running.set(name, program);
     if (kind === "store") this.#etcdRoles.delete(instance.number);
     void program.ended.then(() =>

@@ -1,5 +1,31 @@
 /** Runs the programs of Kubernetes's own control plane on loopback. */
 import { createAuthority, createSigningKey } from "../../../cluster/host/authority/mod.ts";
+import { failedError, findOnPath, requireLinux } from "../../../cluster/system/mod.ts";
+
+/** Says where to get a program that `--against kubernetes` runs. */
+function sourceOf(program: string): string {
+  if (program === "etcd") {
+    return "etcd is in Debian's package etcd-server, and at https://github.com/etcd-io/etcd/releases";
+  }
+  if (program === "setpriv") return "setpriv is in the package util-linux";
+  return "Kubernetes's programs are in conda-forge's package kubernetes-server, and at https://kubernetes.io/releases/download/";
+}
+
+/** @throws CliError that names all missing programs */
+export async function requirePrograms(programs: readonly string[]): Promise<void> {
+  requireLinux("--against kubernetes");
+  const missing: string[] = [];
+  for (const name of [...programs, "setpriv"]) if (await findOnPath(name) === null) missing.push(name);
+  if (missing.length === 0) return;
+  throw failedError(`--against kubernetes needs ${missing.join(" and ")} on the PATH`, {
+    hint: [...new Set(missing.map(sourceOf))].join("; "),
+  });
+}
+
+/** Starts a program that Ctrl-C does not reach, and that the kernel kills when this process ends. */
+export function startBoundToThisProcess(program: string, args: readonly string[], cwd: string): Program {
+  return new Program("setpriv", ["--pdeathsig=KILL", program, ...args], cwd, true);
+}
 
 /** Returns the flags of an apiserver whose working directory has the files of {@linkcode writeIdentities}. */
 export function apiServerFlags(port: number, etcdUrls: readonly string[]): string[] {

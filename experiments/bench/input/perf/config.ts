@@ -89,7 +89,7 @@ export function withPacing(workload: Workload, pacing: Pacing, seed: number): Wo
       ? { ...each, pods: paced(each.pods, pacing, 1_000 * seed + i) }
       : each
   );
-  return { ...workload, operations };
+  return { ...workload, operations, rate: Number.isFinite(pacing.rate) ? pacing.rate : undefined };
 }
 
 /** Reads the chosen workloads, named `TestCase/workload`. @throws CliError for a mistake in them, or an empty choice */

@@ -1,0 +1,55 @@
+import { benchmarkPod, copiesOf, defaultNode } from "../input/workload.ts";
+import * as limits from "../limits.ts";
+import type { LiveFigures } from "../report/types.ts";
+import { ObjectFactory, WorkloadError } from "./object_factory.ts";
+import { type LiveTarget, WorkloadRun } from "./workload_run.ts";
+
+export interface WarmUpOptions {
+  /** The number of pods to warm up with. By default the warm-up lasts until a pod's cost is level. */
+  readonly warmUp?: number | undefined;
+  readonly onStatus: (text: string) => void;
+}
+
+/** Schedules and removes batches of plain pods, so that V8 has compiled the paths that the measured ones take. */
+export async function warmUpCluster(
+  target: Omit<LiveTarget, "factory">,
+  cpuSeconds: () => number,
+  { warmUp: wanted, onStatus }: WarmUpOptions,
+): Promise<LiveFigures["warmUp"]> {
+  const { batchPods, gain, maxPods, maxMs } = limits.warmUp;
+  const { client, platform: { clock }, signal, concurrency } = target;
+  const startedAtMs = clock.monotonic();
+  const cost = () => cpuSeconds() || clock.monotonic() / 1_000;
+  const nodes = new ObjectFactory(client);
+  const createNodes = { opcode: "createNodes", count: batchPods / 20, template: () => defaultNode } as const;
+  await new WorkloadRun({ ...target, factory: nodes }, { name: "", operations: [createNodes] }).perform();
+  let pods = 0;
+  let cheapest = Infinity;
+  let levelBatches = 0;
+  const isOver = () =>
+    wanted === undefined
+      ? levelBatches >= 2 || pods >= maxPods || clock.monotonic() - startedAtMs > maxMs
+      : pods >= wanted;
+  // A first pod shows that the scheduler has started, also where no warm-up is wanted.
+  for (let count = 1; !signal?.aborted && (count === 1 || !isOver()); count = batchPods) {
+    onStatus(`warming up: ${pods} pods`);
+    const factory = new ObjectFactory(client);
+    const before = cost();
+    const batch = copiesOf(benchmarkPod(), count === 1 ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
+    const operations = [{ opcode: "createPods", namespace: "default", pods: batch }] as const;
+    const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();
+    const waiting = log.nodes.indexOf("");
+    if (waiting >= 0 && !signal?.aborted) {
+      const hint = `does it use $KUBECONFIG, and answer to the name ${target.schedulerName}?`;
+      throw new WorkloadError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
+    }
+    const each = (cost() - before) / batch.count;
+    await factory.removeAll(concurrency);
+    if (count === 1) continue;
+    levelBatches = each > cheapest * (1 - gain) ? levelBatches + 1 : 0;
+    pods += batch.count;
+    cheapest = Math.min(cheapest, each);
+  }
+  await nodes.removeAll(concurrency);
+  return { pods, isLevel: levelBatches >= 2 };
+}

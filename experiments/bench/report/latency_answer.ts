@@ -1,0 +1,238 @@
+/** Says in a few sentences how long each scheduler takes, where the time goes, and at what load it breaks down. */
+import { mean } from "../../engine/common/statistics.ts";
+import { counted } from "../../engine/report/tables.ts";
+import { curveFlagOf } from "../input/options.ts";
+import { slowFactor } from "../limits.ts";
+import { sentencesOn } from "./conclusion.ts";
+import { pathParts, type PathTimes } from "./latency_types.ts";
+import { overloadText, rateText } from "./overload_text.ts";
+import { durationText } from "./tables.ts";
+import type { BenchReport, BenchRun, BenchSummary } from "./types.ts";
+
+/** One scheduler's runs of one workload. */
+export interface Point {
+  readonly scheduler: string;
+  readonly workload: string;
+  readonly nodes: number;
+  readonly rate: number | null;
+  readonly runs: readonly BenchRun[];
+  readonly summary: BenchSummary | undefined;
+  readonly hasFailed: boolean;
+  readonly fellBehind: boolean;
+}
+
+export function isCurve({ options }: BenchReport): boolean {
+  return curveFlagOf(options) !== undefined;
+}
+
+/** Returns whether the report is about the latency of pods, rather than about jobs or placements. */
+export function isAboutLatency(report: BenchReport): boolean {
+  const { clock, runs, schedulers, loads } = report;
+  return clock === "live" && runs.length > 0 &&
+    (isCurve(report) ||
+      loads.length < 2 && runs.every(({ jobs }) => jobs === null) &&
+        !schedulers.some(({ isSimulated }) => isSimulated));
+}
+
+export function sloMsOf({ options: { slo } }: BenchReport): number | undefined {
+  return typeof slo === "number" ? slo : undefined;
+}
+
+/** Returns the points by nodes, rate and scheduler. @param report has its schedulers' labels */
+export function pointsOf({ runs, summaries, schedulers }: BenchReport): Point[] {
+  const labels = schedulers.map(({ name, label = name }) => label);
+  return [...Map.groupBy(runs, ({ workload }) => workload)].flatMap(([workload, all]) =>
+    labels.flatMap((scheduler) => {
+      const own = all.filter((run) => run.scheduler === scheduler);
+      return own.length === 0 ? [] : {
+        scheduler,
+        workload,
+        nodes: Math.max(...all.map(({ nodes }) => nodes)),
+        rate: own[0]?.rate ?? null,
+        runs: own,
+        summary: summaries.find((each) => each.workload === workload && each.scheduler === scheduler),
+        hasFailed: own.some(({ problems }) => problems.length > 0),
+        fellBehind: own.some(({ overload }) => overload !== null),
+      };
+    })
+  ).sort((a, b) => a.nodes - b.nodes || (a.rate ?? 0) - (b.rate ?? 0));
+}
+
+/** Only the latency of such a point describes its scheduler. */
+export function isSteady({ hasFailed, fellBehind, summary }: Point): boolean {
+  return !hasFailed && !fellBehind && Boolean(summary?.latencyMs);
+}
+
+export function longestPartOf(path: PathTimes): typeof pathParts[number] {
+  return pathParts.reduce((a, b) => path[b].mean > path[a].mean ? b : a);
+}
+
+function listText(items: readonly string[]): string {
+  return items.length < 2 ? items.join("") : `${items.slice(0, -1).join(", ")} and ${items.at(-1)}`;
+}
+
+function latencyText({ summary }: Point): string {
+  const { p99 = null, max = null } = summary?.waitMs ?? {};
+  const tail = p99 === null ? `at most ${durationText(max ?? NaN)}` : `p99 ${durationText(p99)}`;
+  return `${durationText(summary?.latencyMs?.p50 ?? NaN)} (${tail})`;
+}
+
+function mediansSentence(points: readonly Point[]): string[] {
+  const [first, ...others] = points;
+  if (first === undefined) return [];
+  const load = `${first.rate === null ? "" : ` at ${rateText(first.rate)}`} on ${counted(first.nodes, "node")}`;
+  const clauses = [
+    `${first.scheduler} binds a pod in a median of ${latencyText(first)}`,
+    ...others.map((point) => `${point.scheduler} in ${latencyText(point)}`),
+  ];
+  return [`${listText(clauses)},${load}.`];
+}
+
+/** Names the longest part of the first path, and for each other path the part in which it differs most from that. */
+function pathSentences(points: readonly Point[]): string[] {
+  const [first, ...others] = points.flatMap(({ scheduler, summary }) =>
+    summary?.pathMs ? { scheduler, path: summary.pathMs } : []
+  );
+  if (first === undefined) return [];
+  const totalOf = (path: PathTimes) => pathParts.reduce((sum, part) => sum + path[part].mean, 0);
+  const longest = longestPartOf(first.path);
+  if (others.length === 0) {
+    const share = `${durationText(first.path[longest].mean)} of a mean of ${durationText(totalOf(first.path))}`;
+    return [`The longest part of ${first.scheduler}'s path is ${longest}, with ${share}.`];
+  }
+  return others.map(({ scheduler, path }) => {
+    const gapIn = (part: typeof longest) => Math.abs(path[part].mean - first.path[part].mean);
+    const part = pathParts.reduce((a, b) => gapIn(b) > gapIn(a) ? b : a);
+    const [own, base] = [path, first.path].map((each) => durationText(each[part].mean));
+    const [ownTotal, baseTotal] = [path, first.path].map((each) => durationText(totalOf(each)));
+    return `${scheduler}'s path differs from ${first.scheduler}'s most in ${part}: ${own} against ${base}, of means of ${ownTotal} and ${baseTotal}.`;
+  });
+}
+
+/** Returns the most frequent cause of a scheduler's slow pods, if one is known for over half of them. */
+function slowPodSentences({ scheduler, summary }: Point): string[] {
+  const counts = summary?.slowPods ?? [];
+  const total = counts.reduce((sum, { pods }) => sum + pods, 0);
+  if (total <= (summary?.waitMs.count ?? 0) / 100) return [];
+  const causes = Array.from(
+    Map.groupBy(counts, ({ cause }) => cause),
+    ([cause, own]) => ({ cause, process: own[0]?.process, pods: own.reduce((sum, { pods }) => sum + pods, 0) }),
+  );
+  const { cause, process, pods } = causes.reduce((a, b) => b.pods > a.pods ? b : a);
+  const why = process
+    ? `${pods} of them met a process that was ${cause}, mostly ${process}`
+    : `for ${pods} of them no pause of the cluster was seen`;
+  return [`Under ${scheduler}, ${counted(total, "pod")} took over ${slowFactor} times the median; ${why}.`];
+}
+
+function failureSentences(points: readonly Point[]): string[] {
+  return points.filter(({ hasFailed }) => hasFailed).map(({ scheduler, workload, runs }) =>
+    `${scheduler} failed on ${workload}, and is not ranked: ${runs.flatMap(({ problems }) => problems)[0]}.`
+  );
+}
+
+function workloadSentences(report: BenchReport, points: readonly Point[]): string[] {
+  const measured = points.filter((point) => isSteady(point) && point.runs.every(({ unbound }) => unbound === 0));
+  const ranked = points.filter(({ fellBehind, hasFailed }) => !fellBehind && !hasFailed);
+  const isRanked = ranked.length > 1 && ranked[0] === points[0] || measured.length < ranked.length;
+  return [
+    ...points.filter(({ fellBehind }) => fellBehind).flatMap(({ scheduler, runs }) => [
+      `${scheduler} ${overloadText(runs)}`,
+      "Its latency is therefore a backlog that grows with the number of pods, and is not ranked.",
+    ]),
+    ...failureSentences(points),
+    ...mediansSentence(measured),
+    ...isRanked ? sentencesOn(report, ranked.flatMap(({ runs }) => runs)) : [],
+    ...pathSentences(measured),
+    ...measured.flatMap(slowPodSentences),
+  ];
+}
+
+/** Groups the points into curves of one scheduler and one number of nodes. */
+export function seriesOf(points: readonly Point[]): Point[][] {
+  return [...Map.groupBy(points, ({ nodes, scheduler }) => `${nodes} ${scheduler}`).values()];
+}
+
+function sloSentences(report: BenchReport, points: readonly Point[], sloMs: number): string[] {
+  const hasSizes = new Set(report.sustained.map(({ nodes }) => nodes)).size > 1;
+  const on = (nodes: number) => ` on ${counted(nodes, "node")}`;
+  const results = report.sustained.map(({ scheduler, nodes, rate }) => {
+    const own = points.filter((point) => point.scheduler === scheduler && (point.nodes === nodes || !hasSizes));
+    const next = own.find((point) => (point.rate ?? 0) > (rate ?? 0));
+    const isBounded = next !== undefined && !next.hasFailed;
+    const amount = rate === null ? "none of the rates tried" : `${isBounded ? "" : "at least "}${rateText(rate)}`;
+    const name = `${scheduler}${hasSizes ? on(nodes) : ""}`;
+    const miss = next?.summary?.latencyMs?.p99 ?? NaN;
+    const limit = next === undefined
+      ? report.options.rates !== undefined || report.interrupted
+        ? undefined
+        : `${name} was not tried at a higher rate, whose run would be too short. More --pods, or more --nodes to hold them, let the search go on.`
+      : next.hasFailed
+      ? undefined
+      : next.fellBehind
+      ? `${name} ${overloadText(next.runs)}`
+      : `${name} keeps up with ${rateText(next.rate ?? NaN)}, but its p99 is then ${durationText(miss)}.`;
+    return { claim: `${scheduler} sustains ${amount}${hasSizes ? on(nodes) : ""}`, limit };
+  });
+  const where = hasSizes ? "" : on(report.sustained[0]?.nodes ?? 0);
+  return [
+    `Within a p99 of ${durationText(sloMs)}${where}, ${listText(results.map(({ claim }) => claim))}.`,
+    ...results.flatMap(({ limit }) => limit ?? []),
+  ];
+}
+
+function curveSentences(report: BenchReport, points: readonly Point[]): string[] {
+  const byRate = report.options.rates !== undefined;
+  const hasSizes = byRate && new Set(points.map(({ nodes }) => nodes)).size > 1;
+  const all = byRate ? seriesOf(points) : [...Map.groupBy(points, ({ scheduler }) => scheduler).values()];
+  const loadOf = ({ rate, nodes }: Point) => byRate ? `at ${rateText(rate ?? NaN)}` : `on ${counted(nodes, "node")}`;
+  const medianOf = (point: Point) => `${durationText(point.summary?.latencyMs?.p50 ?? NaN)} ${loadOf(point)}`;
+  const described = all.map((series) => {
+    const { scheduler = "", nodes = 0 } = series[0] ?? {};
+    const name = `${scheduler}${hasSizes ? ` on ${counted(nodes, "node")}` : ""}`;
+    const steady = series.filter(isSteady);
+    const ends = [...new Set([...steady.slice(0, 1), ...steady.slice(-1)])];
+    const behind = series.find(({ fellBehind }) => fellBehind);
+    return {
+      behind: behind && `${name} falls behind ${loadOf(behind)}`,
+      why: behind && `${name}${byRate ? "" : ` ${loadOf(behind)}`} ${overloadText(behind.runs)}`,
+      medians: ends.length > 0 ? `${name} binds a pod in a median of ${ends.map(medianOf).join(" and ")}` : undefined,
+    };
+  });
+  const sentence = (clauses: readonly string[]) => clauses.length === 0 ? [] : [`${clauses.join("; ")}.`];
+  return [
+    ...sentence(described.flatMap(({ behind }) => behind ?? [])),
+    ...sentence(described.flatMap(({ medians }) => medians ?? [])),
+    ...described.flatMap(({ why }) => why ?? []),
+  ];
+}
+
+/** Returns the points of the workload at which the most schedulers are steady, and of those the lightest. */
+export function sharedPointsOf(points: readonly Point[]): Point[] {
+  const workloads = [...Map.groupBy(points.filter(isSteady), ({ workload }) => workload).values()];
+  return workloads.reduce((a, b) => b.length > a.length ? b : a, []);
+}
+
+/** The first sentence is the answer. @param report has its schedulers' labels */
+export function latencySentences(report: BenchReport): string[] {
+  const points = pointsOf(report);
+  if (!isCurve(report)) {
+    const workloads = [...Map.groupBy(points, ({ workload }) => workload)];
+    return workloads.flatMap(([workload, own]) =>
+      workloadSentences(report, own).map((words, i) =>
+        i === 0 && workloads.length > 1 ? `${workload}: ${words}` : words
+      )
+    );
+  }
+  const sloMs = sloMsOf(report);
+  const shared = sharedPointsOf(points);
+  return [
+    ...sloMs === undefined ? curveSentences(report, points) : sloSentences(report, points, sloMs),
+    ...failureSentences(points),
+    ...pathSentences(shared).map((words) => `${words.slice(0, -1)} (${shared[0]?.workload}).`),
+  ];
+}
+
+export function meanPodsPerSecond({ runs }: Point): number {
+  return mean(runs.flatMap(({ podsPerSecond }) => podsPerSecond ?? []));
+}

@@ -1,0 +1,56 @@
+/** Describes a run whose backlog grew. */
+import { counted } from "../../engine/report/tables.ts";
+import type { Bottleneck } from "./latency_types.ts";
+import type { BenchRun } from "./types.ts";
+
+export function rateNumber(rate: number): string {
+  return `${rate >= 100 ? Math.round(rate) : Number(rate.toPrecision(3))}`;
+}
+
+export function rateText(rate: number): string {
+  return `${rateNumber(rate)} ${rate === 1 ? "pod" : "pods"} a second`;
+}
+
+export const bottleneckWords: Readonly<Record<Bottleneck, string>> = {
+  scheduler: "the scheduler",
+  API: "the API",
+  generator: "the generator",
+  machine: "the machine",
+  room: "a lack of room",
+};
+
+function evidenceOf({ overload, live }: BenchRun): string {
+  const { machine = null, scheduler = null, generator = null } = live?.cpuUse ?? {};
+  const percent = (share: number | null) => `${Math.round(100 * (share ?? NaN))} %`;
+  const part = overload?.part ? `, and pods waited in ${overload.part}` : "";
+  switch (overload?.bottleneck) {
+    case "machine":
+      return `: its cores were ${percent(machine)} busy${part}`;
+    case "generator":
+      return `: bench itself could not create and watch pods that fast${
+        generator === null ? "" : `, with ${percent(generator)} of a core`
+      }`;
+    case "room":
+      return ": the scheduler found no node for waiting pods. Give more --nodes, or fewer or shorter pods";
+    case "API":
+      return overload.part ? `: pods waited in ${overload.part}` : ": it was slow to create pods";
+    default: {
+      if (scheduler === null) return "";
+      const hint = scheduler < 0.5 ? ", so it waits for something, such as its client's rate limit" : "";
+      return `: it used ${percent(scheduler)} of a core${hint}`;
+    }
+  }
+}
+
+/** Returns what follows a scheduler's name. @param runs are of one workload, and at least one has an overload */
+export function overloadText(runs: readonly BenchRun[]): string {
+  const behind = runs.filter(({ overload }) => overload !== null);
+  const worst = behind.reduce((a, b) => (b.overload?.backlog ?? 0) > (a.overload?.backlog ?? 0) ? b : a);
+  const { backlog = 0, bottleneck = "scheduler" } = worst.overload ?? {};
+  const often = runs.length > 1 ? ` in ${behind.length} of ${runs.length} runs` : "";
+  return `did not keep up with ${rateText(worst.rate ?? NaN)}${often}: it bound ${
+    rateNumber(worst.podsPerSecond ?? 0)
+  } a second, and its backlog grew to ${counted(backlog, "pod")}. The bottleneck is ${bottleneckWords[bottleneck]}${
+    evidenceOf(worst)
+  }.`;
+}
