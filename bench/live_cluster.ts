@@ -7,7 +7,13 @@ import {
   removeCluster,
   type UpRequest,
 } from "../cluster/mod.ts";
-import { type ClosableTransport, createRestClient, createTransport, type RestClient } from "../client/mod.ts";
+import {
+  type ClosableTransport,
+  createRestClient,
+  createTransport,
+  type RestClient,
+  type Transport,
+} from "../client/mod.ts";
 import { dataDirectory } from "../cluster/directory/home.ts";
 import { clusterPaths } from "../cluster/directory/paths.ts";
 import { exitCode } from "../cluster/system/errors.ts";
@@ -23,6 +29,7 @@ export interface LiveCluster extends AsyncDisposable {
   readonly client: RestClient;
   /** A client that connects to any available apiserver, bypassing the load balancer as the components do. */
   readonly direct: RestClient;
+  readonly directTransport: Transport;
   readonly tls: Required<TlsIdentity>;
   readonly transports: readonly ClosableTransport[];
   /** A transport to the load balancer, which is what a user's client connects to. */
@@ -118,6 +125,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       spec,
       platform,
       client: adminClient(spec, platform),
+      directTransport: failoverTransport,
       direct: createRestClient(failoverTransport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
       tls,
       transports,

@@ -20,3 +20,4 @@ export const slowedParts = ["extender", "plugin", "command"] as const;
 
 export const podKinds = ["plain", "spread", "anti-affinity"] as const;
 export type PodKind = typeof podKinds[number];
+export const plantedChecks = ["delay", "pause", "capacity", "store", "cost"] as const;

@@ -62,6 +62,11 @@ export class VirtualTime implements Clock, Timers {
     this.#elapsed = end;
   }
 
+  /** Fires the next timer, however far away it is. */
+  skipToNext(): void {
+    this.#runNext(Infinity);
+  }
+
   #runNext(end: number): boolean {
     for (let next = this.#tasks.peek(); next !== undefined && next.at <= end; next = this.#tasks.peek()) {
       this.#tasks.pop();

@@ -1,16 +1,16 @@
 /** Checks that a live `sauropod bench` finds a known delay in a scheduler, and finds none between equal schedulers. */
-import { fileURLToPath } from "node:url";
 import { type BenchmarkOptions, runBenchmark } from "../../experiments/bench/mod.ts";
 import type { BenchReport } from "../../experiments/bench/report/types.ts";
-import { shellWord } from "../../base/shell.ts";
 import { describeMachine } from "../machine.ts";
-import type { slowedParts } from "../step_names.ts";
+import { plantedChecks, slowedParts } from "../step_names.ts";
 import { block } from "./delay.ts";
+import { checkPlanted, type PlantedCheck, type PlantedRow } from "./planted.ts";
+import { ownFile, schedulerCommand } from "./scheduler_command.ts";
 
 type SlowedPart = typeof slowedParts[number];
 
 export interface ResolutionOptions {
-  readonly only: readonly SlowedPart[];
+  readonly only: readonly (SlowedPart | PlantedCheck)[];
   /** Each delay is compared with a scheduler that has none, so a delay of 0 compares equal schedulers. */
   readonly delays: readonly number[];
   readonly pods: number;
@@ -27,11 +27,11 @@ export interface ResolutionRow {
   readonly measuredMs: number | null;
   readonly intervalMs: readonly [low: number, high: number] | null;
   readonly isShown: boolean;
-  /** The difference in the median of the stage that should hold the delay. A command reports no such stage. */
+  /** The difference in the median of the stage that should hold the delay, which for a command is `decide`. */
   readonly stageMs: number | null;
 }
 
-const stageOfPart = { extender: "extender", plugin: "filter", command: null } as const;
+const stageOfPart = { extender: "extender", plugin: "filter" } as const;
 
 export async function benchResolution(options: ResolutionOptions) {
   const { only, delays, pods, rate, repeat, warmUp, log } = options;
@@ -43,7 +43,7 @@ export async function benchResolution(options: ResolutionOptions) {
   );
   const extender = stack.use(Deno.serve({ hostname: "127.0.0.1", port: 0, onListen() {} }, passAllNodes));
   const rows: ResolutionRow[] = [];
-  for (const slowed of only) {
+  for (const slowed of slowedParts.filter((each) => only.includes(each))) {
     log(`${slowed}: ${repeat} runs each of ${delays.length + 1} schedulers`);
     const schedulers = await slowedSchedulers(slowed, [0, ...delays], directory, extender.addr.port);
     const report = await runBenchmark({ ...schedulers, pods, rate, repeat, warmUp });
@@ -51,7 +51,12 @@ export async function benchResolution(options: ResolutionOptions) {
     if (problem !== undefined) throw new Error(`A run with a slowed ${slowed} failed: ${problem}`);
     rows.push(...delays.map((addedMs, i) => rowOf(report, slowed, addedMs, i + 1)));
   }
-  return { benchmark: "resolution", input: { pods, rate, repeat, warmUp }, machine, rows };
+  const planted: PlantedRow[] = [];
+  for (const check of plantedChecks.filter((each) => only.includes(each))) {
+    log(`checking ${check}`);
+    planted.push(...await checkPlanted(check, warmUp, log));
+  }
+  return { benchmark: "resolution", input: { pods, rate, repeat, warmUp }, machine, rows, planted };
 }
 
 /** Serves an extender's filter at `/MS/filter`, which responds after that many milliseconds. */
@@ -67,11 +72,7 @@ async function slowedSchedulers(
   directory: string,
   extenderPort: number,
 ): Promise<BenchmarkOptions> {
-  const ownFile = (name: string) => fileURLToPath(new URL(name, import.meta.url));
-  if (slowed === "command") {
-    const program = [Deno.execPath(), "run", "--allow-all", "--no-check", ownFile("slow_scheduler.ts")];
-    return { schedulerCommand: delaysMs.map((ms) => `${program.map(shellWord).join(" ")} ${ms}`) };
-  }
+  if (slowed === "command") return { schedulerCommand: delaysMs.map((blockMs) => schedulerCommand({ blockMs })) };
   const schedulerConfig = [];
   for (const [i, ms] of delaysMs.entries()) {
     const urlPrefix = `http://127.0.0.1:${extenderPort}/${ms}`;
@@ -100,14 +101,14 @@ function rowOf(report: BenchReport, slowed: SlowedPart, addedMs: number, positio
   const difference = comparisons.find(({ scheduler, figure }) =>
     scheduler === summaries[position]?.scheduler && figure === "p50 to bound"
   );
-  const stage = stageOfPart[slowed];
-  const stageMsOf = (i: number) => summaries[i]?.stagesMs[stage ?? "create"]?.p50 ?? NaN;
+  const stageMsOf = (i: number) =>
+    (slowed === "command" ? summaries[i]?.pathMs?.decide : summaries[i]?.stagesMs[stageOfPart[slowed]])?.p50 ?? NaN;
   return {
     slowed,
     addedMs,
     measuredMs: difference?.mean ?? null,
     intervalMs: difference?.interval ?? null,
     isShown: difference?.isShown ?? false,
-    stageMs: stage === null ? null : stageMsOf(position) - stageMsOf(0),
+    stageMs: stageMsOf(position) - stageMsOf(0),
   };
 }

@@ -1,15 +1,16 @@
 import { table } from "../../cli/output.ts";
 import { defineVerb } from "../../cli/verb.ts";
-import { slowedParts } from "../step_names.ts";
+import { plantedChecks, slowedParts } from "../step_names.ts";
 import { count, emitResult, log, outputFlags, subsetParser } from "./emit.ts";
 
-const parts = subsetParser(slowedParts);
+const all = [...slowedParts, ...plantedChecks];
+const parts = subsetParser(all);
 
 export const resolution = defineVerb({
   name: "resolution",
-  summary: "whether `sauropod bench` finds a known delay in an extender, a plug-in and a scheduler's command",
+  summary: "whether `sauropod bench` finds a known delay, pause or capacity of a scheduler, and a slow store",
   flags: {
-    only: { value: "<parts>", help: `by commas: ${slowedParts.join(", ")}`, parse: parts },
+    only: { value: "<parts>", help: `by commas: ${all.join(", ")}`, parse: parts },
     delays: {
       value: "<ms>",
       help: "the delays to add to each pod, by commas",
@@ -24,7 +25,7 @@ export const resolution = defineVerb({
   },
   async run(given) {
     const { benchResolution } = await import("../resolution/run.ts");
-    const { only = slowedParts, delays = [0, 2, 20] } = given;
+    const { only = all, delays = [0, 2, 20] } = given;
     const result = await benchResolution({ ...given, only, delays, log });
     const ms = (value: number | null) => value?.toFixed(2) ?? "-";
     const rows = result.rows.map(({ slowed, addedMs, measuredMs, intervalMs, isShown, stageMs }) => [
@@ -36,6 +37,14 @@ export const resolution = defineVerb({
       ms(stageMs),
     ]);
     const head = ["SLOWED", "ADDED MS", "MEASURED MS", "INTERVAL", "DIFFERENCE SHOWN", "IN ITS STAGE MS"];
-    await emitResult(given, result, () => table(head, rows));
+    const planted = result.planted.map((
+      { check, figure, planted, measured },
+    ) => [check, figure, `${planted}`, ms(measured)]);
+    const tables = [[head, rows], [["CHECK", "FIGURE", "EXPECTED", "MEASURED"], planted]] as const;
+    await emitResult(
+      given,
+      result,
+      () => tables.filter(([, own]) => own.length > 0).map(([titles, own]) => table(titles, own)).join("\n\n"),
+    );
   },
 });

@@ -53,6 +53,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:federation-users": oneSeed,
   // The shortest run of this task builds a Go program and needs quiet cores.
   "soak:probe-peer": { args: ["--help"], prints: /Usage: deno task soak:probe-peer/, exitCodes: [2] },
+  "soak:latency": { args: ["1"], prints: /^1 seeds: 0 with/m },
   "soak:outages": { args: ["1"], prints: /^1 seeds: 0 with/m },
   "soak:oracle": { args: ["2"], prints: /"agrees":1\b/ },
   // The shortest run of this task starts two browsers, so it only loads its jobs and refuses another.

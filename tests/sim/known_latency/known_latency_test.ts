@@ -1,0 +1,23 @@
+import assert from "node:assert/strict";
+import { highestRateOf, nextRate, trialsOf } from "../../../experiments/bench/rate_search.ts";
+import { judgeKnownLatency } from "./judge.ts";
+import { measureKnown } from "./run.ts";
+
+Deno.test("a benchmark puts each planted delay into its part of the path, and names what limits the rate", async () => {
+  for (let seed = 1; seed <= 10; seed++) await judgeKnownLatency(seed);
+});
+
+Deno.test("a pause for one pod in 50 shows in the p99 of decide, and is no growing backlog", async () => {
+  const scheduler = { delayMs: 20, pause: { ms: 200, every: 50 } };
+  const { run: { result } } = await measureKnown({ seed: 1, scheduler, rate: 100, pods: 200 });
+  assert.deepEqual([result.pathMs?.decide, result.keptUp], [{ mean: 24, p50: 20, p99: 220 }, true]);
+});
+
+Deno.test("the search for a limit of 100 ms finds a capacity of 80 pods a second within a tenth", async () => {
+  const finished = [];
+  for (let rate: number | null = 100; rate !== null; rate = nextRate(trialsOf(finished), 100, () => 240)) {
+    finished.push((await measureKnown({ seed: 1, scheduler: { capacity: 80 }, rate, pods: 240 })).run);
+  }
+  const found = highestRateOf(trialsOf(finished), 100) ?? NaN;
+  assert.ok(found >= 72 && found <= 88, `${found}`);
+});
