@@ -21,6 +21,13 @@ const readAnnotations: readonly string[] = [
   "meta.helm.sh/release-namespace",
   "resource.kubernetes.io/extended-resource-claim",
   "resource.kubernetes.io/pod-claim-name",
+  // Gangs.
+  "kueue.x-k8s.io/pod-group-name",
+  "kueue.x-k8s.io/pod-group-total-count",
+  "kueue.x-k8s.io/workload",
+  "scheduling.k8s.io/group-name",
+  "scheduling.volcano.sh/group-min-member",
+  "scheduling.volcano.sh/group-name",
   // Admission.
   "container.apparmor.security.beta.kubernetes.io/*",
   "container.seccomp.security.alpha.kubernetes.io/*",

@@ -30,6 +30,8 @@ const locationFields = [
   ["csi", "volumeHandle", "%"],
   ["clientConfig", "url", "https://%.invalid/"],
 ] as const;
+/** The API groups of the custom resources that describe gangs. */
+const gangGroups: readonly string[] = ["kueue.x-k8s.io", "scheduling.volcano.sh", "scheduling.x-k8s.io"];
 /** A template gets this annotation in place of those that are removed, so that two templates still differ. */
 const removedAnnotations = "sauropod.dev/redacted";
 
@@ -188,9 +190,19 @@ function readSpecOf(object: KubeObject): Json | undefined {
       .map(({ replicas, minAvailable, template }) => omitUndefined({ replicas, minAvailable, template }));
     return omitUndefined({ tasks: kept, minAvailable, priorityClassName });
   }
+  if (gangGroups.includes(groupOf(object))) return gangMinimumOf(asRecord(asRecord(object)["spec"]));
   // A benchmark draws pods from any workload that is shaped like a Deployment, such as Argo's Rollout.
   if (!Array.isArray(getPath(template, "spec", "containers"))) return undefined;
   return { ...typeof replicas === "number" && { replicas }, template };
+}
+
+/** Returns the numbers in the spec of a PodGroup or a Workload from which a benchmark takes a gang's minimum. */
+function gangMinimumOf({ minMember, podSets }: Json): Json | undefined {
+  const numberOf = (value: unknown) => typeof value === "number" ? value : undefined;
+  if (!Array.isArray(podSets)) return typeof minMember === "number" ? { minMember } : undefined;
+  const counts = podSets.map(asRecord)
+    .map(({ count, minCount }) => omitUndefined({ count: numberOf(count), minCount: numberOf(minCount) }));
+  return { podSets: counts };
 }
 
 /** Removes all annotations but those that say to which release of Helm an object belongs, and how Helm treats it. */

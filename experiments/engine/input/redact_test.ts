@@ -41,6 +41,17 @@ for (const [apiVersion, kind, fields] of cases) {
   });
 }
 
+Deno.test("a published gang keeps its minimum and the annotation by which a pod names it, and no password", () => {
+  const published = (apiVersion: string, kind: string, fields: Record<string, unknown>) =>
+    JSON.stringify(new Redactor().published(objectOf(apiVersion, kind, "a", fields)));
+  const group = { spec: { minMember: 3, queue: "hunter2" } };
+  assert.match(published("scheduling.x-k8s.io/v1alpha1", "PodGroup", group), /"spec":{"minMember":3}/);
+  const workload = { spec: { podSets: [{ count: 3, minCount: "hunter2", template: { spec: { containers } } }] } };
+  assert.match(published("kueue.x-k8s.io/v1beta1", "Workload", workload), /"spec":{"podSets":\[{"count":3}\]}/);
+  const pod = { metadata: { annotations: { "scheduling.k8s.io/group-name": "public" } } };
+  assert.match(published("v1", "Pod", pod), /public/);
+});
+
 Deno.test("only a template that loses annotations gets a mark in their place", () => {
   const metadata = { annotations: { a: "b" } };
   const set = objectOf("apps/v1", "StatefulSet", "a", {
