@@ -1,4 +1,4 @@
-/** Finds the gang and the queue of a recorded pod, as Kubernetes, Volcano, coscheduling and Kueue each write them. */
+/** Finds the gang and the queue of a pod, as Kubernetes, Volcano, coscheduling and Kueue each write them. */
 import type { Pod } from "../../api/gen/types.ts";
 import { getPath, items, text } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -15,6 +15,13 @@ export const gangResources: Readonly<Record<GangSystem, readonly ResourceInfo[]>
   coscheduling: [defineResource("scheduling.x-k8s.io", "v1alpha1", "PodGroup", "podgroups")],
   kueue: ["v1beta2", "v1beta1"].map((version) => defineResource("kueue.x-k8s.io", version, "Workload", "workloads")),
 };
+
+/** Returns the system whose gangs an object describes, in any version of its API. */
+export function gangSystemOf({ apiVersion, kind }: Readonly<KubeObject>): GangSystem | undefined {
+  return gangSystems.find((system) =>
+    gangResources[system].some((info) => info.kind === kind && apiVersion?.startsWith(`${info.group}/`))
+  );
+}
 
 /** The facts about a gang that its pod carries. */
 export interface GangReference {

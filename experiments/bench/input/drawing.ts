@@ -22,9 +22,9 @@ export function repeating(templates: readonly PodTemplate[], count: number): Pod
     return templates[low];
   };
   function podAt(i: number): Pod {
-    const { pod = {}, gang } = templateAt(i) ?? {};
+    const { pod = {}, gang, roundsPerGang = 1 } = templateAt(i) ?? {};
     if (gang === undefined) return pod;
-    const schedulingGroup = { podGroupName: `${gang}-${Math.floor(i / total) + 1}` };
+    const schedulingGroup = { podGroupName: `${gang}-${Math.floor(i / (total * roundsPerGang)) + 1}` };
     return { ...pod, spec: { containers: [], ...pod.spec, schedulingGroup } };
   }
   return {

@@ -13,9 +13,11 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
 import { assumption, isSuspended, ofKind } from "../../engine/input/objects.ts";
 import type { Assumption } from "../../engine/input/types.ts";
+import { gangSystemOf } from "../record_gangs.ts";
 import { Owners, selectorHolder, selectorOf } from "./owners.ts";
 import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
 import { tasksOf } from "./task_jobs.ts";
+import { type DrawnGang, type GangMember, TemplateGangs, withGangs } from "./template_gangs.ts";
 import { defaultNode } from "./workload.ts";
 
 /** YAML reads `cpu: 2` as a number, and the scheduler expects the API's strings. */
@@ -79,15 +81,12 @@ export function nodeFrom({ metadata: { name, labels, annotations } = {}, spec, s
   return gpuMilli === 0 ? plain : nodeWith({ [gpuMilliResource]: `${gpuMilli}`, ...plain.status?.allocatable });
 }
 
-export interface PodTemplate {
+export interface PodTemplate extends DrawnGang {
   /** The name of its object, after which the report names its pods. */
   readonly name: string;
   readonly pod: Pod;
   /** It is at least 1. */
   readonly replicas: number;
-  /** The name of the job whose replicas form a new gang in each round of drawing. */
-  readonly gang?: string | undefined;
-  readonly minPods?: number | undefined;
 }
 
 export interface ManifestParts {
@@ -103,6 +102,8 @@ export interface ManifestParts {
   readonly ignoredKinds: readonly string[];
   /** The names of the templates that have lost their claims of volumes or devices. */
   readonly withoutClaims: readonly string[];
+  /** The sentences about gangs that cannot be drawn as they are written. */
+  readonly gangNotes: readonly string[];
 }
 
 /** The API's field is an int32. */
@@ -259,23 +260,14 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
   const nodes = ofKind<Node>(objects, "Node").map(nodeFrom);
   const owners = new Owners(objects);
   const represented = representedByAncestors(objects, owners);
-  const groups = new Set(
-    objects.filter(({ apiVersion, kind }) => kind === "PodGroup" && apiVersion?.startsWith("scheduling.k8s.io/")),
-  );
-  const minimums = new Map(
-    groups.values().map((group) => [
-      `${group.metadata?.namespace ?? "default"}/${group.metadata?.name}`,
-      Number(getPath(group, "spec", "schedulingPolicy", "gang", "minCount") ?? 1),
-    ]),
-  );
-  const templates: PodTemplate[] = [];
+  const gangs = new TemplateGangs(objects, owners);
+  const members: GangMember<PodTemplate>[] = [];
   const daemons: PodTemplate[] = [];
   const podsByNode = new Map<string, PodTemplate[]>();
   const ignored = new Set<string>();
   const withoutClaims: string[] = [];
-  for (
-    const { object, gang } of objects.filter((each) => !represented.has(each) && !groups.has(each)).flatMap(tasksOf)
-  ) {
+  const sources = objects.filter((each) => !represented.has(each) && gangSystemOf(each) === undefined);
+  for (const { object, gang } of sources.flatMap(tasksOf)) {
     const { kind = "", metadata: { name = "pod" } = {} } = object;
     const template = templateOf(object);
     if (template === undefined && !/^(Node|PriorityClass|Namespace|Service)$/.test(kind)) ignored.add(kind);
@@ -283,15 +275,15 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
     if (template === undefined || replicas === 0) continue;
     const pod = drawnPod(object, template, classes);
     if (hasClaims(template) || getPath(object, "spec", "volumeClaimTemplates")) withoutClaims.push(name);
-    const minPods = gang?.minPods ??
-      minimums.get(`${pod.metadata?.namespace}/${pod.spec?.schedulingGroup?.podGroupName}`);
     const owner = kind === "Pod" ? owners.of(template) : undefined;
     if (owner?.managedBy === "kubelet" || owner?.kind === "DaemonSet") {
       podsByNode.getOrInsert(targetNode(template) ?? "", []).push({ name: owner.name, pod, replicas });
-    } else (kind === "DaemonSet" ? daemons : templates).push({ name, pod, replicas, gang: gang?.name, minPods });
+    } else if (kind === "DaemonSet") daemons.push({ name, pod, replicas });
+    else members.push({ template: { name, pod, replicas }, gang: gang ?? gangs.of(object, template) });
   }
+  const { templates, gangNotes } = withGangs(members);
   const context = contextOf(objects, templates.map(({ pod }) => pod), owners);
-  return { templates, daemons, podsByNode, context, nodes, ignoredKinds: [...ignored], withoutClaims };
+  return { templates, daemons, podsByNode, context, nodes, ignoredKinds: [...ignored], withoutClaims, gangNotes };
 }
 
 /** Returns the PriorityClasses that a dump's pods show, for a dump that lacks them. */

@@ -59,7 +59,7 @@ function readParts(file: string, { objects: read }: Input, notes: string[]): Man
   try {
     const parts = partsOf(objects);
     if (parts.ignoredKinds.length > 0) notes.push(`Left out of ${file}: ${parts.ignoredKinds.join(", ")}.`);
-    notes.push(...suspensionsOf(objects).map(({ object, assumed }) => `${object}: ${assumed}`));
+    notes.push(...suspensionsOf(objects).map(({ object, assumed }) => `${object}: ${assumed}`), ...parts.gangNotes);
     return parts;
   } catch (cause) {
     throw cause instanceof ValueError ? usageError(`Cannot use ${file}: ${cause.message}`, { cause }) : cause;
