@@ -23,7 +23,7 @@ import { curveFlagOf, type CurveOptions, type InputOptions } from "./input/optio
 import { type CurveInput, readCurveInput } from "./input/points.ts";
 import { questionFlagOf } from "./input/question.ts";
 import { demandOf } from "./input/shapes.ts";
-import { nodesOfWorkload, podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import { canServePodGroups, nodesOfWorkload, podListsOf, samplePods, type Workload } from "./input/workload.ts";
 import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
 import { consistsOfJobs } from "./live/job_plan.ts";
@@ -98,8 +98,11 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   const machineAtStart = virtual
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
+  const lacksPodGroups = options.against !== undefined || !canServePodGroups(versionSettings);
   const isRunAsJobs = (workload: Workload) =>
-    contenders.some((each) => needsJobs(each, workload, curveFlag !== undefined)) || consistsOfJobs(workload);
+    contenders.some((each) => needsJobs(each, workload, curveFlag !== undefined)) || consistsOfJobs(workload) ||
+    // Only a run of jobs can submit a gang's pods without its PodGroup.
+    lacksPodGroups && Boolean(workload.hasGangs) && jobStepOf(workload) !== null;
   const kinds = {
     isLive: !virtual,
     hasLiveJobs: !virtual && cases.some((each) => isRunAsJobs(each.workloadFor(seed))),

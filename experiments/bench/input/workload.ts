@@ -2,7 +2,8 @@ import type { CSINode, Node, PersistentVolume, PersistentVolumeClaim, Pod } from
 import type { Labels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podGroups, type ResourceInfo, resources } from "../../../api/resources.ts";
-import type { Features } from "../../../api/versions/mod.ts";
+import { servedResource } from "../../../api/versions/apis.ts";
+import { type Features, featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import type { ProfileSettings } from "../../../scheduler/mod.ts";
 
 /** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
@@ -107,6 +108,12 @@ export function samplePods(workload: Workload, count: number): Pod[] {
 /** Returns the labels that an operation adds to one of its nodes. */
 export function nodeLabelsAt({ labels = {} }: OperationOf<"createNodes">, index: number): Labels {
   return Object.fromEntries(Object.entries(labels).map(([key, values]) => [key, values[index % values.length] ?? ""]));
+}
+
+export function canServePodGroups(version: VersionSettings): boolean {
+  return Boolean(
+    servedResource(featuresOf({ ...version, featureGates: ["GenericWorkload", "GangScheduling"] }), podGroups),
+  );
 }
 
 /** Returns the gates that a workload's cluster needs. */

@@ -1,6 +1,4 @@
 /** Starts the temporary cluster of a live run. Its nodes will have no kubelets. */
-import { podGroups } from "../../../api/resources.ts";
-import { servedResource } from "../../../api/versions/apis.ts";
 import { featuresOf } from "../../../api/versions/mod.ts";
 import { createRestClient, createTransport } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
@@ -13,7 +11,7 @@ import { cpuSeconds } from "../../engine/common/cpu_time.ts";
 import { temporaryCluster } from "../../engine/subjects/live.ts";
 import { benchUserAgent } from "../analysis/pod_paths.ts";
 import { type Contender, hasBuiltInScheduler, profilesFor } from "../contenders.ts";
-import { featureGatesFor, type Workload } from "../input/workload.ts";
+import { canServePodGroups, featureGatesFor, type Workload } from "../input/workload.ts";
 import type { MeasuredCluster } from "./measure.ts";
 
 export interface ClusterOptions {
@@ -53,8 +51,7 @@ export async function startOwnCluster(
   const { definition } = contender;
   const kubernetesVersion = options.kubernetesVersion ?? definition?.kubernetesVersion;
   const version = resolveVersionSettings({ kubernetesVersion });
-  const withGangs = featuresOf({ ...version, featureGates: ["GenericWorkload", "GangScheduling"] });
-  const omitsPodGroups = definition !== undefined || followsJobs && !servedResource(withGangs, podGroups);
+  const omitsPodGroups = definition !== undefined || followsJobs && !canServePodGroups(version);
   const featureGates = [
     ...featureGatesFor(omitsPodGroups ? { ...workload, hasGangs: false } : workload, featuresOf(version)),
     ...definition?.featureGates ?? [],
