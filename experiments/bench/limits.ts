@@ -46,13 +46,15 @@ export const logExcerpt = { lines: 5, lineLength: 500 };
 /** The time that a scheduler gets to see new nodes, since they reach it by another watch than pods. */
 export const nodeSettleMs = 500;
 
-/** A backlog grows if it gains more than this share of the arrivals, and more than this many pods. */
-export const backlogGrowth = { share: 0.02, pods: 2 };
+/** A backlog grows if it gains more than this share of all pods, and more than `pods`. A run's end is at least `endMs` long. */
+export const backlogGrowth = { share: 0.01, pods: 2, endMs: 1_000 };
+/** Nodes count as full from this allocated share of a resource. */
+export const fullShare = 0.95;
 /** If a pod has waited this long at the last arrival, this many waiting pods are read, to see whether they lack room. */
 export const inspectedAfterMs = 100;
 export const inspectedPods = 20;
 /** A process is saturated from this share of a core, and the machine from this share of all. Below `idle`, CPU time is not its limit. */
-export const cpuUse = { saturated: 0.9, idle: 0.15 };
+export const cpuUse = { saturated: 0.9, idle: 0.25 };
 /** Without `--pods`, a point of a curve has `pods`, or more to last `seconds`, or fewer to end after `longestSeconds` or fit the nodes. */
 export const point = { pods: 1_000, seconds: 10, longestSeconds: 40, fewestPods: 40, filledShare: 0.8 };
 /**

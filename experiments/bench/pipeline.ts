@@ -118,7 +118,6 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     ? planRuns(cases, contenders, { seed, repeat })
     : searchRuns(input.searches, contenders, { seed, repeat, sloMs: options.slo }, finished);
   const total = Array.isArray(planned) ? planned.length : null;
-  const nodesByWorkload = new Map<string, number>();
   for await (const { benchCase, contender, seed } of planned) {
     if (signal.aborted) break;
     const i = finished.length;
@@ -128,7 +127,6 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     const workload = hasUserPlugins(contender) || (contender.command ?? contender.file) !== undefined
       ? withJobAnnotations(plain)
       : plain;
-    if (curveFlag !== undefined) nodesByWorkload.set(benchCase.name, nodesOfWorkload(plain).length);
     const followsJobs = !virtual && isRunAsJobs(plain);
     if (question === null) notes.push(...unusedProfileNotes(contender, plain));
     const deps = {
@@ -156,7 +154,10 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     if (recording === null) break;
     const identity = { run: i + 1, workload: benchCase.name, scheduler: contender.name, seed };
     const problems = [...recording.problems, ...signal.aborted && question === null ? [interruptedProblem] : []];
-    const run = finishedRun(identity, { ...recording, problems }, workload);
+    const measured = finishedRun(identity, { ...recording, problems }, workload);
+    // A run that failed before it had its nodes still belongs to its point of the curve.
+    const nodes = curveFlag === undefined ? measured.result.nodes : nodesOfWorkload(plain).length;
+    const run = { ...measured, result: { ...measured.result, nodes } };
     if (recording.answer !== undefined) capacity.push({ ...identity, ...recording.answer });
     finished.push(run);
     if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
@@ -198,9 +199,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
   }
   const schedulers = publishedContenders(contenders);
   const machine = machineAtStart && { ...machineAtStart, otherLoad: sampler.result() };
-  const sustained = options.slo === undefined
-    ? []
-    : sustainedRatesOf(finished, options.slo, (workload) => nodesByWorkload.get(workload) ?? 0);
+  const sustained = options.slo === undefined ? [] : sustainedRatesOf(finished, options.slo);
   const report: BenchReport = {
     green: !signal.aborted && runs.every(({ problems }) => problems.length === 0) &&
       sustained.every(({ rate }) => rate !== null),

@@ -1,5 +1,5 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
-import type { Node, Pod } from "../../api/gen/types.ts";
+import type { Node, Pod, PodCondition } from "../../api/gen/types.ts";
 import type { SchedulerSteps } from "./analysis/pod_paths.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
@@ -12,7 +12,7 @@ import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 export interface RunRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
-  /** Whether the run ended because a request got no response. */
+  /** Whether the run ended because a request of the workload got no response, as happens under overload. */
   readonly isUnanswered?: boolean;
   readonly notes?: readonly string[];
   readonly warnings?: readonly string[];
@@ -155,7 +155,12 @@ export class PodLog {
 
   explain(row: number, reason: string): void {
     this.#reasons.set(row, reason);
-    this.rejected.add(row);
+  }
+
+  /** Records the condition `PodScheduled` of a pod that has no node. */
+  noteCondition(row: number, { reason, message = "" }: PodCondition): void {
+    this.explain(row, message);
+    if (reason === "Unschedulable") this.rejected.add(row);
   }
 
   reasonOf(row: number): string | undefined {

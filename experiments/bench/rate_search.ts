@@ -11,6 +11,7 @@ export interface Trial {
   readonly podsPerSecond: number;
   readonly p50Ms: number;
   readonly p99Ms: number;
+  /** Whether a run failed for another reason than an overload, so that other rates would fail too. */
   readonly hasFailed: boolean;
 }
 
@@ -24,7 +25,7 @@ export function trialsOf(finished: readonly FinishedRun[]): Trial[] {
       podsPerSecond: mean(runs.map(({ podsPerSecond }) => podsPerSecond ?? 0)),
       p50Ms: quantile(waitsMs, 50),
       p99Ms: quantile(waitsMs, 99),
-      hasFailed: runs.some(({ problems }) => problems.length > 0),
+      hasFailed: own.some(({ result, isUnanswered }) => result.problems.length > 0 && !isUnanswered),
     };
   });
 }
@@ -38,13 +39,8 @@ export function highestRateOf(trials: readonly Trial[], sloMs: number): number |
   return rates.length === 0 ? null : Math.max(...rates);
 }
 
-/** @param finished may have runs that failed before they had nodes, so `nodesOf` gives the number of a run's workload */
-export function sustainedRatesOf(
-  finished: readonly FinishedRun[],
-  sloMs: number,
-  nodesOf: (workload: string) => number,
-): SustainedRate[] {
-  return [...Map.groupBy(finished, ({ result }) => nodesOf(result.workload))].flatMap(([nodes, all]) =>
+export function sustainedRatesOf(finished: readonly FinishedRun[], sloMs: number): SustainedRate[] {
+  return [...Map.groupBy(finished, ({ result }) => result.nodes)].flatMap(([nodes, all]) =>
     Array.from(
       Map.groupBy(all, ({ result }) => result.scheduler),
       ([scheduler, own]) => ({ scheduler, nodes, rate: highestRateOf(trialsOf(own), sloMs) }),
@@ -77,7 +73,9 @@ export function nextRate(trials: readonly Trial[], sloMs: number, podsAt: (rate:
     // A scheduler that keeps up and still misses the limit is rarely helped by less load.
     const calm = trials.filter(({ keptUp }) => keptUp);
     if (calm.length >= fruitlessRuns || calm.filter(({ p50Ms }) => p50Ms > sloMs).length >= 2) return null;
-    const lower = high.keptUp ? high.rate / 2 : 0.9 * Math.min(high.podsPerSecond, 0.9 * high.rate);
+    const lower = high.keptUp || high.podsPerSecond === 0
+      ? high.rate / 2
+      : 0.9 * Math.min(high.podsPerSecond, 0.9 * high.rate);
     return high.rate <= lowestRate ? null : rounded(Math.max(lowestRate, lower));
   }
   if (high.rate <= low * (1 + resolution)) return null;

@@ -41,15 +41,13 @@ export async function* searchRuns(
 ): AsyncGenerator<PlannedRun> {
   for (const { firstRate, podsAt, caseAt } of allSeries) {
     const before = finished.length;
-    while (true) {
+    for (let step = 0; step < limits.rateSearch.maxSteps; step++) {
       const entries = [];
       for (const contender of contenders) {
         const trials = trialsOf(finished.slice(before).filter(({ result }) => result.scheduler === contender.name));
         const rate = trials.length === 0 ? firstRate : nextRate(trials, sloMs, podsAt);
         const isPossible = rate !== null && 1_000 * podsAt(rate) / rate <= limits.maxLiveMs;
-        if (isPossible && trials.length < limits.rateSearch.maxSteps) {
-          entries.push({ contender, benchCase: await caseAt(rate) });
-        }
+        if (isPossible) entries.push({ contender, benchCase: await caseAt(rate) });
       }
       if (entries.length === 0) break;
       yield* interleaved(entries, seeds);

@@ -17,7 +17,7 @@ function bottleneckOf({ waitMs, part = "decide", isLate, isRejected, cpuUse }: R
   const log = new PodLog({ name: "", operations: [] });
   const rows = Array.from({ length: 400 }, (_, i) => log.arrive(`${i}`, benchmarkPod(), 10 * i, true));
   for (const row of rows) {
-    if (isRejected) log.explain(row, "Insufficient cpu");
+    if (isRejected) log.noteCondition(row, { type: "PodScheduled", status: "False", reason: "Unschedulable" });
     log.bind(row, "node", 10 * row + waitMs(row));
     for (const each of pathParts) log.pathMs[each][row] = each === part ? waitMs(row) : 0;
     log.lateMs[row] = isLate ? waitMs(row) : 0;
@@ -49,6 +49,7 @@ Deno.test("a growing backlog is blamed on the part in which it grows, unless CPU
     [{ isRejected: true }, "room"],
   ];
   for (const [run, expected] of cases) assert.equal(bottleneckOf({ waitMs, ...run }), expected, JSON.stringify(run));
+  assert.equal(bottleneckOf({ waitMs: (row) => row < 280 ? 5 : row }), "scheduler", "the backlog begins late");
   // This scheduler binds every other pod at once, and the rest after the last arrival.
   assert.equal(bottleneckOf({ waitMs: (row) => row % 2 === 0 ? 1 : 8_000 - 20 * row }), "scheduler");
 });

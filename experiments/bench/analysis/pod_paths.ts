@@ -70,13 +70,10 @@ export function addPaths(
       fromMs = toMs;
     }
   }
-  const untimed =
-    log.isMeasured.filter((isMeasured, row) =>
-      isMeasured && log.nodes[row] !== "" && log.pathMs.submit[row] === undefined
-    ).length;
+  const untimed = log.isMeasured.filter((isMeasured, row) => isMeasured && log.pathMs.submit[row] === undefined).length;
   return [
     untimed > 0 &&
-    `The path leaves out ${untimed} pods, so its parts may not add up to the latency. An apiserver did not report them, or the machine's clock was set.`,
+    `The path leaves out ${untimed} pods, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them.`,
     undelivered > 0 &&
     `No watch or list of the scheduler's user was seen to deliver ${undelivered} pods, so their deliver counts under decide.`,
   ].filter((warning) => typeof warning === "string");

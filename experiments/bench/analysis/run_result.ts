@@ -15,6 +15,7 @@ import { countSlowPods } from "./slow_pods.ts";
 
 export interface FinishedRun {
   readonly result: BenchRun;
+  readonly isUnanswered: boolean;
   readonly waitsMs: Float64Array;
   readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
   readonly pathMs: ReadonlyMap<PathPart, Float64Array>;
@@ -34,9 +35,11 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
 export function finishedRun(
   identity: RunIdentity,
   recording: RunRecording,
-  { mayLeavePods = false, resultName = identity.workload, speed = 1, rate }: Pick<
-    Workload,
-    "mayLeavePods" | "resultName" | "speed" | "rate"
+  { mayLeavePods = false, resultName = identity.workload, speed = 1, rate, operations }: Partial<
+    Pick<
+      Workload,
+      "mayLeavePods" | "resultName" | "speed" | "rate" | "operations"
+    >
   >,
 ): FinishedRun {
   const { log, jobs: jobLog, problems: reported, live, answer } = recording;
@@ -89,6 +92,7 @@ export function finishedRun(
       durationMs: log.endMs,
       podsPerSecond: live === undefined || bound === 0 ? null : 1_000 * bound / (lastMs - log.measuredSinceMs),
       rate: rate ?? null,
+      isBurst: operations?.every((each) => each.opcode !== "createPods" || each.pods.arrivalAt === undefined) ?? false,
       keptUp: rate === undefined ? null : rows.length > 0 && overload === null,
       overload,
       waitMs: distributionOf(waitsMs),
@@ -104,6 +108,7 @@ export function finishedRun(
       slowPods: countSlowPods(log.slowPods.values()),
       problems: problems.length > 0 && (rows.length === 0 || jobLog?.isInterrupted) ? problems : [...problems, ...own],
     },
+    isUnanswered: recording.isUnanswered ?? false,
     waitsMs,
     stagesMs,
     pathMs,

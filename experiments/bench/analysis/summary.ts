@@ -74,7 +74,8 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
   const waited = figure("pods that waited", "count", ({ waited }) => waited);
   const ofJobs = (name: string, unit: Unit, of: (jobs: JobFigures) => number | null) =>
     figure(name, unit, ({ jobs }) => jobs && of(jobs));
-  const jobTimes = [
+  const isOverloaded = paired.some(({ overload }) => overload !== null && overload.bottleneck !== "room");
+  const allJobTimes = [
     ...runs.some(({ jobs }) => jobs?.elastic)
       ? [ofJobs("mean completion time", "ms", ({ completionMs }) => completionMs.mean)]
       : [],
@@ -83,6 +84,8 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
     ofJobs("mean bounded slowdown", "ratio", ({ boundedSlowdown }) => boundedSlowdown.mean),
     ofJobs("makespan", "ms", ({ makespanMs }) => makespanMs),
   ];
+  // Waiting for room is what a run of jobs measures, so only another backlog keeps them from being compared.
+  const jobTimes = isOverloaded ? [] : allJobTimes;
   const times = hasJobs ? jobTimes : [figure("mean wait", "ms", ({ waitMs }) => waitMs.mean)];
   const comparable = (figures: Figure[]) => {
     if (!haveSameWork(paired)) return hasVainPods ? preempted : [unbound];

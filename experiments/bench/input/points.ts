@@ -10,7 +10,7 @@ import type { CurveOptions, InputOptions } from "./options.ts";
 import { demandOf, gpuMilliIn } from "./shapes.ts";
 import { nodesOfWorkload, podListsOf, samplePods, type Workload } from "./workload.ts";
 
-/** The workloads of one number of nodes, at any rate. */
+/** The workloads of one number of nodes, at any rate of pods. */
 export interface RateSeries {
   readonly firstRate: number;
   podsAt(rate: number): number;
@@ -91,8 +91,12 @@ export async function readCurveInput(options: InputOptions & CurveOptions, flag:
       return { ...input, cases };
     };
     for (const rate of firstRates) inputs.push(await inputAt(rate));
-    const caseAt = async (rate: number) => must((await inputAt(rate)).cases[0], "a point has one workload");
-    searches.push({ firstRate: firstRates[0] ?? defaults.rate, podsAt, caseAt });
+    // The flags count jobs, of which a trace's may have several pods.
+    const firstRate = workload.rate ?? defaults.rate;
+    const podsPerJob = firstRate / (firstRates[0] ?? firstRate);
+    const caseAt = async (rate: number) =>
+      must((await inputAt(Number((rate / podsPerJob).toPrecision(6)))).cases[0], "a point has one workload");
+    searches.push({ firstRate, podsAt, caseAt });
   }
   return {
     ...must(inputs[0], "a list has a value"),

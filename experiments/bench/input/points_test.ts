@@ -16,6 +16,14 @@ Deno.test("each rate and number of nodes is a workload, with enough pods for a p
   assert.equal(new Set(cases.map(({ name }) => name)).size, 6);
 });
 
+Deno.test("the search's rates count pods, also where a trace's jobs have several", async () => {
+  await using stack = new AsyncDisposableStack();
+  const input = stack.adopt(await Deno.makeTempFile({ suffix: ".csv" }), Deno.remove);
+  await Deno.writeTextFile(input, "name,cpu\na,16\nb,16\n");
+  const { searches: [search] = [] } = await readCurveInput({ input, splitJobs: true, nodes: 9, slo: 100 }, "--slo");
+  assert.deepEqual([search?.firstRate, (await search?.caseAt(200))?.workloadFor(1).rate], [400, 200]);
+});
+
 Deno.test("a curve is refused in virtual time, and beside the flag that it replaces", async () => {
   await assert.rejects(bench({}, { rates: [1] }), /--rates needs a live cluster/);
   await assert.rejects(bench({}, { against: "kubernetes" }), /--against needs a live cluster/);

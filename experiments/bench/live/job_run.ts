@@ -311,7 +311,7 @@ export class JobRun {
       );
     if (!isNewlyBound) {
       const condition = podCondition(pod, "PodScheduled");
-      if (member && condition?.status === "False") this.#log.explain(member.row, condition.message ?? "");
+      if (member && condition?.status === "False") this.#log.noteCondition(member.row, condition);
     } else if (member !== undefined) this.#onBound(member, pod, seenMs);
     else if (job?.unfinished.size === 0) this.#runInBackground(this.#nodes.succeed(pod));
     else job?.surplus.set(uid, pod);

@@ -76,7 +76,8 @@ export async function measureWorkload(
     ? addPaths(log, rows, await paths.finish(), pathTiming.monotonicOriginMs + originMs)
     : [];
   const after = schedulerMetrics && await readTotals(schedulerMetrics);
-  const steps = totals.before && after ? stepsBetween(totals.before, after) : null;
+  const measured = log.isMeasured.filter((isMeasured, row) => isMeasured && log.nodes[row] !== "").length;
+  const steps = totals.before && after ? stepsBetween(totals.before, after, measured) : null;
   const lacksMetrics = schedulerMetrics !== undefined && steps === null && !options.signal?.aborted;
   return {
     ...recording,
@@ -85,7 +86,7 @@ export async function measureWorkload(
       ...recording.warnings ?? [],
       ...pathWarnings,
       ...lacksMetrics
-        ? ["The port that its file names under metrics shows no bound pods, so decide is not split."]
+        ? ["Its metrics could not be read, or count other pods than the measured ones, so decide is not split."]
         : [],
     ],
     spentSeconds: meter.spentSeconds,

@@ -39,6 +39,7 @@ export async function runLive(
   let kubernetes: KubernetesCluster | undefined;
   let scheduler: FileScheduler | undefined;
   let own: OwnScheduler | undefined;
+  let isWarm = false;
   const failure = () => [own?.ended, kubernetes?.ended].find((each) => each?.aborted)?.reason;
   try {
     onStatus("starting a cluster");
@@ -71,6 +72,7 @@ export async function runLive(
     const warmUp = runsFileJobs
       ? { pods: options.warmUp ?? 0, isLevel: false }
       : await warmUpCluster(target, () => totalOf(cpuSeconds()), options);
+    isWarm = true;
     const timedBy = own === undefined ? sauropod?.spec : undefined;
     const measurement = await measureWorkload(
       { ...started, timedBy, schedulerMetrics: scheduler?.metrics, cpuSeconds },
@@ -116,7 +118,7 @@ export async function runLive(
     return {
       log: new PodLog(workload),
       problems,
-      isUnanswered: error instanceof TransportError,
+      isUnanswered: isWarm && !failure() && error instanceof TransportError,
       logs: scheduler?.logs(),
     };
   }

@@ -39,10 +39,14 @@ export function readTotals(transport: Transport): Promise<SchedulerTotals | null
 }
 
 /**
- * Returns the means for a pod that was bound between two readings, or null if none was. The metrics do not tell a failed
- * attempt's filtering from the successful one's, so with retries `filter` overlaps `queue`.
+ * Returns the means for a pod that was bound between two readings, or null if those are not the measured pods. The
+ * metrics do not tell a failed attempt's filtering from the successful one's, so `filter` may overlap `queue`.
  */
-export function stepsBetween(before: SchedulerTotals, after: SchedulerTotals): SchedulerSteps | null {
+export function stepsBetween(
+  before: SchedulerTotals,
+  after: SchedulerTotals,
+  measuredPods: number,
+): SchedulerSteps | null {
   const pods = after.boundPods - before.boundPods;
   const meanMs = (name: keyof SchedulerTotals) => 1_000 * (after[name] - before[name]) / pods;
   const steps = {
@@ -51,5 +55,7 @@ export function stepsBetween(before: SchedulerTotals, after: SchedulerTotals): S
     score: meanMs("scoreSeconds"),
     extender: 0,
   };
-  return pods > 0 && Object.values(steps).every(Number.isFinite) ? steps : null;
+  // The watch may show the last bindings before the scheduler has their responses.
+  const areMeasured = pods > 0 && Math.abs(pods - measuredPods) <= 1 + measuredPods / 50;
+  return areMeasured && Object.values(steps).every(Number.isFinite) ? steps : null;
 }

@@ -30,7 +30,8 @@ Deno.test("stepsBetween() gives the means of the pods that kube-scheduler bound 
   const count = fc.integer({ min: 1, max: 2 ** 30 });
   fc.assert(
     fc.property(count, count, (before, more) => {
-      const steps = stepsBetween(totalsIn(metricsAfter(before)), totalsIn(metricsAfter(before + more)));
+      const steps = stepsBetween(totalsIn(metricsAfter(before)), totalsIn(metricsAfter(before + more)), more);
+      assert.equal(stepsBetween(totalsIn(""), totalsIn(metricsAfter(more)), 2 * more + 2), null);
       assert.deepEqual(steps, { queue: 250, filter: 62.5, score: 125, extender: 0 });
     }),
     { seed: 1 },
@@ -38,5 +39,5 @@ Deno.test("stepsBetween() gives the means of the pods that kube-scheduler bound 
 });
 
 Deno.test("a response without those metrics gives no steps", () => {
-  fc.assert(fc.property(fc.string(), (text) => stepsBetween(totalsIn(""), totalsIn(text)) === null), { seed: 1 });
+  fc.assert(fc.property(fc.string(), (text) => stepsBetween(totalsIn(""), totalsIn(text), 1) === null), { seed: 1 });
 });

@@ -251,7 +251,7 @@ export class WorkloadRun {
     for (const namespace of namespaces) await factory.namespace(namespace);
     // Once pods are being measured, a pause would count against the scheduler.
     if (this.#isMeasured === null || this.#log.measuredSinceMs === Infinity) {
-      await this.#target.afterSetUp?.();
+      if (this.#log.measuredSinceMs === Infinity) await this.#target.afterSetUp?.();
       if (cpuSeconds !== undefined && this.#lastSetUpAtMs > -Infinity) {
         await untilQuiet(cpuSeconds, (ms) => this.#sleep(ms));
       }
@@ -426,7 +426,7 @@ export class WorkloadRun {
     for (const pod of items) {
       const waiting = this.#waiting.get(keyOf(pod));
       const condition = podCondition(pod, "PodScheduled");
-      if (waiting && condition?.status === "False") this.#log.explain(waiting.row, condition.message ?? "");
+      if (waiting && condition?.status === "False") this.#log.noteCondition(waiting.row, condition);
     }
   }
 

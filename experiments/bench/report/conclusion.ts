@@ -30,6 +30,9 @@ function headlineOf(runs: readonly BenchRun[]): Headline {
   if (runs.some(({ unbound }) => unbound > 0)) {
     return headline("pods without a node", "number of pods without a node", "count", ({ unbound }) => unbound);
   }
+  if (runs.some(({ live, isBurst }) => live && isBurst)) {
+    return headline("pods bound a second", "number of pods bound a second", "perSecond", (run) => run.podsPerSecond);
+  }
   if (runs.some(({ live }) => live)) {
     return headline("p50 to bound", "median time to binding", "ms", ({ waitMs }) => waitMs.p50);
   }
@@ -74,7 +77,10 @@ function comparisonOf(report: BenchReport, own: readonly BenchRun[], base: reado
   }
   const [direction, opposite] = found.mean < 0 ? ["lower", "higher"] : ["higher", "lower"];
   const interval = found.interval?.map((value) => signedText(value, unit)).join(" to ");
-  const against = all.filter((each) => tradeOffs.includes(each.figure) && holds(each) && each.mean * found.mean < 0)
+  const against = all
+    .filter((each) =>
+      unit !== "perSecond" && tradeOffs.includes(each.figure) && holds(each) && each.mean * found.mean < 0
+    )
     .map(({ figure, mean, unit }) => `${figure} (${signedText(mean, unit)})`);
   return `${isExact ? "In this replay, " : ""}${name} has a ${direction} ${words} than ${baseline}: ${values}` +
     `${interval ? ` (95 % interval of the difference: ${interval})` : ""}.` +

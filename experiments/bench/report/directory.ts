@@ -178,7 +178,7 @@ export async function finishDirectory(
   const limits = report.sustained.map(({ scheduler, nodes, rate }) => ({
     classname: "slo",
     name: `${scheduler} on ${nodes} nodes`,
-    ...rate === null && { failure: { message: "no rate met the limit", text: "" } },
+    ...rate === null && { failure: { message: "no rate was shown to meet the limit", text: "" } },
   }));
   const plots = plotsOf(report, finished);
   await writeFiles(directory, {

@@ -21,7 +21,7 @@ table.numbers th,table.numbers td:first-child{white-space:normal;overflow-wrap:a
 p,li,h2{overflow-wrap:anywhere}.warning{border-left:4px solid var(--amber);background:var(--panel);padding:.5rem .8rem}
 .plots{display:grid;grid-template-columns:repeat(auto-fit,minmax(min(26rem,100%),1fr));gap:0 1rem}
 .plots>div{min-width:0}figure{margin-bottom:0}.plots svg{display:block;width:100%;height:auto;max-width:32rem}
-h1.answer{font-size:1.2rem;line-height:1.35}.plots .bars svg{background:#fff;max-width:none}td:first-child{white-space:pre-wrap!important}
+.plots small{display:block}h1.answer{font-size:1.2rem;line-height:1.35}.plots .bars svg{background:#fff;max-width:none}td:first-child{white-space:pre-wrap!important}
 </style>`;
 
 function paragraph(words: string, kind = ""): string {

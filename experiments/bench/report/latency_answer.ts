@@ -73,7 +73,7 @@ function listText(items: readonly string[]): string {
 
 function latencyText({ summary }: Point): string {
   const { p99 = null, max = null } = summary?.waitMs ?? {};
-  const tail = p99 === null ? `at most ${durationText(max ?? NaN)}` : `p99 ${durationText(p99)}`;
+  const tail = p99 === null ? `slowest ${durationText(max ?? NaN)}` : `p99 ${durationText(p99)}`;
   return `${durationText(summary?.latencyMs?.p50 ?? NaN)} (${tail})`;
 }
 
@@ -131,17 +131,30 @@ function failureSentences(points: readonly Point[]): string[] {
   );
 }
 
+function isBurst({ runs }: Point): boolean {
+  return runs.some(({ isBurst }) => isBurst);
+}
+
+function throughputSentence(points: readonly Point[]): string[] {
+  const clauses = points.map((point) => `${point.scheduler} binds ${rateText(meanPodsPerSecond(point))}`);
+  return points.length === 0 ? [] : [
+    `${listText(clauses)} on ${counted(points[0]?.nodes ?? 0, "node")}, when they are created as fast as possible.`,
+    "Their latency is then mostly the time behind earlier pods. Give a --rate to measure it.",
+  ];
+}
+
 function workloadSentences(report: BenchReport, points: readonly Point[]): string[] {
-  const measured = points.filter((point) => isSteady(point) && point.runs.every(({ unbound }) => unbound === 0));
-  const ranked = points.filter(({ fellBehind, hasFailed }) => !fellBehind && !hasFailed);
+  const sound = points.filter(({ hasFailed }) => !hasFailed);
+  const measured = sound.filter((point) => isSteady(point) && point.runs.every(({ unbound }) => unbound === 0));
+  // A full cluster is a result of placement, and the pods without a node are compared.
+  const ranked = sound.filter(({ runs }) => runs.every(({ overload }) => (overload?.bottleneck ?? "room") === "room"));
   const isRanked = ranked.length > 1 && ranked[0] === points[0] || measured.length < ranked.length;
+  const behind = sound.filter(({ fellBehind }) => fellBehind);
   return [
-    ...points.filter(({ fellBehind }) => fellBehind).flatMap(({ scheduler, runs }) => [
-      `${scheduler} ${overloadText(runs)}`,
-      "Its latency is therefore a backlog that grows with the number of pods, and is not ranked.",
-    ]),
     ...failureSentences(points),
-    ...mediansSentence(measured),
+    ...behind.map(({ scheduler, runs }) => `${scheduler} ${overloadText(runs)}`),
+    ...behind.length > 0 ? ["Such a run's latency grows with the number of pods, so it is not ranked by that."] : [],
+    ...measured.some(isBurst) ? throughputSentence(measured) : mediansSentence(measured),
     ...isRanked ? sentencesOn(report, ranked.flatMap(({ runs }) => runs)) : [],
     ...pathSentences(measured),
     ...measured.flatMap(slowPodSentences),
@@ -157,7 +170,7 @@ function sloSentences(report: BenchReport, points: readonly Point[], sloMs: numb
   const hasSizes = new Set(report.sustained.map(({ nodes }) => nodes)).size > 1;
   const on = (nodes: number) => ` on ${counted(nodes, "node")}`;
   const results = report.sustained.map(({ scheduler, nodes, rate }) => {
-    const own = points.filter((point) => point.scheduler === scheduler && (point.nodes === nodes || !hasSizes));
+    const own = points.filter((point) => point.scheduler === scheduler && point.nodes === nodes);
     const next = own.find((point) => (point.rate ?? 0) > (rate ?? 0));
     const isBounded = next !== undefined && !next.hasFailed;
     const amount = rate === null ? "none of the rates tried" : `${isBounded ? "" : "at least "}${rateText(rate)}`;
@@ -172,7 +185,8 @@ function sloSentences(report: BenchReport, points: readonly Point[], sloMs: numb
       : next.fellBehind
       ? `${name} ${overloadText(next.runs)}`
       : `${name} keeps up with ${rateText(next.rate ?? NaN)}, but its p99 is then ${durationText(miss)}.`;
-    return { claim: `${scheduler} sustains ${amount}${hasSizes ? on(nodes) : ""}`, limit };
+    const verb = own.every(({ hasFailed }) => hasFailed) ? "was not measured" : `sustains ${amount}`;
+    return { claim: `${scheduler} ${verb}${hasSizes ? on(nodes) : ""}`, limit };
   });
   const where = hasSizes ? "" : on(report.sustained[0]?.nodes ?? 0);
   return [
@@ -186,25 +200,27 @@ function curveSentences(report: BenchReport, points: readonly Point[]): string[]
   const hasSizes = byRate && new Set(points.map(({ nodes }) => nodes)).size > 1;
   const all = byRate ? seriesOf(points) : [...Map.groupBy(points, ({ scheduler }) => scheduler).values()];
   const loadOf = ({ rate, nodes }: Point) => byRate ? `at ${rateText(rate ?? NaN)}` : `on ${counted(nodes, "node")}`;
-  const medianOf = (point: Point) => `${durationText(point.summary?.latencyMs?.p50 ?? NaN)} ${loadOf(point)}`;
+  const medianOf = (point: Point) =>
+    `${isBurst(point) ? rateText(meanPodsPerSecond(point)) : durationText(point.summary?.latencyMs?.p50 ?? NaN)} ${
+      loadOf(point)
+    }`;
+  const binds = points.some(isBurst) ? "binds" : "binds a pod in a median of";
   const described = all.map((series) => {
     const { scheduler = "", nodes = 0 } = series[0] ?? {};
     const name = `${scheduler}${hasSizes ? ` on ${counted(nodes, "node")}` : ""}`;
     const steady = series.filter(isSteady);
-    const ends = [...new Set([...steady.slice(0, 1), ...steady.slice(-1)])];
-    const behind = series.find(({ fellBehind }) => fellBehind);
+    const behind = series.find(({ fellBehind, hasFailed }) => fellBehind && !hasFailed);
+    const ends = [...new Set([...behind ? [] : steady.slice(0, 1), ...steady.slice(-1)])];
+    const facts = [
+      ...behind ? [`falls behind ${loadOf(behind)}`] : [],
+      ...ends.length > 0 ? [`${binds} ${ends.map(medianOf).join(" and ")}`] : [],
+    ];
     return {
-      behind: behind && `${name} falls behind ${loadOf(behind)}`,
+      claim: `${name} ${facts.join(", but ") || "was not measured"}`,
       why: behind && `${name}${byRate ? "" : ` ${loadOf(behind)}`} ${overloadText(behind.runs)}`,
-      medians: ends.length > 0 ? `${name} binds a pod in a median of ${ends.map(medianOf).join(" and ")}` : undefined,
     };
   });
-  const sentence = (clauses: readonly string[]) => clauses.length === 0 ? [] : [`${clauses.join("; ")}.`];
-  return [
-    ...sentence(described.flatMap(({ behind }) => behind ?? [])),
-    ...sentence(described.flatMap(({ medians }) => medians ?? [])),
-    ...described.flatMap(({ why }) => why ?? []),
-  ];
+  return [`${described.map(({ claim }) => claim).join("; ")}.`, ...described.flatMap(({ why }) => why ?? [])];
 }
 
 /** Returns the points of the workload at which the most schedulers are steady, and of those the lightest. */

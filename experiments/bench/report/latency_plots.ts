@@ -22,7 +22,7 @@ export function tailPlot(samples: readonly { readonly name: string; readonly val
   });
   return {
     id: tailPlotId,
-    title: "Time from creation to binding, by percentile of the pods",
+    title: "Time from creation to binding, by percentile",
     series,
     x: { label: "percentile of the pods", unit: "", scale: "tail" },
     y: { label: "time from creation to binding", unit: "ms", scale: "log" },

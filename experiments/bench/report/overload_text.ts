@@ -31,13 +31,14 @@ function evidenceOf({ overload, live }: BenchRun): string {
         generator === null ? "" : `, with ${percent(generator)} of a core`
       }`;
     case "room":
-      return ": the scheduler found no node for waiting pods. Give more --nodes, or fewer or shorter pods";
+      return ": the nodes were full, or the scheduler did not place or admit what waited. Give more --nodes, or fewer or shorter pods";
     case "API":
       return overload.part ? `: pods waited in ${overload.part}` : ": it was slow to create pods";
     default: {
-      if (scheduler === null) return "";
-      const hint = scheduler < 0.5 ? ", so it waits for something, such as its client's rate limit" : "";
-      return `: it used ${percent(scheduler)} of a core${hint}`;
+      if (!overload?.part) return ", or its bindings: pods waited after their creation";
+      if (scheduler === null) return `: pods waited in ${overload.part}`;
+      const hint = scheduler < 0.5 ? ". If its client has a rate limit, raise that" : "";
+      return `: it used ${percent(scheduler)} of a core${part}${hint}`;
     }
   }
 }

@@ -115,6 +115,8 @@ export interface BenchRun extends RunIdentity, LatencyFigures {
   readonly podsPerSecond: number | null;
   /** The pods that are offered a second. It is null for `--rate max`, and for the arrivals of a trace. */
   readonly rate: number | null;
+  /** Whether the pods are created as fast as possible. Their latency is then mostly the time behind earlier ones. */
+  readonly isBurst: boolean;
   /** It is false if the backlog grew or nothing was measured, and null where `rate` is. */
   readonly keptUp: boolean | null;
   /** It is null unless the backlog grew. */
