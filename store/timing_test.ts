@@ -90,14 +90,14 @@ Deno.test("an idle store that slows its Raft heartbeats (quiescence) does under 
 });
 
 for (const fault of ["killed", "paused"] as const) {
-  for (const before of ["at rest", "under load"] as const) {
+  for (const [before, everyMs] of [["at rest", null], ["under moderate load", 10], ["under load", 4]] as const) {
     Deno.test(`a leader that is ${fault} ${before} is replaced as fast as without quiescence and batched appends`, async () => {
       const meansMs: number[] = [];
       for (const timers of [plain, fast]) {
         let sumMs = 0;
         for (let seed = 1; seed <= seeds; seed++) {
           const cluster = await Cluster.start(timers, seed);
-          if (before === "under load") await cluster.write(4, (count) => count > 30 + seed % 7);
+          if (everyMs !== null) await cluster.write(everyMs, (count) => count > 30 + seed % 7);
           const host = cluster.world.host(cluster.leader);
           const struckMs = cluster.world.nowMs;
           if (fault === "killed") host.crash();
@@ -158,6 +158,35 @@ Deno.test("under load one Raft follower batches its disk writes, and still catch
   ok(3 * fewest < next, `saves: ${[...cluster.saves]}`);
   await cluster.wait(3 * fast.tickMs);
   equal(new Set(cluster.statuses().map(({ revision }) => revision)).size, 1);
+});
+
+Deno.test("under moderate load that follower syncs less than every other tick, and lags by five ticks at most", async () => {
+  const cluster = await Cluster.start(fast);
+  const everyMs = 10;
+  await cluster.write(everyMs, (count) => count > 50);
+  cluster.saves.clear();
+  let longestLag = 0;
+  const puts = await cluster.write(everyMs, (count) => {
+    const revisions = cluster.statuses().map(({ revision }) => revision);
+    longestLag = Math.max(longestLag, Math.max(...revisions) - Math.min(...revisions));
+    return count > 100;
+  });
+  const ticks = puts.length * everyMs / fast.tickMs;
+  ok(2 * Math.min(...cluster.saves.values()) < ticks, `saves in ${ticks} ticks: ${[...cluster.saves]}`);
+  ok(longestLag * everyMs <= 5 * fast.tickMs, `it lagged by ${longestLag} writes`);
+});
+
+Deno.test("a write whose prompt follower has stalled ends the other follower's batch at the next tick", async () => {
+  for (let earlier = 50; earlier < 60; earlier++) {
+    const cluster = await Cluster.start(fast);
+    await cluster.write(10, (count) => count > earlier);
+    const followers = [...cluster.saves].filter(([id]) => id !== cluster.leader);
+    const [[prompt] = [""]] = followers.toSorted(([, a], [, b]) => b - a);
+    cluster.world.host(prompt).stall(60_000);
+    // No second write follows, which would end the batch too.
+    const [put] = await cluster.write(10 * fast.tickMs, (count) => count > 0);
+    ok(put !== undefined && put.to - put.from < fast.tickMs + 5, `after ${earlier} writes: ${JSON.stringify(put)}`);
+  }
 });
 
 Deno.test("a follower that stalls delays no write by more than a tick", async () => {

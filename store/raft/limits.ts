@@ -46,6 +46,8 @@ export const followerTimeoutFactor = 1.5;
 export const silenceWindowTicks = 400;
 /** The most entries that are batched for a follower outside the quorum. A larger batch is sent immediately. */
 export const maxBatchedEntries = 32;
+/** The most ticks for which such a batch grows. */
+export const maxBatchTicks = 4;
 /** A follower with more unacknowledged appends is not relied on for the next quorum. */
 export const maxPromptInflight = 1;
 /** A leader transfer is aborted after this many election timeouts. */

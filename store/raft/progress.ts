@@ -1,5 +1,6 @@
 import { Deque } from "../../base/deque.ts";
 import { invariant } from "../../base/assert.ts";
+import { maxBatchTicks } from "./limits.ts";
 import type { LogIndex } from "./messages.ts";
 import { ElectionTimer } from "./election_timer.ts";
 
@@ -33,7 +34,8 @@ export class Progress {
   owedCommit: LogIndex = 0;
   /** Forces an append, even an empty one, because a heartbeat response suggested that one was lost. */
   nudge = false;
-  sentInTick = false;
+  /** For how many more ticks new entries may wait, if the quorum does not need this follower (batching.ts). */
+  batchTicksLeft = 0;
 
   /** @param next the first entry that the follower may lack @param electionTimer its timer, kept across terms */
   constructor(next: LogIndex, maxInflight: number, electionTimer: ElectionTimer) {
@@ -116,7 +118,7 @@ export class Progress {
     else if (count > 0) {
       invariant(this.#state === "replicate" && last >= this.#next, "appends are sent in order");
       this.#next = last + 1;
-      this.sentInTick = true;
+      this.batchTicksLeft = maxBatchTicks;
       this.#inflight.push(last);
     }
   }

@@ -64,6 +64,8 @@ export class RaftState {
 
   // Leader: replication.ts, leader_log.ts, membership.ts, reads.ts, leader_transfer.ts
   heartbeatElapsed = 0;
+  /** The end of the log at the last tick, which shows whether writes keep coming. */
+  lastIndexAtTick: LogIndex = 0;
   readonly progress = new Map<MemberId, Progress>();
   /** Each follower's adaptive timeout, kept across terms. */
   readonly followerTimers = new Map<MemberId, ElectionTimer>();

@@ -1,3 +1,4 @@
+import { tickBatches } from "./batching.ts";
 import { campaign } from "./campaign.ts";
 import { isVoter } from "./configuration.ts";
 import { sendTimeoutNow, tickLeaderTransfer } from "./leader_transfer.ts";
@@ -33,10 +34,8 @@ function campaignTicks({ soonTicks, electionTimer, jitterTicks }: RaftState): nu
 
 function tickLeader(state: RaftState): void {
   tickLeaderTransfer(state);
-  for (const progress of state.progress.values()) {
-    progress.electionTimer.tick();
-    progress.sentInTick = false;
-  }
+  tickBatches(state);
+  for (const { electionTimer } of state.progress.values()) electionTimer.tick();
   if (!quorumIsActive(state)) return resign(state);
   if (++state.heartbeatElapsed >= state.config.heartbeatTicks) sendHeartbeats(state);
 }

@@ -24,7 +24,7 @@ export interface RaftConfig {
   readonly heartbeatTicks: number;
   /** The minimum timeout. Up to half as much is added at random (paper §5.2), and ElectionTimer can raise it. */
   readonly electionTicks: number;
-  /** Followers that the quorum does not need get one append a tick. */
+  /** Followers that the quorum does not need get their entries in batches (batching.ts). */
   readonly batchesAppends?: boolean | undefined;
   readonly random: Prng;
   readonly limits: RaftLimits;

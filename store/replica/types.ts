@@ -28,7 +28,7 @@ export interface ReplicaTimers {
   readonly tickMs: number;
   readonly heartbeatTicks: number;
   readonly electionTicks: number;
-  /** Sends followers outside the quorum only one append per tick. It is meant for members that share a machine. */
+  /** Batches the appends to followers outside the quorum. It is meant for members that share a machine. */
   readonly batchesAppends?: boolean;
   /** As in etcd, followers wait for the election timeout even if the leader's connection has closed. */
   readonly ignoresClosedConnections?: boolean;
