@@ -66,6 +66,7 @@ class SchedulerProcess implements Scheduler {
         ...deps,
         client,
         eventClient: deps.client,
+        busyEventBatchMs: config.busyEventBatchMs,
         identity: config.identity,
         features,
         sources,
