@@ -4,9 +4,9 @@ import * as limits from "./limits.ts";
 import { highestRateOf, nextRate, type Trial } from "./rate_search.ts";
 
 interface Queue {
-  /** Its p99 exceeds the limit from this rate on. */
+  /** The p99 exceeds the limit from this rate on. */
   readonly knee: number;
-  /** It falls behind from this rate on, and then binds `overloadedShare` of it. */
+  /** The scheduler falls behind from this rate on, and then binds `overloadedShare` of it. */
   readonly capacity: number;
   readonly overloadedShare: number;
 }

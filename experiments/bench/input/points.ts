@@ -40,7 +40,9 @@ function checkFlags(options: InputOptions & CurveOptions, flag: string): void {
 function roomIn(workload: Workload): number {
   const demands = samplePods(workload, 1_000).map(demandOf);
   const meanOf = (name: "cpu" | "memory" | "gpuMilli") => mean(demands.map((each) => each[name]));
-  const [cpuEach, memoryEach, gpuEach] = [meanOf("cpu"), meanOf("memory"), meanOf("gpuMilli")];
+  const cpuEach = meanOf("cpu");
+  const memoryEach = meanOf("memory");
+  const gpuEach = meanOf("gpuMilli");
   const fitting = (amount: number, each: number) => each > 0 ? Math.floor(amount / each) : Infinity;
   const open = nodesOfWorkload(workload).filter(({ spec }) => !spec?.unschedulable && !spec?.taints?.length);
   const slots = open.map(allocatableOf).reduce(
