@@ -1,7 +1,13 @@
 import { omitUndefined } from "../../base/objects.ts";
 import type { Component } from "../../platform/mod.ts";
-import { callHttps, certificates, loadCiphers, upgradeHttps, warmUpEntropy } from "../../platform/deno/mod.ts";
-import { preciseNow } from "../../platform/deno/clock.ts";
+import {
+  callHttps,
+  certificates,
+  loadCiphers,
+  preciseNow,
+  upgradeHttps,
+  warmUpEntropy,
+} from "../../platform/deno/mod.ts";
 import { type FrontProxy, openAuditFile, type ServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { clusterInfoPath } from "../operations/machines/join_objects.ts";
 import { auditLogPath, loadApiServerOptions } from "../host/apiserver/api_server_options.ts";

@@ -1,11 +1,10 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
 import type { Node, Pod, PodCondition } from "../../api/gen/types.ts";
-import type { SchedulerSteps } from "./analysis/pod_paths.ts";
 import { type Demand, demandOf } from "./input/shapes.ts";
 import { samplePods, type Workload } from "./input/workload.ts";
 import type { JobLog } from "./job_log.ts";
 import type { CapacityAnswer } from "./report/capacity_types.ts";
-import type { PathPart } from "./report/latency_types.ts";
+import type { PathPart, SchedulerSteps } from "./report/latency_types.ts";
 import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 

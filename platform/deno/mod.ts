@@ -21,6 +21,7 @@ import { createProcesses } from "./processes.ts";
 import { createRandom } from "./random.ts";
 import { createStreams } from "./streams.ts";
 
+export { preciseNow } from "./clock.ts";
 export { measureChecks } from "../health_metrics.ts";
 export { type LogLevel, startRepeatCountFlusher } from "../log.ts";
 export { withSyncFastPath } from "./direct_disk.ts";

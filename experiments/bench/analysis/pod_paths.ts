@@ -2,7 +2,13 @@
 import type { TimedClient } from "../../../api/pod_timing.ts";
 import { mean, quantile } from "../../engine/common/statistics.ts";
 import type { PodLog } from "../pod_log.ts";
-import { type DecideMeans, type PartTimes, pathParts, type PathTimes } from "../report/latency_types.ts";
+import {
+  type DecideMeans,
+  type PartTimes,
+  pathParts,
+  type PathTimes,
+  type SchedulerSteps,
+} from "../report/latency_types.ts";
 
 /** Times are milliseconds since the epoch. Of several apiservers, the one that knew first counts. */
 export interface PodTimes {
@@ -101,9 +107,6 @@ export function pathTimesOf(valuesOf: (part: typeof pathParts[number]) => Float6
     notify: of("notify"),
   };
 }
-
-/** The steps that a scheduler has timed itself, as means for a bound pod. */
-export type SchedulerSteps = Omit<DecideMeans, "rest">;
 
 /** Returns the means of the built-in scheduler's steps, or null if it has not timed every bound pod. */
 export function builtInStepsOf(log: PodLog, boundRows: readonly number[]): SchedulerSteps | null {

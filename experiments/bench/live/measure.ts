@@ -2,9 +2,9 @@
 import type { Features } from "../../../api/versions/mod.ts";
 import type { RestClient, Transport } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
-import { addPaths, type SchedulerSteps } from "../analysis/pod_paths.ts";
+import { addPaths } from "../analysis/pod_paths.ts";
 import type { Workload } from "../input/workload.ts";
-import type { CpuUse } from "../report/latency_types.ts";
+import type { CpuUse, SchedulerSteps } from "../report/latency_types.ts";
 import { CpuMeter, totalOf } from "./cpu_meter.ts";
 import type { JobRecording } from "./job_run.ts";
 import { ObjectFactory } from "./object_factory.ts";

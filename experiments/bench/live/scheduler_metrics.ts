@@ -1,6 +1,6 @@
 /** Reads the steps of kube-scheduler, or of a scheduler that is built on its framework, from its metrics. */
 import type { Transport } from "../../../client/mod.ts";
-import type { SchedulerSteps } from "../analysis/pod_paths.ts";
+import type { SchedulerSteps } from "../report/latency_types.ts";
 
 /** The sums are in seconds, since the scheduler's start. */
 export interface SchedulerTotals {

@@ -18,6 +18,9 @@ export const decideSteps = ["queue", "filter", "extender", "score", "rest"] as c
 /** Mean milliseconds, which add up to the mean of `decide`. The scheduler has timed all but `rest`. */
 export type DecideMeans = Readonly<Record<typeof decideSteps[number], number>>;
 
+/** The steps that a scheduler has timed itself, as means for a bound pod. */
+export type SchedulerSteps = Omit<DecideMeans, "rest">;
+
 /** How busy the machine was while pods were measured. Each figure is null where it cannot be told. */
 export interface CpuUse {
   /** The share of all cores that any program used. */
