@@ -17,7 +17,7 @@ export function plantedOf(seed: number): Planted {
     rate,
     pods: rate * pick(3, 4),
     arrivals: limit === "none" ? pick("steady", "poisson") : "steady",
-    apiServers: pick(1, 1, 3),
+    apiServers: seed % 3 === 0 ? 3 : 1,
     storeMs: pick(0, 5, 20),
     watchMs: pick(0, 0, 7),
     // A pod is two writes.

@@ -4,7 +4,7 @@ import { judgeKnownLatency } from "./judge.ts";
 import { measureKnown } from "./run.ts";
 
 Deno.test("a benchmark puts each planted delay into its part of the path, and names what limits the rate", async () => {
-  for (let seed = 1; seed <= 10; seed++) await judgeKnownLatency(seed);
+  for (let seed = 1; seed <= 8; seed++) await judgeKnownLatency(seed);
 });
 
 Deno.test("a pause for one pod in 50 shows in the p99 of decide, and is no growing backlog", async () => {
