@@ -3,7 +3,7 @@
 /** Timing-sensitive test files. Nothing runs concurrently with them. */
 const runsAlone: readonly string[] = [
   "tests/long/chaos_test.ts",
-  "tests/long/bench_test.ts",
+  "tests/soak/bench_test.ts",
 ];
 
 /** Live tests that download from npm. The others get a network namespace with only a loopback, where that is possible. */

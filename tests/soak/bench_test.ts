@@ -7,7 +7,7 @@ import type { CostBreakdownResult } from "../../bench/account/run.ts";
 import type { SweepResult } from "../../bench/scheduling/sweep.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { processesUnder, run } from "../e2e/harness.ts";
-import { upstreamPrograms } from "./upstream.ts";
+import { upstreamPrograms } from "../long/upstream.ts";
 
 /** The benchmarks, tiny: that they run, that their numbers fit together, that nothing stays. Not how fast. */
 
