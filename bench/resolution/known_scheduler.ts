@@ -13,6 +13,10 @@ export interface Behaviour {
   readonly capacity?: number;
   /** With this, it lists the pods at this interval in place of watching them. */
   readonly listMs?: number;
+  /** It reads only the pods of this namespace. */
+  readonly namespace?: string;
+  /** It binds every pod to the node of this name. */
+  readonly node?: string;
   /** The thread sleeps this long for each pod, which is more exact than a timer, and holds up the others. */
   readonly blockMs?: number;
 }
@@ -30,7 +34,7 @@ export function startKnownScheduler(behaviour: Behaviour, deps: KnownSchedulerDe
   const { client, platform, platform: { clock, timers } } = deps;
   const stop = new AbortController();
   const knownNodes = createInformer<Node>(client, nodes, {}, platform);
-  const unbound = { fieldSelector: "spec.nodeName=" };
+  const unbound = { fieldSelector: "spec.nodeName=", ...behaviour.namespace && { namespace: behaviour.namespace } };
   const watched = createInformer<Pod>(client, pods, { ...unbound, gatherMs: 0 }, platform);
   const seen = new Set<string>();
   let nextSlotMs = -Infinity;
@@ -48,7 +52,12 @@ export function startKnownScheduler(behaviour: Behaviour, deps: KnownSchedulerDe
     while (knownNodes.list().length === 0) await timers.sleep(10, stop.signal);
     const candidates = knownNodes.list();
     deps.onBinding?.(name, { seenMs, sentMs: clock.monotonic() });
-    await client.bind(namespace, name, uid, candidates[number % candidates.length]?.metadata?.name ?? "");
+    await client.bind(
+      namespace,
+      name,
+      uid,
+      behaviour.node ?? candidates[number % candidates.length]?.metadata?.name ?? "",
+    );
   }
 
   function inBackground(work: Promise<void>): void {

@@ -1,5 +1,5 @@
 import { omitUndefined } from "../../base/objects.ts";
-import { kebabCase, parseIntegerBetween } from "../../base/values/mod.ts";
+import { kebabCase, parseDurationMs, parseIntegerBetween } from "../../base/values/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { parseColumnMapping } from "../../experiments/bench/input/columns.ts";
 import {
@@ -65,6 +65,11 @@ export const bench = defineVerb({
       parse: pathList,
     },
     ...manifestFlags,
+    namespace: {
+      ...manifestFlags.namespace,
+      help: "the namespace of generated pods, of a chart's release, and of the objects and rows that name none",
+      defaultText: "default; for generated pods and traces, bench",
+    },
     setString: { ...manifestFlags.set, help: "a value for the chart that stays a string, as for helm; repeatable" },
     ...releaseFlags,
     withoutNodes: {
@@ -146,7 +151,7 @@ export const bench = defineVerb({
     slo: {
       value: "<duration>",
       help: "search for the highest rate at which the p99 of the latency stays within this time, such as 100ms",
-      parse: duration,
+      parse: (text: string) => parseDurationMs(text, "ms"),
     },
     against: {
       value: "<peer>",

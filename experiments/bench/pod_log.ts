@@ -71,6 +71,8 @@ export class PodLog {
     commit: [],
     notify: [],
   };
+  /** The `namespace/name` of a live pod in the API, by which a scheduler's own log knows it. */
+  readonly apiNames: string[] = [];
   /** How long after its due time the generator began to create a pod. */
   readonly lateMs: number[] = [];
   /** The pods for which the scheduler was seen to find no node. */

@@ -33,7 +33,7 @@ Deno.test("a scheduler file with a CRD, a webhook and queues finishes the same w
   assert.ok(report.comparisons.some(({ figure, mean }) => figure === "makespan" && mean > 0));
   assert.deepEqual(Object.keys(live?.stagesMs ?? {}), ["admission", "podCreation", "binding"]);
   assert.match(read("job-results.csv"), /^2,a,Ann B\.,0,2,2,0,finished,/m);
-  assert.match(read("pods.csv"), /,admission_ms,pod_creation_ms,binding_ms,path_[^]*^2,a-1,.*(,[\d.]+){8}$/m);
+  assert.match(read("pods.csv"), /,admission_ms,pod_creation_ms,binding_ms,path_[^]*^2,a-1,.*(,[\d.]+){8},\S+\/\S+$/m);
   assert.match(read("logs/run-2-admission.log"), /admitted job-000003/);
   assert.match(report.notes.join(), /installed without Deployment hook/);
   assert.doesNotMatch(read("report.json"), /small_scheduler|ever matched/);

@@ -8,7 +8,7 @@ import type { JobProgress } from "../job_table.ts";
 import * as limits from "../limits.ts";
 import type { PodLog, RunRecording } from "../pod_log.ts";
 import type { RunAudit, WorkAccount } from "../report/job_types.ts";
-import { forbiddenBindings } from "./forbidden_nodes.ts";
+import { bindingsToUnknownNodes, forbiddenBindings } from "./forbidden_nodes.ts";
 import { overfullNodes } from "./overfull_nodes.ts";
 
 /** A running time is a difference of two times, and so may fall short of its duration by a rounding error. */
@@ -20,8 +20,14 @@ export function auditRun(
 ): { audit: RunAudit; progress: JobProgress | null } {
   // A question starts from a cluster as it is, whose nodes may be overfull already.
   const overfull = answer === undefined && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];
+  // The built-in scheduler skips a filter only if the user's configuration says so.
+  const forbidden = isExternal && log.hasFixedSizes ? forbiddenBindings(log).slice(0, shownViolations) : [];
   if (jobs === undefined) {
-    return { audit: { violations: overfull, work: null, splitGangs: [], finishedDigest: null }, progress: null };
+    const unknown = isExternal ? bindingsToUnknownNodes(log).slice(0, shownViolations) : [];
+    return {
+      audit: { violations: [...overfull, ...unknown, ...forbidden], work: null, splitGangs: [], finishedDigest: null },
+      progress: null,
+    };
   }
   const ledger = new WorkLedger(log, jobs);
   log.replay((row, isBinding) => {
@@ -30,8 +36,6 @@ export function auditRun(
     else ledger.end(row);
   });
   const audit = ledger.close();
-  // The built-in scheduler skips a filter only if the user's configuration says so.
-  const forbidden = isExternal ? forbiddenBindings(log).slice(0, shownViolations) : [];
   return {
     audit: { ...audit, violations: [...overfull, ...forbidden, ...audit.violations] },
     progress: ledger.progress,

@@ -31,12 +31,16 @@ function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean 
   const trough = (from: number, to: number) => part(from, to).reduce((a, b) => Math.min(a, b));
   const peak = (from: number, to: number) => part(from, to).reduce((a, b) => Math.max(a, b));
   const { share, pods, endMs } = limits.backlogGrowth;
-  const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
   const least = Math.max(pods, share * backlogs.length);
   // The number of pods under way varies by its square root if they arrive at random.
   const chance = 2 * Math.sqrt(trough(0.25, 0.5));
-  const growth = Math.min(trough(end, 1) - trough(0.25, 0.5), peak(end, 1) - peak(0, 0.5));
-  return unbound > least || growth > Math.max(least, chance);
+  const staysHighFrom = (from: number) =>
+    Math.min(trough(from, 1) - trough(0.25, 0.5), peak(from, 1) - peak(0, 0.5)) > Math.max(least, chance);
+  const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
+  // A pause may cover the short end of a run, but no pod is bound during it, so each arrival then adds to the backlog.
+  const stretch = part(end, (1 + end) / 2);
+  const isPause = (stretch.at(-1) ?? 0) - (stretch[0] ?? 0) === stretch.length - 1;
+  return unbound > least || staysHighFrom(0.75) || staysHighFrom(end) && !isPause;
 }
 
 /** A scheduler of somebody's own may not mark the pods that it cannot place, so full nodes count too. */

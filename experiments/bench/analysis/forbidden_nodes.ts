@@ -19,3 +19,12 @@ export function forbiddenBindings(log: PodLog): string[] {
     return taint === undefined ? [] : `${lead} it does not tolerate ${taint}`;
   });
 }
+
+/** The API accepts a binding to any name. */
+export function bindingsToUnknownNodes(log: PodLog): string[] {
+  return log.nodes.flatMap((node, row) =>
+    node === "" || log.nodeObjects.has(node) || log.templates[row]?.spec?.nodeName
+      ? []
+      : `the pod ${log.names[row]} was bound to the node ${node}, which does not exist`
+  );
+}

@@ -21,15 +21,19 @@ export interface PodTimes {
 }
 
 export const benchUserAgent = "sauropod-bench";
+const controllerManagerUser = "system:kube-controller-manager";
 /** Two processes of a machine read the same clock, but a program may round it to milliseconds. */
 const clockToleranceMs = 2;
 
 /**
  * Returns when the scheduler first got a pod. The scheduler is the client that sent the binding. If that client never read
  * the pod, as when one program lists pods and another binds them, it is any other of the same user.
+ * @param scheduler is undefined if no pod was bound
  */
 function deliveredMs({ sent, binding }: PodTimes, scheduler: TimedClient | undefined): number | undefined {
-  const own = sent.filter(({ atMs, client }) => client.user === scheduler?.user && atMs <= (binding?.atMs ?? Infinity));
+  const isCandidate = ({ user }: TimedClient) =>
+    scheduler === undefined ? user !== controllerManagerUser : user === scheduler.user;
+  const own = sent.filter(({ atMs, client }) => isCandidate(client) && atMs <= (binding?.atMs ?? Infinity));
   const same = own.filter(({ client }) => client.userAgent === scheduler?.userAgent);
   const best = [
     same.filter(({ client }) => !client.isBatched),
@@ -53,6 +57,7 @@ export function addPaths(
 ): string[] {
   const anyScheduler = timesByKey.values().find(({ binding }) => binding !== undefined)?.binding?.client;
   let undelivered = 0;
+  const unseen: string[] = [];
   for (const [key, row] of rows) {
     const times = timesByKey.get(key);
     if (times === undefined || !log.isMeasured[row]) continue;
@@ -66,9 +71,10 @@ export function addPaths(
     if (isBound && (!isPlausible || needsBinding && binding === undefined)) continue;
     const sentMs = deliveredMs(times, binding?.client ?? anyScheduler);
     if (isBound && needsBinding && sentMs === undefined) undelivered++;
+    if (log.isWaiting(row) && sentMs === undefined) unseen.push(key);
     const ends = isBound
       ? [createdMs, sentMs ?? createdMs, binding?.atMs ?? createdMs, times.boundMs, endMs]
-      : [createdMs, sentMs ?? (anyScheduler === undefined ? createdMs : endMs), endMs, endMs, endMs];
+      : [createdMs, sentMs ?? endMs, endMs, endMs, endMs];
     let fromMs = dueMs;
     for (const [i, part] of pathParts.entries()) {
       const toMs = Math.min(endMs, Math.max(fromMs, ends[i] ?? endMs));
@@ -80,6 +86,10 @@ export function addPaths(
   return [
     untimed > 0 &&
     `The path leaves out ${untimed} pods, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them.`,
+    unseen.length > 0 &&
+    `It never read ${unseen.length} pods, such as ${
+      unseen[0]
+    }. If it watches only one namespace, name that with --namespace.`,
     undelivered > 0 &&
     `No watch or list of the scheduler's user was seen to deliver ${undelivered} pods, so their deliver counts under decide.`,
   ].filter((warning) => typeof warning === "string");

@@ -47,7 +47,7 @@ export const defaults = {
   rate: 100,
   pod: { cpu: 100, memory: 500 * 2 ** 20, gpuMilli: 0 },
 };
-const namespace = "bench";
+const defaultNamespace = "bench";
 
 function refuse(options: InputOptions, names: readonly (keyof InputOptions)[], why: string): void {
   const given = names.find((name) => options[name] !== undefined);
@@ -103,7 +103,8 @@ export async function readSource(given: InputOptions): Promise<InputFile | null>
 export async function casesOf(input: InputFile | null, given: InputOptions): Promise<BenchInput> {
   const options = withoutUnsetSwitches(given);
   if (input?.format !== "manifests" && !options.add?.length) {
-    refuse(options, ["namespace", "recursive"], "is for manifests");
+    const keepsNamespaces = input?.format === "scheduler_perf" || questionFlagOf(options) !== undefined;
+    refuse(options, keepsNamespaces ? ["namespace", "recursive"] : ["recursive"], "is for manifests");
   }
   const gaps = input?.format === "manifests" ? input.cluster.gaps ?? [] : [];
   if (questionFlagOf(options) !== undefined || isReplay(input, options)) {
@@ -180,13 +181,14 @@ export async function casesOf(input: InputFile | null, given: InputOptions): Pro
   if (!isTrace) refuse(options, ["speed", "loadFactor"], "is for a trace");
   if (rate !== undefined) refuse(options, ["loadFactor"], "goes without --rate, which replaces the arrivals");
   if (whole.arrivalAt === undefined) refuse(options, ["loadFactor"], "needs a trace with arrivals");
-  const listedGroups = podGroupsOf(list);
+  const namespace = (input?.format === "manifests" ? undefined : options.namespace) ?? defaultNamespace;
+  const listedGroups = podGroupsOf(list, namespace);
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (name: string, loadFactor: number, seed: number): Workload => {
     const chosen = options.inflate === undefined
       ? list
       : inflated(list, options.inflate, capacityOf(nodes).total, seed);
-    const groups = chosen === list ? listedGroups : podGroupsOf(chosen);
+    const groups = chosen === list ? listedGroups : podGroupsOf(chosen, namespace);
     const operations: Operation[] = [
       { opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} },
       ...[...Map.groupBy(groups, ({ metadata }) => metadata?.namespace ?? namespace)].map(([namespace, own]) => (
@@ -328,7 +330,7 @@ function changeNotes(options: InputOptions): string[] {
 }
 
 /** Returns a PodGroup for each gang, which needs its minimum or else all of its pods. */
-function podGroupsOf({ count, podAt, minPodsAt }: PodList): KubeObject[] {
+function podGroupsOf({ count, podAt, minPodsAt }: PodList, namespace: string): KubeObject[] {
   const gangs = new Map<string, { size: number; minPods: number }>();
   for (let i = 0; i < count; i++) {
     const { metadata, spec } = podAt(i);

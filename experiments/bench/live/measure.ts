@@ -72,6 +72,7 @@ export async function measureWorkload(
     : await runJobs(target, workload, asJobs, features);
   await timings?.addTo(recording);
   const { log, rows, originMs } = recording;
+  for (const [key, row] of rows) log.apiNames[row] = key;
   const pathWarnings = paths && pathTiming
     ? addPaths(log, rows, await paths.finish(), pathTiming.monotonicOriginMs + originMs)
     : [];

@@ -31,11 +31,12 @@ export async function warmUpCluster(
       ? levelBatches >= 2 || pods >= maxPods || clock.monotonic() - startedAtMs > maxMs
       : pods >= wanted;
   // A first pod shows that the scheduler has started, also where no warm-up is wanted.
-  for (let count = 1; !signal?.aborted && (count === 1 || !isOver()); count = batchPods) {
+  for (let count = 1, isFirst = true; !signal?.aborted && (isFirst || !isOver()); isFirst = false) {
+    const sinceMs = clock.monotonic();
     onStatus(`warming up: ${pods} pods`);
     const factory = new ObjectFactory(client);
     const before = cost();
-    const batch = copiesOf(benchmarkPod(), count === 1 ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
+    const batch = copiesOf(benchmarkPod(), isFirst ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
     const operations = [{ opcode: "createPods", namespace: "default", pods: batch }] as const;
     const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();
     const waiting = log.nodes.indexOf("");
@@ -45,9 +46,14 @@ export async function warmUpCluster(
     }
     const each = (cost() - before) / batch.count;
     await factory.removeAll(concurrency);
-    if (count === 1) continue;
-    levelBatches = each > cheapest * (1 - gain) ? levelBatches + 1 : 0;
+    // The batches grow tenfold, as far as the time allows, because a slow scheduler may need minutes for a full one.
+    const fitting = (startedAtMs + maxMs - clock.monotonic()) * batch.count / (clock.monotonic() - sinceMs);
+    const next = isFirst ? 5 : Math.max(1, Math.floor(Math.min(10 * count, fitting)));
+    count = wanted === undefined ? Math.min(batchPods, next) : batchPods;
+    if (isFirst) continue;
     pods += batch.count;
+    if (batch.count < batchPods) continue;
+    levelBatches = each > cheapest * (1 - gain) ? levelBatches + 1 : 0;
     cheapest = Math.min(cheapest, each);
   }
   await nodes.removeAll(concurrency);

@@ -19,7 +19,7 @@ const leadingStages = ["create", "queue", "filter", "score", "bind"] as const;
 const liveColumns = [...leadingStages.map((stage) => `${stage}_ms`), "slow_cause", "slow_process", "extender_ms"];
 const jobStages = ["admission", "podCreation", "binding"] as const;
 const jobStageColumns = ["admission_ms", "pod_creation_ms", "binding_ms"];
-const pathColumns = pathParts.map((part) => `path_${part}_ms`);
+const pathColumns = [...pathParts.map((part) => `path_${part}_ms`), "api_name"];
 const histogramFileName = /^latency-run-\d+\.hgrm$/;
 const jobColumns = [
   "run",
@@ -127,6 +127,7 @@ export async function appendRun(
       rounded(log.stagesMs.extender[row]),
       ...hasLiveJobs ? jobStages.map((stage) => rounded(log.stagesMs[stage][row])) : [],
       ...pathParts.map((part) => rounded(log.pathMs[part][row])),
+      log.apiNames[row] ?? "",
     ];
   };
   const podLine = (row: number) =>

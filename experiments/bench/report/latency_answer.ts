@@ -109,7 +109,7 @@ function pathSentences(points: readonly Point[]): string[] {
   });
 }
 
-/** Returns the most frequent cause of a scheduler's slow pods, if one is known for over half of them. */
+/** Returns the most frequent cause of a scheduler's slow pods, if they are enough to decide its p99. */
 function slowPodSentences({ scheduler, summary }: Point): string[] {
   const counts = summary?.slowPods ?? [];
   const total = counts.reduce((sum, { pods }) => sum + pods, 0);
@@ -184,7 +184,10 @@ function sloSentences(report: BenchReport, points: readonly Point[], sloMs: numb
       ? undefined
       : next.fellBehind
       ? `${name} ${overloadText(next.runs)}`
-      : `${name} keeps up with ${rateText(next.rate ?? NaN)}, but its p99 is then ${durationText(miss)}.`;
+      : [
+        `${name} keeps up with ${rateText(next.rate ?? NaN)}, but its p99 is then ${durationText(miss)}.`,
+        ...slowPodSentences(next),
+      ].join(" ");
     const verb = own.every(({ hasFailed }) => hasFailed) ? "was not measured" : `sustains ${amount}`;
     return { claim: `${scheduler} ${verb}${hasSizes ? on(nodes) : ""}`, limit };
   });

@@ -1,5 +1,6 @@
 /** The reasons to distrust a benchmark's figures, which stand at the top of its report. */
 import { counted } from "../../engine/report/tables.ts";
+import { cpuUse } from "../limits.ts";
 import { busyShare } from "../machine_load.ts";
 import { durationText } from "./tables.ts";
 import type { BenchReport } from "./types.ts";
@@ -16,6 +17,7 @@ const maxPeriodShare = 0.05;
 export function warningsOf(report: Facts): string[] {
   return [
     ...busyWarnings(report),
+    ...saturationWarnings(report),
     ...speedWarnings(report),
     ...report.tables.flatMap(({ file, warnings }) => warnings.map((warning) => `${file}: ${warning}`)),
   ];
@@ -31,6 +33,16 @@ function busyWarnings({ machine }: Facts): string[] {
     `for ${percent(load.busyTime)} of the time, and up to ${
       percent(load.peak)
     }. Live times may be too long, and differently so for each run.`,
+  ];
+}
+
+/** A run that fell behind names its bottleneck itself. */
+function saturationWarnings({ runs }: Facts): string[] {
+  const full = runs.filter(({ live, keptUp }) => keptUp === true && (live?.cpuUse?.machine ?? 0) >= cpuUse.saturated);
+  return full.length === 0 ? [] : [
+    `The machine's cores were over ${100 * cpuUse.saturated} % busy in ${full.length === 1 ? "run" : "runs"} ${
+      full.map(({ run }) => run).join(", ")
+    }. Every part of the path, decide too, then includes time in which a process waited for a core.`,
   ];
 }
 

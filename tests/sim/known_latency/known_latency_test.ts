@@ -21,3 +21,11 @@ Deno.test("the search for a limit of 100 ms finds a capacity of 80 pods a second
   const found = highestRateOf(trialsOf(finished), 100) ?? NaN;
   assert.ok(found >= 72 && found <= 88, `${found}`);
 });
+
+Deno.test("pods that a scheduler never reads wait in deliver, and a binding to a node that does not exist fails the run", async () => {
+  const blind = await measureKnown({ seed: 1, scheduler: { namespace: "other" }, rate: 10, pods: 10 });
+  assert.deepEqual([blind.run.result.overload?.part, blind.run.result.pathMs?.decide.mean], ["deliver", 0]);
+  assert.match(blind.warnings.join(), /never read 10 pods, such as default\//);
+  const { run } = await measureKnown({ seed: 1, scheduler: { node: "ghost" }, rate: 10, pods: 3 });
+  assert.match(run.result.problems.join(), /bound to the node ghost, which does not exist/);
+});

@@ -129,5 +129,10 @@ export async function measureKnown(planted: Planted): Promise<KnownRun> {
   );
   const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: true } };
   const identity = { run: 1, workload: workload.name, scheduler: "known", seed };
-  return { run: finishedRun(identity, { log, problems: violations, live }, workload), log, warnings, decisionsMs };
+  return {
+    run: finishedRun(identity, { log, problems: violations, live, isExternal: true }, workload),
+    log,
+    warnings,
+    decisionsMs,
+  };
 }
