@@ -77,8 +77,6 @@ export interface EventRecorderDeps {
    * The first Event after an idle period is not delayed. Default 0.
    */
   readonly gatherMs?: number;
-  /** While Events keep coming in small batches, `gatherMs` grows up to this. By default it does not grow. */
-  readonly busyGatherMs?: number | undefined;
   /** Overrides the queue limit of 4,096, for a component that emits large bursts of Events. */
   readonly queuedEventsMax?: number;
 }
@@ -163,7 +161,6 @@ class Recorder implements EventRecorder {
   #writing = false;
   #dropped = 0;
   #batchUntil = -Infinity;
-  #windowMs = 0;
   #isFlushing = false;
   #endPause = () => {};
 
@@ -232,21 +229,13 @@ class Recorder implements EventRecorder {
         if (waitMs > 0 && !this.#isFlushing && this.#queue.size < limits.maxConcurrentEvents) await this.#pause(waitMs);
         const batch = this.#takeBatch();
         const hasBacklog = this.#queue.size > 0;
-        this.#windowMs = waitMs > 0 ? this.#windowAfter(batch.length) : gatherMs;
-        this.#batchUntil = hasBacklog ? -Infinity : clock.monotonic() + this.#windowMs;
+        this.#batchUntil = hasBacklog ? -Infinity : clock.monotonic() + gatherMs;
         await Promise.all(batch.map((pending) => this.#write(pending)));
       }
     } finally {
       this.#writing = false;
       this.#isFlushing = false;
     }
-  }
-
-  /** Returns the next batching delay, given that the last one gathered `count` Events. It doubles at most. */
-  #windowAfter(count: number): number {
-    const { gatherMs = 0, busyGatherMs = gatherMs } = this.#deps;
-    const wantedMs = this.#windowMs * Math.min(2, limits.busyEventBatchSize / count);
-    return Math.max(gatherMs, Math.min(wantedMs, busyGatherMs));
   }
 
   /** Waits for `waitMs`, or until a batch is full or `flush()` or `stop()` is called. */

@@ -116,34 +116,6 @@ Deno.test("createEventRecorder() with a batching delay writes the first Event at
   assert.deepEqual([api.objects(events).length, recorder.dropped], [recorded, 0]);
 });
 
-Deno.test("createEventRecorder() lengthens its batching delay only while small batches keep coming", async () => {
-  /** Returns the sizes of the batches of Events that come every `everyMs` for 1.3 s, twice with a pause. */
-  async function batchSizes(everyMs: number, busyGatherMs?: number): Promise<number[]> {
-    const time = new VirtualTime();
-    const api = createFakeApi({ clock: time.clock });
-    const deps = { client: api.client, clock: time.clock, timers: time.timers, random: testRandom(1), log: silentLog };
-    const recorder = createEventRecorder({ component: "scheduler" }, { ...deps, gatherMs: 100, busyGatherMs });
-    const sizes = new Map<number, number>();
-    api.intercept = () => {
-      sizes.set(time.clock.monotonic(), (sizes.get(time.clock.monotonic()) ?? 0) + 1);
-      return null;
-    };
-    for (const round of ["a", "b"]) {
-      for (let atMs = 0; atMs < 1_300; atMs += everyMs) {
-        recorder.event({ name: `${round}${atMs}` }, "Normal", "Scheduled", "");
-        await time.advance(everyMs);
-      }
-      await time.advance(1_000);
-    }
-    return [...sizes.values()];
-  }
-  const twice = (sizes: number[]) => [...sizes, ...sizes];
-  assert.deepEqual(await batchSizes(50, 500), twice([1, 1, 4, 8, 10, 2]), "the delay stops at its limit");
-  assert.deepEqual(await batchSizes(20, 500), twice([1, 4, 10, 16, 16, 16, 2]), "batches stop at their size");
-  assert.deepEqual(await batchSizes(5, 500), await batchSizes(5), "large batches wait no longer");
-  assert.equal(Math.max(...await batchSizes(20)), 5, "the delay does not grow by default");
-});
-
 Deno.test("createEventRecorder() drops Events beyond its default queue size, and none with a larger configured queue", async () => {
   const time = new VirtualTime();
   const count = limits.maxQueuedEvents + 100;

@@ -60,8 +60,6 @@ export const keysBeforeYield = 512;
 /** Events waiting to be written; more are dropped and counted. */
 export const maxQueuedEvents = 4_096;
 export const maxConcurrentEvents = 64;
-/** A batching delay grows only until it gathers this many Events, because other writes queue behind a batch. */
-export const busyEventBatchSize = 16;
 /** Event series remembered for aggregation (client-go: an LRU of 4096). */
 export const maxEventSeries = 4_096;
 /** Per object: a burst of 25 events, then one every 300 s (client-go's spam filter). */

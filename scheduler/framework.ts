@@ -23,7 +23,6 @@ export interface FrameworkDeps extends SchedulerDeps {
   readonly features: Features;
   readonly sources: Sources;
   readonly eventClient: RestClient;
-  readonly busyEventBatchMs?: number | undefined;
   /** Called when a user plugin is reloaded or disabled. */
   readonly onPluginChange: () => void;
 }
@@ -60,7 +59,6 @@ export class Framework {
       instance: `${name}-${deps.identity}`,
       limitsByMessage: true,
       gatherMs: limits.eventBatchMs,
-      busyGatherMs: deps.busyEventBatchMs,
       queuedEventsMax: limits.maxQueuedEvents,
     });
     this.loadedPlugins = userPlugins.map((each) =>

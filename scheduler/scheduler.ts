@@ -66,7 +66,6 @@ class SchedulerProcess implements Scheduler {
         ...deps,
         client,
         eventClient: deps.client,
-        busyEventBatchMs: config.busyEventBatchMs,
         identity: config.identity,
         features,
         sources,

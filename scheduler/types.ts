@@ -28,8 +28,6 @@ export interface SchedulerConfig {
     readonly alignsRenewals?: boolean;
     readonly waitsForExpiry?: boolean;
   };
-  /** How long Events may be batched while they keep coming at a moderate rate. The default is `limits.eventBatchMs`. */
-  readonly busyEventBatchMs?: number | undefined;
   /** The limit of binds and other requests about pods. Informers, Events and the Lease have none, nor is there a default. */
   readonly clientRateLimit?: RateLimit | undefined;
   /** Recognizes the identities of this scheduler's instances. It does not schedule while another holds `kube-scheduler`. */

@@ -29,8 +29,6 @@ export interface ClusterTimers {
     readonly podGc: { readonly periodMs: number; readonly quarantineMs: number };
     readonly pressureTransitionMs: number;
   };
-  /** The longest batching delay of Events while pods keep coming. Without it, the delay does not grow. */
-  readonly scheduler?: { readonly busyEventBatchMs: number };
   readonly controllers: { readonly jobBatchMs: number };
   readonly apiServer: { readonly endpointReconcileMs: number };
   readonly balancer: { readonly healthPeriodMs: number; readonly healthTimeoutMs: number };

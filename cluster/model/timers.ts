@@ -31,7 +31,6 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       podGc: { periodMs: 1_000, quarantineMs: 3_200 },
       pressureTransitionMs: 30_000,
     },
-    scheduler: { busyEventBatchMs: 500 },
     controllers: { jobBatchMs: 20 },
     apiServer: { endpointReconcileMs: 2_000 },
     // A dead apiserver refuses connections and is skipped immediately. Probes are needed only to detect a hung one.
@@ -51,7 +50,6 @@ const profiles: Readonly<Record<TimerProfile, ClusterTimers>> = {
       podGc: { periodMs: 2_000, quarantineMs: 9_600 },
       pressureTransitionMs: 30_000,
     },
-    scheduler: { busyEventBatchMs: 500 },
     controllers: { jobBatchMs: 20 },
     apiServer: { endpointReconcileMs: 2_000 },
     balancer: { healthPeriodMs: 500, healthTimeoutMs: 1_000 },

@@ -22,7 +22,6 @@ export function startSchedulerInstance(
     isInstance: (identity) => isInstanceName("scheduler", identity),
     ...settings,
     timers: { ...timers.leaderElection, alignsRenewals: alignsPeriodicRequests(spec) },
-    busyEventBatchMs: timers.scheduler?.busyEventBatchMs,
     clientRateLimit: clientRateLimitOf(spec, "scheduler"),
     ...hostConfig,
   }, {
