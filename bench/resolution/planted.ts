@@ -28,9 +28,9 @@ async function measure(options: BenchmarkOptions): Promise<BenchReport> {
   return report;
 }
 
-/** Returns by how much a part of the second scheduler's path exceeds the first's. */
-function addedMs({ summaries }: BenchReport, part: typeof pathParts[number], at: "p50" | "p99"): number {
-  const [base, slowed] = summaries.map(({ pathMs }) => pathMs?.[part][at]);
+/** Returns by how much the median of a part of the second scheduler's path exceeds the first's. */
+function addedMs({ summaries }: BenchReport, part: typeof pathParts[number]): number {
+  const [base, slowed] = summaries.map(({ pathMs }) => pathMs?.[part].p50);
   return (slowed ?? NaN) - (base ?? NaN);
 }
 
@@ -40,15 +40,17 @@ async function delay(warmUp: number): Promise<Figures> {
   const { pathMs, waitMs } = must(report.summaries[1], "the slowed scheduler has run");
   const sumMs = pathParts.reduce((sum, part) => sum + (pathMs?.[part].mean ?? NaN), 0);
   return [
-    { figure: "added to the p50 of decide, ms", planted: 20, measured: addedMs(report, "decide", "p50") },
+    { figure: "added to the p50 of decide, ms", planted: 20, measured: addedMs(report, "decide") },
     { figure: "the parts' means, % of the mean latency", planted: 100, measured: 100 * sumMs / (waitMs.mean ?? NaN) },
   ];
 }
 
+/** The 99th percentile is the median of the paused pods, so it exceeds the median of all by the pause. */
 async function pause(warmUp: number): Promise<Figures> {
-  const commands = [{}, { pause: { ms: 200, every: 50 } }].map(schedulerCommand);
-  const report = await measure({ schedulerCommand: commands, pods: 1_000, rate: 100, warmUp });
-  return [{ figure: "added to the p99 of decide, ms", planted: 200, measured: addedMs(report, "decide", "p99") }];
+  const command = schedulerCommand({ pause: { ms: 200, every: 50 } });
+  const { summaries } = await measure({ schedulerCommand: command, pods: 1_000, rate: 50, warmUp });
+  const { p50 = NaN, p99 = NaN } = summaries[0]?.pathMs?.decide ?? {};
+  return [{ figure: "the p99 of decide less its p50, ms", planted: 200, measured: p99 - p50 }];
 }
 
 async function capacity(warmUp: number): Promise<Figures> {
@@ -75,7 +77,7 @@ async function store(warmUp: number): Promise<Figures> {
   return pathParts.map((part) => ({
     figure: `added to the p50 of ${part}, ms`,
     planted: part === "submit" || part === "commit" ? 20 : 0,
-    measured: addedMs(report, part, "p50"),
+    measured: addedMs(report, part),
   }));
 }
 

@@ -34,7 +34,7 @@ function bottleneckOf({ waitMs, pods = 400, part = "decide", isLate, isRejected,
 Deno.test("a long delay, a stall and a long cycle are no growing backlog", () => {
   assert.equal(bottleneckOf({ waitMs: () => 900 }), undefined);
   assert.equal(bottleneckOf({ waitMs: (row) => row >= 280 && row < 350 ? 3_505 - 10 * row : 5 }), undefined);
-  const pauseAtTheEnd = (row: number) => row >= 1_780 ? 20_105 - 10 * row : 5;
+  const pauseAtTheEnd = (row: number) => row >= 1_740 ? 20_105 - 10 * row : 5;
   assert.equal(bottleneckOf({ pods: 2_000, waitMs: pauseAtTheEnd }), undefined);
   assert.equal(bottleneckOf({ waitMs: (row) => 1_400 - 10 * row % 1_400 }), undefined);
 });
