@@ -38,7 +38,7 @@ export function sloMsOf({ options: { slo } }: BenchReport): number | undefined {
   return typeof slo === "number" ? slo : undefined;
 }
 
-/** Returns the points by nodes, rate and scheduler. @param report has its schedulers' labels */
+/** Returns the points by scheduler, nodes and rate. @param report has its schedulers' labels */
 export function pointsOf({ runs, summaries, schedulers }: BenchReport): Point[] {
   const labels = schedulers.map(({ name, label = name }) => label);
   return [...Map.groupBy(runs, ({ workload }) => workload)].flatMap(([workload, all]) =>
@@ -55,7 +55,9 @@ export function pointsOf({ runs, summaries, schedulers }: BenchReport): Point[] 
         fellBehind: own.some(({ overload }) => overload !== null),
       };
     })
-  ).sort((a, b) => a.nodes - b.nodes || (a.rate ?? 0) - (b.rate ?? 0));
+  ).sort((a, b) =>
+    labels.indexOf(a.scheduler) - labels.indexOf(b.scheduler) || a.nodes - b.nodes || (a.rate ?? 0) - (b.rate ?? 0)
+  );
 }
 
 /** Only the latency of such a point describes its scheduler. */

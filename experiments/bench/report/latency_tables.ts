@@ -51,9 +51,9 @@ function outcomeOf({ hasFailed, runs, summary }: Point, sloMs: number | undefine
   return sloMs !== undefined && (summary?.latencyMs?.p99 ?? 0) > sloMs ? `p99 over ${durationText(sloMs)}` : "kept up";
 }
 
-/** Returns a row for each point of a curve, with each scheduler's points together. */
+/** Returns a row for each point of a curve. */
 export function pointTable(points: readonly Point[], sloMs: number | undefined): Table {
-  const rows = [...Map.groupBy(points, ({ scheduler }) => scheduler).values()].flat().map((point) => {
+  const rows = points.map((point) => {
     const { scheduler, nodes, rate, summary } = point;
     const bound = meanPodsPerSecond(point);
     return [
