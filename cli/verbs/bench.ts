@@ -67,7 +67,8 @@ export const bench = defineVerb({
     ...manifestFlags,
     namespace: {
       ...manifestFlags.namespace,
-      help: "the namespace of generated pods, of a chart's release, and of the objects and rows that name none",
+      help:
+        "the namespace of generated pods and a trace's pods, of a chart's release, and of the objects that name none",
       defaultText: "default; for generated pods and traces, bench",
     },
     setString: { ...manifestFlags.set, help: "a value for the chart that stays a string, as for helm; repeatable" },

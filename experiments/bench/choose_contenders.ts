@@ -15,7 +15,7 @@ import { isQueuePolicy } from "./queue/policies.ts";
 export interface ContenderOptions
   extends
     Pick<InputOptions, "virtual" | "policy">,
-    Omit<LiveOptions, "signal" | "onStatus" | "followsJobs" | "concurrency"> {
+    Omit<LiveOptions, "signal" | "onStatus" | "followsJobs" | "concurrency" | "namespace"> {
   readonly against?: "kubernetes" | undefined;
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;

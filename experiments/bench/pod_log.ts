@@ -75,7 +75,7 @@ export class PodLog {
   readonly apiNames: string[] = [];
   /** How long after its due time the generator began to create a pod. */
   readonly lateMs: number[] = [];
-  /** The pods for which the scheduler was seen to find no node. */
+  /** The pods for which the scheduler was seen to find no node, or whose job it never admitted. */
   readonly rejected = new Set<number>();
   /** The whole decision of a live scheduler, of which filtering and scoring are parts. It is sparse too. */
   readonly decisionsMs: number[] = [];

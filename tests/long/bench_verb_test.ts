@@ -84,7 +84,9 @@ testWith(
       "--lifetime=300ms",
     ];
     const { runs: [run] } = reportOf(
-      await test.cluster(["bench", command, ...flags, "--rate=40", "--output=json"], { timeoutMs: 180_000 }),
+      await test.cluster(["bench", command, ...flags, "--rate=40", "--namespace=team", "--output=json"], {
+        timeoutMs: 180_000,
+      }),
     );
     assert.deepEqual([run?.bound, Object.keys(run?.stagesMs ?? {})], [40, ["create"]]);
     assert.ok(run && run.ended > 0 && run.preempted === 0);

@@ -89,7 +89,7 @@ export function addPaths(
     unseen.length > 0 &&
     `It never read ${unseen.length} pods, such as ${
       unseen[0]
-    }. If it watches only one namespace, name that with --namespace.`,
+    }. Does it read that namespace? --namespace moves generated pods.`,
     undelivered > 0 &&
     `No watch or list of the scheduler's user was seen to deliver ${undelivered} pods, so their deliver counts under decide.`,
   ].filter((warning) => typeof warning === "string");

@@ -76,7 +76,9 @@ export function finishedRun(
   const pathMs = new Map(pathParts.map((part) => [part, partValues(part)]));
   const path = pathTimesOf((part) => pathMs.get(part) ?? new Float64Array());
   const steps = path && (recording.steps ?? builtInStepsOf(log, rows));
-  const overload = rate === undefined || rows.length === 0 ? null : overloadOf(log, rows, live);
+  // A job that is too large for the cluster never reaches the scheduler.
+  const offered = rate === undefined ? [] : rows.filter((row) => !jobLog?.tooLarge.has(jobLog.jobOf(row)));
+  const overload = offered.length === 0 ? null : overloadOf(log, offered, live);
   return {
     result: {
       ...identity,

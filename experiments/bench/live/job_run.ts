@@ -431,8 +431,10 @@ export class JobRun {
   #explainWaiting(): void {
     for (const { job, row } of this.#membersByRow.values()) {
       if (!this.#log.isWaiting(row) || this.#log.reasonOf(row) !== undefined) continue;
-      if (job.admittedMs === undefined) this.#log.explain(row, "its job was not admitted");
-      else if (this.#target.submitter.hasController && !job.hasPods) {
+      if (job.admittedMs === undefined) {
+        this.#log.explain(row, "its job was not admitted");
+        this.#log.rejected.add(row);
+      } else if (this.#target.submitter.hasController && !job.hasPods) {
         this.#log.explain(row, "no controller created its job's pods");
       }
     }

@@ -71,7 +71,11 @@ export async function runLive(
     const runsFileJobs = scheduler !== undefined && followsJobs;
     const warmUp = runsFileJobs
       ? { pods: options.warmUp ?? 0, isLevel: false }
-      : await warmUpCluster(target, () => totalOf(cpuSeconds()), options);
+      : await warmUpCluster(target, () => totalOf(cpuSeconds()), {
+        ...options,
+        // Manifests may bring their namespaces, with labels that one made here would lack.
+        namespace: workload.context === undefined ? options.namespace : undefined,
+      });
     isWarm = true;
     const timedBy = own === undefined ? sauropod?.spec : undefined;
     const measurement = await measureWorkload(

@@ -7,6 +7,8 @@ import { type LiveTarget, WorkloadRun } from "./workload_run.ts";
 export interface WarmUpOptions {
   /** The number of pods to warm up with. By default the warm-up lasts until a pod's cost is level. */
   readonly warmUp?: number | undefined;
+  /** The namespace of the warm-up's pods, for a scheduler that reads no other. The default is `default`. */
+  readonly namespace?: string | undefined;
   readonly onStatus: (text: string) => void;
 }
 
@@ -14,7 +16,7 @@ export interface WarmUpOptions {
 export async function warmUpCluster(
   target: Omit<LiveTarget, "factory">,
   cpuSeconds: () => number,
-  { warmUp: wanted, onStatus }: WarmUpOptions,
+  { warmUp: wanted, namespace = "default", onStatus }: WarmUpOptions,
 ): Promise<LiveFigures["warmUp"]> {
   const { batchPods, gain, maxPods, maxMs } = limits.warmUp;
   const { client, platform: { clock }, signal, concurrency } = target;
@@ -23,6 +25,8 @@ export async function warmUpCluster(
   const nodes = new ObjectFactory(client);
   const createNodes = { opcode: "createNodes", count: batchPods / 20, template: () => defaultNode } as const;
   await new WorkloadRun({ ...target, factory: nodes }, { name: "", operations: [createNodes] }).perform();
+  // The batches delete what they have created, and the workload needs this namespace afterwards.
+  await new ObjectFactory(client).namespace(namespace);
   let pods = 0;
   let cheapest = Infinity;
   let levelBatches = 0;
@@ -37,7 +41,7 @@ export async function warmUpCluster(
     const factory = new ObjectFactory(client);
     const before = cost();
     const batch = copiesOf(benchmarkPod(), isFirst ? 1 : Math.min(count, (wanted ?? Infinity) - pods));
-    const operations = [{ opcode: "createPods", namespace: "default", pods: batch }] as const;
+    const operations = [{ opcode: "createPods", namespace, pods: batch }] as const;
     const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();
     const waiting = log.nodes.indexOf("");
     if (waiting >= 0 && !signal?.aborted) {
