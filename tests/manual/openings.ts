@@ -9,17 +9,16 @@ export const tutorials: readonly string[] = [
   "federation-tutorial.md",
   "control-plane-tutorial.md",
   "failover-tutorial.md",
-  "latency-tutorial.md",
   "bench-tutorial.md",
   "backfill-tutorial.md",
   "survey-tutorial.md",
 ];
 
 /** These tutorials take too long for CI, so tests/soak/tutorial_test.ts runs them instead. */
-export const slowTutorials: readonly string[] = ["control-plane-tutorial.md", "latency-tutorial.md"];
+export const slowTutorials: readonly string[] = ["control-plane-tutorial.md"];
 
-/** These tutorials need programs that CI does not have, so it runs their command with a small scheduler of our own. */
-export const tutorialsWithOtherPrograms: readonly string[] = ["job-schedulers-tutorial.md"];
+/** These tutorials need programs that CI does not have, or minutes of quiet cores, so it runs a smaller form of their command. */
+export const tutorialsWithOtherPrograms: readonly string[] = ["job-schedulers-tutorial.md", "latency-tutorial.md"];
 
 /** That test also runs the first block of these pages as it is written, in this order, on the cluster of how-it-works.md. */
 export const runOnTutorialCluster: readonly string[] = [
@@ -73,6 +72,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "images.md": ["tests/long/image_build_test.ts", '"image", "build"'],
   "ingress.md": ["tests/long/addons_test.ts", "addons enable ingress"],
   "kind.md": ["tests/long/kind_test.ts", '"kind", "create", "cluster"'],
+  "latency-tutorial.md": ["tests/long/bench_verb_test.ts", "--scheduler-file=examples/schedulers/kube-scheduler.yaml"],
   "latency.md": ["tests/long/bench_verb_test.ts", '"--against=kubernetes"'],
   "lessons.md": ["tests/soak/demo_site_test.ts", '"demo", "--export"'],
   "logging.md": ["tests/soak/observing_test.ts", "addons enable logging"],
