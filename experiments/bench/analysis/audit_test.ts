@@ -12,7 +12,7 @@ const cheats = {
   overfill: /too little cpu/,
   "run half a gang": /gang was not whole/,
   "invent a node": /no node of the workload/,
-  "ignore the GPU model": /although its node affinity or GPU model/,
+  "ignore the GPU model": /although its node selector, node affinity or GPU model/,
   "ignore a taint": /although it does not tolerate reserved/,
   "end early": /before it had run/,
   "drop a victim": /not submitted again/,

@@ -21,10 +21,19 @@ function backlogsOf(log: PodLog, rows: readonly number[]): Uint32Array {
   });
 }
 
-/**
- * A pause raises the backlog's peak but not its trough, and a scheduler that works in cycles may show no trough in a
- * short time. So both must rise. The first quarter has no meaningful trough, because every run starts empty.
- */
+/** Returns whether the backlog rose or fell through each third of a stretch, while pods were bound all along. */
+function trendOf(stretch: Uint32Array): "rising" | "falling" | null {
+  const steps = [0, 1, 2].map((third) => {
+    const from = Math.floor(third * (stretch.length - 1) / 3);
+    const to = Math.floor((third + 1) * (stretch.length - 1) / 3);
+    return { change: (stretch[to] ?? 0) - (stretch[from] ?? 0), arrivals: to - from };
+  });
+  if (steps.every(({ change }) => change < 0)) return "falling";
+  // During a pause no pod is bound, so each arrival adds to the backlog.
+  return steps.every(({ change, arrivals }) => change > 0 && change < arrivals) ? "rising" : null;
+}
+
+/** The first quarter has no meaningful trough, because every run starts empty. */
 function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean {
   const part = (from: number, to: number) =>
     backlogs.subarray(Math.floor(from * backlogs.length), Math.ceil(to * backlogs.length));
@@ -32,15 +41,17 @@ function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean 
   const peak = (from: number, to: number) => part(from, to).reduce((a, b) => Math.max(a, b));
   const { share, pods, endMs } = limits.backlogGrowth;
   const least = Math.max(pods, share * backlogs.length);
+  const earlier = trough(0.25, 0.5);
   // The number of pods under way varies by its square root if they arrive at random.
-  const chance = 2 * Math.sqrt(trough(0.25, 0.5));
-  const staysHighFrom = (from: number) =>
-    Math.min(trough(from, 1) - trough(0.25, 0.5), peak(from, 1) - peak(0, 0.5)) > Math.max(least, chance);
+  const margin = Math.max(least, 2 * Math.sqrt(earlier));
   const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
-  // A pause may cover the short end of a run, but no pod is bound during it, so each arrival then adds to the backlog.
-  const stretch = part(end, (1 + end) / 2);
-  const isPause = (stretch.at(-1) ?? 0) - (stretch[0] ?? 0) === stretch.length - 1;
-  return unbound > least || staysHighFrom(0.75) || staysHighFrom(end) && !isPause;
+  const isRising = [0.75, end].some((from) =>
+    trough(from, 1) - earlier > margin && trendOf(part(from, 1)) === "rising"
+  );
+  // A scheduler that works in cycles shows no steady trend, and may show no trough in a short time, so its peaks must rise too.
+  const staysHigh = Math.min(trough(0.75, 1) - earlier, peak(0.75, 1) - peak(0, 0.5)) > margin;
+  const isRecovering = trough(0.25, 0.75) <= least && trendOf(part(0.95, 1)) === "falling";
+  return unbound > least || isRising || staysHigh && !isRecovering;
 }
 
 /** A scheduler of somebody's own may not mark the pods that it cannot place, so full nodes count too. */

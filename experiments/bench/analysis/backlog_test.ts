@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import { benchmarkPod } from "../input/workload.ts";
 import { PodLog } from "../pod_log.ts";
 import { type CpuUse, type PathPart, pathParts } from "../report/latency_types.ts";
@@ -56,4 +57,30 @@ Deno.test("a growing backlog is blamed on the part in which it grows, unless CPU
   assert.equal(bottleneckOf({ pods: 2_000, waitMs: (row) => 5 + Math.max(0, 5 * (row - 1_600)) }), "scheduler");
   // This scheduler binds every other pod at once, and the rest after the last arrival.
   assert.equal(bottleneckOf({ waitMs: (row) => row % 2 === 0 ? 1 : 8_000 - 20 * row }), "scheduler");
+});
+
+Deno.test("a serial scheduler with one pause falls behind just if its capacity at the end is below the rate", () => {
+  const between = (min: number, max: number) => fc.integer({ min, max });
+  // Pods arrive every 10 ms, so a scheduler that needs longer for each is too slow.
+  const cases = fc.record({
+    pods: between(400, 2_000),
+    earlyMs: between(1, 6),
+    lateMs: fc.oneof(between(1, 6), between(13, 30)),
+    latePercent: between(0, 60),
+    pausePercent: between(0, 99),
+    pauseLengthPercent: between(0, 12),
+  });
+  fc.assert(
+    fc.property(cases, ({ pods, earlyMs, lateMs, latePercent, pausePercent, pauseLengthPercent }) => {
+      const pausedRow = Math.floor(pods * pausePercent / 100);
+      let freeAtMs = 0;
+      const waitsMs = Array.from({ length: pods }, (_, row) => {
+        const pauseMs = row === pausedRow ? 10 * pods * pauseLengthPercent / 100 : 0;
+        freeAtMs = Math.max(freeAtMs, 10 * row) + pauseMs + (row < pods * latePercent / 100 ? earlyMs : lateMs);
+        return freeAtMs - 10 * row;
+      });
+      assert.equal(bottleneckOf({ pods, waitMs: (row) => waitsMs[row] ?? NaN }) !== undefined, lateMs > 10);
+    }),
+    { seed: 1, numRuns: 200 },
+  );
 });

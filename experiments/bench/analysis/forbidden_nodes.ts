@@ -13,7 +13,7 @@ export function forbiddenBindings(log: PodLog): string[] {
     if (node === undefined || pod.spec?.nodeName) return [];
     const lead = `the pod ${log.names[row]} was bound to the node ${log.nodes[row]}, although`;
     if (!matchesRequiredAffinity(affinities.getOrInsertComputed(pod, compileAffinity), node)) {
-      return `${lead} its node affinity or GPU model rules that out`;
+      return `${lead} its node selector, node affinity or GPU model rules that out`;
     }
     const taint = taintAgainst(node, pod.spec?.tolerations);
     return taint === undefined ? [] : `${lead} it does not tolerate ${taint}`;

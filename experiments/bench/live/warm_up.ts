@@ -45,7 +45,8 @@ export async function warmUpCluster(
     const { log } = await new WorkloadRun({ ...target, factory }, { name: "", operations }).perform();
     const waiting = log.nodes.indexOf("");
     if (waiting >= 0 && !signal?.aborted) {
-      const hint = `does it use $KUBECONFIG, and answer to the name ${target.schedulerName}?`;
+      const hint =
+        `does it use $KUBECONFIG, read the namespace ${namespace} (see --namespace), and answer to the name ${target.schedulerName}?`;
       throw new WorkloadError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
     }
     const each = (cost() - before) / batch.count;

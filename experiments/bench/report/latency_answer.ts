@@ -129,7 +129,9 @@ function slowPodSentences({ scheduler, summary }: Point): string[] {
 
 function failureSentences(points: readonly Point[]): string[] {
   return points.filter(({ hasFailed }) => hasFailed).map(({ scheduler, workload, runs }) =>
-    `${scheduler} failed on ${workload}, and is not ranked: ${runs.flatMap(({ problems }) => problems)[0]}.`
+    `${scheduler} failed on ${workload}, and is not ranked: ${
+      runs.flatMap(({ problems }) => problems)[0]?.replace(/(?<![.?])$/, ".")
+    }`
   );
 }
 

@@ -3,6 +3,8 @@ import { counted } from "../../engine/report/tables.ts";
 import type { Bottleneck } from "./latency_types.ts";
 import type { BenchRun } from "./types.ts";
 
+const shortRunSeconds = 5;
+
 export function rateNumber(rate: number): string {
   return `${rate >= 100 ? Math.round(rate) : Number(rate.toPrecision(3))}`;
 }
@@ -49,9 +51,13 @@ export function overloadText(runs: readonly BenchRun[]): string {
   const worst = behind.reduce((a, b) => (b.overload?.backlog ?? 0) > (a.overload?.backlog ?? 0) ? b : a);
   const { backlog = 0, bottleneck = "scheduler" } = worst.overload ?? {};
   const often = runs.length > 1 ? ` in ${behind.length} of ${runs.length} runs` : "";
+  const isShort = worst.pods < shortRunSeconds * (worst.rate ?? 0) && bottleneck !== "room";
+  const caution = isShort
+    ? ` In a run of under ${shortRunSeconds} s, one pause can look like this; more --pods would tell.`
+    : "";
   return `did not keep up with ${rateText(worst.rate ?? NaN)}${often}: it bound ${
     rateNumber(worst.podsPerSecond ?? 0)
   } a second, and its backlog grew to ${counted(backlog, "pod")}. The bottleneck is ${bottleneckWords[bottleneck]}${
     evidenceOf(worst)
-  }.`;
+  }.${caution}`;
 }
