@@ -76,8 +76,9 @@ export function finishedRun(
   const pathMs = new Map(pathParts.map((part) => [part, partValues(part)]));
   const path = pathTimesOf((part) => pathMs.get(part) ?? new Float64Array());
   const steps = path && (recording.steps ?? builtInStepsOf(log, rows));
-  // A job that is too large for the cluster never reaches the scheduler.
-  const offered = rate === undefined ? [] : rows.filter((row) => !jobLog?.tooLarge.has(jobLog.jobOf(row)));
+  // A job that could not run on the empty cluster says nothing about the scheduler.
+  const canRun = (job: number) => !jobLog?.tooLarge.has(job) && !jobLog?.unplaceable.has(job);
+  const offered = rate === undefined ? [] : rows.filter((row) => jobLog === undefined || canRun(jobLog.jobOf(row)));
   const overload = offered.length === 0 ? null : overloadOf(log, offered, live);
   return {
     result: {
@@ -95,7 +96,7 @@ export function finishedRun(
       podsPerSecond: live === undefined || bound === 0 ? null : 1_000 * bound / (lastMs - log.measuredSinceMs),
       rate: rate ?? null,
       isBurst: operations?.every((each) => each.opcode !== "createPods" || each.pods.arrivalAt === undefined) ?? false,
-      keptUp: rate === undefined ? null : rows.length > 0 && overload === null,
+      keptUp: rate === undefined ? null : offered.length > 0 && overload === null,
       overload,
       waitMs: distributionOf(waitsMs),
       latencyMs: live === undefined || rows.length === 0 ? null : partTimesOf(waitsMs),

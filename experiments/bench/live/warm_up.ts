@@ -46,7 +46,7 @@ export async function warmUpCluster(
     const waiting = log.nodes.indexOf("");
     if (waiting >= 0 && !signal?.aborted) {
       const hint =
-        `does it use $KUBECONFIG, read the namespace ${namespace} (see --namespace), and answer to the name ${target.schedulerName}?`;
+        `does it use $KUBECONFIG, read the namespace ${namespace}, and answer to the name ${target.schedulerName}?`;
       throw new WorkloadError(`the scheduler does not place a plain pod: ${log.reasonOf(waiting) ?? hint}`);
     }
     const each = (cost() - before) / batch.count;
