@@ -41,15 +41,16 @@ function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean 
   const peak = (from: number, to: number) => part(from, to).reduce((a, b) => Math.max(a, b));
   const { share, pods, endMs } = limits.backlogGrowth;
   const least = Math.max(pods, share * backlogs.length);
-  const earlier = trough(0.25, 0.5);
   // The number of pods under way varies by its square root if they arrive at random.
-  const margin = Math.max(least, 2 * Math.sqrt(earlier));
+  const marginOver = (baseline: number) => Math.max(least, 2 * Math.sqrt(baseline));
   const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
-  const isRising = [0.75, end].some((from) =>
-    trough(from, 1) - earlier > margin && trendOf(part(from, 1)) === "rising"
-  );
+  const isRising = [0.75, end].some((from) => {
+    const baseline = trough(0.25, from);
+    return trough(from, 1) - baseline > marginOver(baseline) && trendOf(part(from, 1)) === "rising";
+  });
   // A scheduler that works in cycles shows no steady trend, and may show no trough in a short time, so its peaks must rise too.
-  const staysHigh = Math.min(trough(0.75, 1) - earlier, peak(0.75, 1) - peak(0, 0.5)) > margin;
+  const earlier = trough(0.25, 0.5);
+  const staysHigh = Math.min(trough(0.75, 1) - earlier, peak(0.75, 1) - peak(0, 0.5)) > marginOver(earlier);
   const isRecovering = trough(0.25, 0.75) <= least && trendOf(part(0.95, 1)) === "falling";
   return unbound > least || isRising || staysHigh && !isRecovering;
 }

@@ -54,6 +54,8 @@ Deno.test("a growing backlog is blamed on the part in which it grows, unless CPU
   ];
   for (const [run, expected] of cases) assert.equal(bottleneckOf({ waitMs, ...run }), expected, JSON.stringify(run));
   assert.equal(bottleneckOf({ waitMs: (row) => row < 280 ? 5 : row }), "scheduler", "the backlog begins late");
+  const slowTwice = (row: number) => 5 + (row < 220 ? 1_200 - 5 * row : Math.max(0, 4 * (row - 260)));
+  assert.equal(bottleneckOf({ waitMs: slowTwice }), "scheduler", "an early backlog has drained, and a new one grows");
   assert.equal(bottleneckOf({ pods: 2_000, waitMs: (row) => 5 + Math.max(0, 5 * (row - 1_600)) }), "scheduler");
   // This scheduler binds every other pod at once, and the rest after the last arrival.
   assert.equal(bottleneckOf({ waitMs: (row) => row % 2 === 0 ? 1 : 8_000 - 20 * row }), "scheduler");
