@@ -69,7 +69,8 @@ function lacksRoom(log: PodLog, rows: readonly number[], atMs: number): boolean 
 /** Returns null if the backlog did not grow. @param live is undefined in virtual time, where pods wait only for room */
 export function overloadOf(log: PodLog, measured: readonly number[], live: LiveFigures | undefined): Overload | null {
   const rows = measured.toSorted((a, b) => (log.arrivedMs[a] ?? 0) - (log.arrivedMs[b] ?? 0));
-  const [firstMs = 0, lastMs = 0] = [rows[0], rows.at(-1)].map((row) => log.arrivedMs[row ?? 0]);
+  const firstMs = log.arrivedMs[rows[0] ?? 0] ?? 0;
+  const lastMs = log.arrivedMs[rows.at(-1) ?? 0] ?? 0;
   const backlogs = backlogsOf(log, rows);
   if (!grows(backlogs, lastMs - firstMs, rows.filter((row) => log.isWaiting(row)).length)) return null;
   const backlog = backlogs.at(-1) ?? 0;

@@ -105,8 +105,10 @@ function pathSentences(points: readonly Point[]): string[] {
   return others.map(({ scheduler, path }) => {
     const gapIn = (part: typeof longest) => Math.abs(path[part].mean - first.path[part].mean);
     const part = pathParts.reduce((a, b) => gapIn(b) > gapIn(a) ? b : a);
-    const [own, base] = [path, first.path].map((each) => durationText(each[part].mean));
-    const [ownTotal, baseTotal] = [path, first.path].map((each) => durationText(totalOf(each)));
+    const own = durationText(path[part].mean);
+    const base = durationText(first.path[part].mean);
+    const ownTotal = durationText(totalOf(path));
+    const baseTotal = durationText(totalOf(first.path));
     return `${scheduler}'s path differs from ${first.scheduler}'s most in ${part}: ${own} against ${base}, of means of ${ownTotal} and ${baseTotal}.`;
   });
 }
