@@ -32,6 +32,15 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
   return () => jobs && jobSamplesOf(jobs);
 }
 
+/** A job that could not run on the empty cluster says nothing about the scheduler, unless this scheduler did place it. */
+function rowsThatCanRun(rows: readonly number[], { log, jobs }: RunRecording): readonly number[] {
+  if (jobs === undefined) return rows;
+  return rows.filter((row) => {
+    const job = jobs.jobOf(row);
+    return log.nodes[row] !== "" || !jobs.tooLarge.has(job) && !jobs.unplaceable.has(job);
+  });
+}
+
 export function finishedRun(
   identity: RunIdentity,
   recording: RunRecording,
@@ -76,9 +85,7 @@ export function finishedRun(
   const pathMs = new Map(pathParts.map((part) => [part, partValues(part)]));
   const path = pathTimesOf((part) => pathMs.get(part) ?? new Float64Array());
   const steps = path && (recording.steps ?? builtInStepsOf(log, rows));
-  // A job that could not run on the empty cluster says nothing about the scheduler.
-  const canRun = (job: number) => !jobLog?.tooLarge.has(job) && !jobLog?.unplaceable.has(job);
-  const offered = rate === undefined ? [] : rows.filter((row) => jobLog === undefined || canRun(jobLog.jobOf(row)));
+  const offered = rate === undefined ? [] : rowsThatCanRun(rows, recording);
   const overload = offered.length === 0 ? null : overloadOf(log, offered, live);
   return {
     result: {

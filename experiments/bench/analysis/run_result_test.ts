@@ -1,0 +1,25 @@
+import assert from "node:assert/strict";
+import { benchmarkPod } from "../input/workload.ts";
+import { JobLog } from "../job_log.ts";
+import { PodLog } from "../pod_log.ts";
+import { finishedRun } from "./run_result.ts";
+
+/** Every second job of 400 is one that the simulation could not place. The others are bound at once. */
+function keptUp(boundAfterMs: (row: number) => number | null): boolean | null {
+  const log = new PodLog({ name: "", operations: [] });
+  const jobs = new JobLog(0);
+  for (let i = 0; i < 400; i++) {
+    const pod = benchmarkPod();
+    const row = log.arrive(`${i}`, pod, 10 * i, true);
+    jobs.addPod({ name: `${i}`, group: null, priority: 0, pod }, undefined, { durationMs: Infinity, minimum: 1 });
+    if (i % 2 === 1) jobs.unplaceable.add(i);
+    const waitMs = i % 2 === 1 ? boundAfterMs(row) : 1;
+    if (waitMs !== null) log.bind(row, "node", 10 * i + waitMs);
+  }
+  const identity = { run: 1, workload: "", scheduler: "", seed: 1 };
+  return finishedRun(identity, { log, jobs, problems: [] }, { rate: 100 }).result.keptUp;
+}
+
+Deno.test("jobs that the simulation could not place are in the backlog only if the scheduler placed them", () => {
+  assert.deepEqual([keptUp(() => null), keptUp(() => 1), keptUp((row) => 10 * row)], [true, true, false]);
+});
