@@ -31,7 +31,7 @@ import { LoadSampler } from "./machine_load.ts";
 import type { RunRecording } from "./pod_log.ts";
 import { parsePolicy } from "./policy_names.ts";
 import { sustainedRatesOf } from "./rate_search.ts";
-import { appendRun, beginDirectory, finishDirectory } from "./report/directory.ts";
+import { appendRun, beginDirectory, finishDirectory, writeHistogram } from "./report/directory.ts";
 import { jobNotes } from "./report/job_tables.ts";
 import { durationText, isPlainReplay, runText } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
@@ -165,6 +165,8 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     for (const warning of recording.warnings ?? []) runWarnings.add(`${label}: ${warning}`);
     if (out !== undefined) {
       await appendRun(out, run, recording.log, kinds);
+      const warning = await writeHistogram(out, run);
+      if (warning !== null) runWarnings.add(`${label}: ${warning}`);
       for (const [name, text] of recording.logs ?? []) {
         await writeFiles(out, { [`logs/run-${i + 1}-${name}.log`]: text });
       }

@@ -21,6 +21,8 @@ const jobStages = ["admission", "podCreation", "binding"] as const;
 const jobStageColumns = ["admission_ms", "pod_creation_ms", "binding_ms"];
 const pathColumns = [...pathParts.map((part) => `path_${part}_ms`), "api_name"];
 const histogramFileName = /^latency-run-\d+\.hgrm$/;
+/** This comment tells our histograms from those of other programs, which have the same format. */
+const histogramEnd = "#[Milliseconds from a pod's arrival to its binding, by sauropod bench]\n";
 const jobColumns = [
   "run",
   "name",
@@ -76,10 +78,12 @@ export async function beginDirectory(directory: string, { isLive, hasLiveJobs }:
 async function removeEarlierFiles(directory: string): Promise<void> {
   const { disk } = hostPlatform;
   for (const name of await disk.list(directory)) {
-    const start = plotFileName.test(name) ? svgStart : histogramFileName.test(name) ? "Value" : null;
-    if (start === null) continue;
+    const isPlot = plotFileName.test(name);
+    if (!isPlot && !histogramFileName.test(name)) continue;
     const text = await disk.readFile(`${directory}/${name}`).then(fromUtf8).catch(() => "");
-    if (text.trimStart().startsWith(start)) await disk.remove(`${directory}/${name}`);
+    if (isPlot ? text.trimStart().startsWith(svgStart) : text.endsWith(histogramEnd)) {
+      await disk.remove(`${directory}/${name}`);
+    }
   }
 }
 
@@ -113,7 +117,7 @@ function jobCells(table: JobTable, job: number): (string | number)[] {
 
 export async function appendRun(
   directory: string,
-  { result: { run, workload, scheduler, seed, latencyMs }, jobs, waitsMs }: FinishedRun,
+  { result: { run, workload, scheduler, seed }, jobs }: FinishedRun,
   log: PodLog,
   { isLive, hasLiveJobs }: RunKinds,
 ): Promise<void> {
@@ -140,14 +144,21 @@ export async function appendRun(
     `${run},${Array.from(log.usage.rows[row] ?? [], (each, i) => rounded(each, i === 0 ? 3 : 6))}\n`;
   await appendLines(directory, "pods.csv", log.count, podLine);
   await appendLines(directory, "timeline.csv", log.usage.rows.length, timeLine);
-  const histogramFile = `latency-run-${run}.hgrm`;
-  if (latencyMs !== null && !(await hostPlatform.disk.list(directory)).includes(histogramFile)) {
-    const histogram = new (await import("../../engine/common/histogram.ts")).LatencyHistogram();
-    for (const ms of waitsMs) histogram.record(ms);
-    await writeFiles(directory, { [histogramFile]: histogram.hgrm() });
-  }
   if (jobs === null) return;
   await appendLines(directory, "job-results.csv", jobs.log.count, (job) => csvLine([run, ...jobCells(jobs, job)]));
+}
+
+/** Writes a live run's latencies for HdrHistogram's plotter. Returns a warning if a file of the user's has the name. */
+export async function writeHistogram(directory: string, { result, waitsMs }: FinishedRun): Promise<string | null> {
+  if (result.latencyMs === null) return null;
+  const file = `latency-run-${result.run}.hgrm`;
+  if ((await hostPlatform.disk.list(directory)).includes(file)) {
+    return `Its histogram was not written, because ${file} exists and is not from bench. Move that file, or choose another --out.`;
+  }
+  const histogram = new (await import("../../engine/common/histogram.ts")).LatencyHistogram();
+  for (const ms of waitsMs) histogram.record(ms);
+  await writeFiles(directory, { [file]: histogram.hgrm() + histogramEnd });
+  return null;
 }
 
 async function appendLines(directory: string, file: string, count: number, line: (i: number) => string): Promise<void> {

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import type { FinishedRun } from "../analysis/run_result.ts";
 import { parseLoadFactors } from "../input/flag_values.ts";
 import { bench } from "../test_run.ts";
-import { beginDirectory } from "./directory.ts";
+import { beginDirectory, writeHistogram } from "./directory.ts";
 import { svgPlot, svgStart } from "./svg_plot.ts";
 import { benchText } from "./text.ts";
 import type { BenchReport } from "./types.ts";
@@ -120,6 +121,23 @@ Deno.test("beginDirectory() removes an earlier benchmark's plots, and no other p
     await beginDirectory(directory, { isLive: false, hasLiveJobs: false });
     const left = Array.from(Deno.readDirSync(directory), ({ name }) => name).filter((name) => name in files);
     assert.deepEqual(left.sort(), ["kept.svg", "plot-mine.svg"]);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("a histogram of the user's is kept with a warning, and an earlier benchmark's is removed", async () => {
+  const directory = await Deno.makeTempDir();
+  const run = (run: number) => ({ result: { run, latencyMs: {} }, waitsMs: Float64Array.of(5) }) as FinishedRun;
+  try {
+    assert.equal(await writeHistogram(directory, run(1)), null);
+    const ours = await Deno.readTextFile(`${directory}/latency-run-1.hgrm`);
+    const theirs = ours.replace(/^#\[Milliseconds.*\n/m, "");
+    await Deno.writeTextFile(`${directory}/latency-run-2.hgrm`, theirs);
+    await beginDirectory(directory, { isLive: true, hasLiveJobs: false });
+    assert.equal(await Deno.readTextFile(`${directory}/latency-run-2.hgrm`), theirs);
+    assert.equal(await writeHistogram(directory, run(1)), null);
+    assert.match(await writeHistogram(directory, run(2)) ?? "", /not written, because latency-run-2.hgrm exists/);
   } finally {
     await Deno.remove(directory, { recursive: true });
   }
