@@ -6,6 +6,7 @@ import { clusterPaths } from "../../cluster/directory/paths.ts";
 import { createAuthority } from "../../cluster/host/authority/mod.ts";
 import { instancesOf } from "../../cluster/model/mod.ts";
 import { startOwnScheduler } from "../../experiments/bench/live/own_scheduler.ts";
+import { sumOf } from "../../experiments/bench/live/scheduler_metrics.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 
@@ -82,13 +83,10 @@ export async function startSchedulers({ spec, platform, tls }: LiveCluster): Pro
 
 /** A series that has had no observation yet may be absent, and counts as 0. */
 function readingOf(text: string): SchedulerReading {
-  const lines = text.split("\n");
-  const valueOf = (series: string) =>
-    Number(lines.find((line) => line.startsWith(`${series} `))?.slice(series.length) ?? 0);
   return {
-    decisions: valueOf("scheduler_scheduling_algorithm_duration_seconds_count"),
-    decisionSeconds: valueOf("scheduler_scheduling_algorithm_duration_seconds_sum"),
-    cachedNodes: valueOf('scheduler_cache_size{type="nodes"}'),
-    cachedPods: valueOf('scheduler_cache_size{type="pods"}'),
+    decisions: sumOf(text, "scheduler_scheduling_algorithm_duration_seconds_count"),
+    decisionSeconds: sumOf(text, "scheduler_scheduling_algorithm_duration_seconds_sum"),
+    cachedNodes: sumOf(text, "scheduler_cache_size", /[{,]type="nodes"/),
+    cachedPods: sumOf(text, "scheduler_cache_size", /[{,]type="pods"/),
   };
 }

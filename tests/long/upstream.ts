@@ -3,7 +3,12 @@ import { resolve } from "node:path";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import { apiServerFlags, Program, writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import {
+  apiServerFlags,
+  isApiServerReady,
+  Program,
+  writeIdentities,
+} from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { startEtcd } from "../../store/etcd/test_etcd.ts";
@@ -75,14 +80,9 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
     platform,
   );
   stack.defer(transport.close);
-  const isReady = () =>
-    transport("/readyz", { method: "GET", headers: {} }).then(
-      async (answer) => await answer.text() === "ok",
-      () => false,
-    );
   await until(() => {
     if (apiServer.hasEnded) throw new Error(`kube-apiserver has ended: ${apiServer.stderrTail}`);
-    return isReady();
+    return isApiServerReady(transport);
   }, { description: () => `kube-apiserver: ${apiServer.stderrTail}`, timeoutMs: readyMs, intervalMs: 200 });
   const running = stack.move();
   const pids = [...etcd.pids, apiServer.pid];

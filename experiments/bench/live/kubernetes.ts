@@ -9,6 +9,7 @@ import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
 import { cpuSeconds } from "../../engine/common/cpu_time.ts";
 import {
   apiServerFlags,
+  isApiServerReady,
   type Program,
   startBoundToThisProcess,
   writeIdentities,
@@ -70,13 +71,12 @@ export async function startKubernetes(options: KubernetesOptions, platform: Plat
     createTransport({ ...access, remote: false, http2: "only" }, platform),
     ({ close }) => close(),
   );
-  const get = (path: string) => transport(path, { method: "GET", headers: {} });
   const isReady = await poll(
     platform,
     { timeoutMs: startTimeoutMs, intervalMs: 200 },
     async () =>
       ended.signal.aborted || options.signal?.aborted ||
-      await get("/readyz").then(async (response) => await response.text() === "ok").catch(() => false),
+      await isApiServerReady(transport),
   );
   ended.signal.throwIfAborted();
   if (!isReady || options.signal?.aborted) throw new WorkloadError("kube-apiserver did not become ready");
@@ -91,7 +91,7 @@ export async function startKubernetes(options: KubernetesOptions, platform: Plat
       ...["--flex-volume-plugin-dir=flex-volumes", "--controllers=*,-node-lifecycle-controller"],
     ]);
   }
-  const { major, minor, gitVersion } = await (await get("/version")).json();
+  const { major, minor, gitVersion } = await (await transport("/version", { method: "GET", headers: {} })).json();
   const kubernetesVersion = kubernetesVersions.find((each) => each === `${major}.${parseInt(minor)}`);
   const running = stack.move();
   return {

@@ -14,7 +14,7 @@ export interface SchedulerTotals {
 }
 
 /** Adds up the samples of a metric in Prometheus's text format whose labels match. */
-function sumOf(text: string, name: string, labels = /(?:)/): number {
+export function sumOf(text: string, name: string, labels = /(?:)/): number {
   const samples = text.matchAll(new RegExp(`^${name}(\\{.*\\})? (\\S+)(?: -?\\d+)?$`, "gm"));
   return samples.reduce((sum, [, own = "", value]) => sum + (labels.test(own) ? Number(value) : 0), 0);
 }

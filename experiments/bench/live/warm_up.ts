@@ -12,6 +12,16 @@ export interface WarmUpOptions {
   readonly onStatus: (text: string) => void;
 }
 
+/**
+ * The batches grow tenfold, as far as the time allows, because a slow scheduler may need minutes for a full one.
+ * @param previous is null after the first pod, whose time includes the scheduler's start
+ * @param fitting the number of pods for which time is left at the previous batch's pace
+ */
+function nextBatchSize(previous: number | null, fitting: number): number {
+  const size = previous === null ? 5 : Math.max(1, Math.floor(Math.min(10 * previous, fitting)));
+  return Math.min(limits.warmUp.batchPods, size);
+}
+
 /** Schedules and removes batches of plain pods, so that V8 has compiled the paths that the measured ones take. */
 export async function warmUpCluster(
   target: Omit<LiveTarget, "factory">,
@@ -51,10 +61,8 @@ export async function warmUpCluster(
     }
     const each = (cost() - before) / batch.count;
     await factory.removeAll(concurrency);
-    // The batches grow tenfold, as far as the time allows, because a slow scheduler may need minutes for a full one.
     const fitting = (startedAtMs + maxMs - clock.monotonic()) * batch.count / (clock.monotonic() - sinceMs);
-    const next = isFirst ? 5 : Math.max(1, Math.floor(Math.min(10 * count, fitting)));
-    count = wanted === undefined ? Math.min(batchPods, next) : batchPods;
+    count = wanted === undefined ? nextBatchSize(isFirst ? null : count, fitting) : batchPods;
     if (isFirst) continue;
     pods += batch.count;
     if (batch.count < batchPods) continue;

@@ -34,6 +34,7 @@ import { apiUsers } from "../clients/api_users.ts";
 import type { ClusterDescription } from "../file/types.ts";
 import {
   apiServerFlags,
+  isApiServerReady,
   type Program,
   requirePrograms,
   startBoundToThisProcess,
@@ -115,11 +116,7 @@ export async function kubernetesSubject(
     return { transport, client: createRestClient(transport, { encoding: "json", userAgent: "sauropod-experiment" }) };
   };
   const probes = urls.map((url) => connect([url]).transport);
-  const isServing = async (i: number) =>
-    await probes[i]?.("/readyz", { method: "GET", headers: {} }).then(
-      async (response) => await response.text() === "ok",
-      () => false,
-    );
+  const isServing = async (i: number) => probes[i] !== undefined && await isApiServerReady(probes[i]);
   plane.isServing = isServing;
   await plane.start(
     ["store", "apiserver"],

@@ -1,4 +1,5 @@
 /** Runs the programs of Kubernetes's own control plane on loopback. */
+import type { Transport } from "../../../client/mod.ts";
 import { createAuthority, createSigningKey } from "../../../cluster/host/authority/mod.ts";
 import { failedError, findOnPath, requireLinux } from "../../../cluster/system/mod.ts";
 
@@ -37,6 +38,12 @@ export function apiServerFlags(port: number, etcdUrls: readonly string[]): strin
     ...["--service-account-key-file=sa.pub", "--service-account-signing-key-file=sa.key"],
     ...["--service-account-issuer=https://kubernetes.default.svc", "--authorization-mode=Node,RBAC"],
   ];
+}
+
+export function isApiServerReady(transport: Transport): Promise<boolean> {
+  return transport("/readyz", { method: "GET", headers: {} })
+    .then(async (response) => await response.text() === "ok")
+    .catch(() => false);
 }
 
 export class Program implements AsyncDisposable {
