@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../api/meta.ts";
 import { endpointSlices, events, leases, nodes, pods, services } from "../../api/resources.ts";
 import type { CoreV1Event, EndpointSlice, Lease, Node, Service } from "../../api/gen/types.ts";
+import type { RestClient } from "../../client/mod.ts";
 import { type SimulatedFaults, startHollowNodes } from "../../kubelet/mod.ts";
 import { checkMetrics } from "../../platform/deno/test_metrics.ts";
 import { startProxy } from "../../proxy/mod.ts";
@@ -10,6 +11,7 @@ import {
   getPod,
   kubeletIn,
   nodeAddress,
+  nodePeer,
   type PodObject,
   podOf,
   until,
@@ -184,6 +186,30 @@ Deno.test("containers outlive their kubelet, and the next one takes them over", 
     await world.client.delete(pods, "stays", "default");
     await untilGone(world, "stays");
     await second.stop();
+  }));
+
+Deno.test("a kubelet that starts during a shutdown reports its end only after its pods' admission", () =>
+  withWorld(async (world) => {
+    // The Node lacks this label, so the kubelet reads it once more before it rejects the pod.
+    const spec = { nodeSelector: { zone: "c" }, containers: [{ name: "main", image: "sauropod.dev/pause:1" }] };
+    await world.client.create(pods, podOf("waiting", spec));
+    const client = world.clientOf(nodePeer);
+    const get: RestClient["get"] = async (resource, ...rest) => {
+      if (resource === nodes) await world.platform.timers.sleep(300);
+      return await client.get(resource, ...rest);
+    };
+    const reported = Promise.withResolvers<PodObject>();
+    kubeletIn(world, {
+      client: { ...client, get },
+      shutdownRequests: {
+        follow(follower) {
+          void follower(new Map([["worker-1", { regularMs: 10_000, criticalMs: 0 }]]));
+          return () => {};
+        },
+        reportShutDown: () => reported.resolve(getPod(world, "waiting")),
+      },
+    });
+    assert.equal((await reported.promise).status?.phase, "Failed");
   }));
 
 Deno.test("startHollowNodes() runs pods of any image on many nodes; their logs say that nothing runs", () =>

@@ -4,7 +4,7 @@ import type { ConfigMap, Pod } from "../../api/gen/types.ts";
 import { createApiServer } from "../../apiserver/mod.ts";
 import { createRestClient, isNotFound, type RestClient, type Transport } from "../../client/mod.ts";
 import { createAuthority, createSigningKey } from "../../cluster/host/authority/mod.ts";
-import { type KubeletConfig, openHostRuntime, startKubelet } from "../../kubelet/mod.ts";
+import { type KubeletConfig, type KubeletDeps, openHostRuntime, startKubelet } from "../../kubelet/mod.ts";
 import { createProcessRuntime } from "../../kubelet/runtime/process/driver.ts";
 import { callHttps, createDenoPlatform, http2 } from "../../platform/deno/mod.ts";
 import { until as untilTrue, untilWatchesAreReleased } from "../../platform/deno/test_wait.ts";
@@ -126,13 +126,14 @@ export function kubeletConfig(world: World, over: Partial<KubeletConfig> = {}): 
   };
 }
 
-export function kubeletIn(world: World): Component {
+export function kubeletIn(world: World, deps: Partial<KubeletDeps> = {}): Component {
   return world.run(
     startKubelet(kubeletConfig(world), {
       ...world.platform,
       client: world.clientOf(nodePeer),
       probes,
       openHostRuntime,
+      ...deps,
     }),
   );
 }
