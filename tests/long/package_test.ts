@@ -5,9 +5,9 @@ import { skipIf } from "../../platform/deno/test_tools.ts";
 import { run, succeeded, TestHome } from "../e2e/harness.ts";
 import { serveDashboard } from "./browser.ts";
 import { runAction } from "./github_action.ts";
-import { pack, tarballName, whyCannotPack } from "./packed.ts";
+import { installPackage, npmEnvOf, offlineEnvOf, pack, runPackaged, tarballName, whyCannotPack } from "./packed.ts";
 
-/** The npm package as somebody gets it who has Node and nothing else: from its file, and from a repository. */
+/** The npm package as somebody gets it who has Node and nothing else. */
 
 const onNode = `
 import { createRestClient, createTransport } from "sauropod/client";
@@ -47,28 +47,18 @@ await test("a bad option is an error", () => assert.rejects(Cluster.up({ control
 
 Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"), async (t) => {
   await using test = await TestHome.make();
-  // The user's own home: npm finds its registry and its cache there.
-  const env = { ...test.env, HOME: Deno.env.get("HOME") ?? test.home };
+  const env = npmEnvOf(test);
   const inside = async (cwd: string, program: string, ...args: string[]) =>
     succeeded(await run(program, args, { cwd, env, timeoutMs: 300_000 }));
   const repository = `${test.home}/repository`;
-  async function install(name: string, source: string): Promise<string> {
-    const project = `${test.home}/${name}`;
-    await Deno.mkdir(project);
-    await Deno.writeTextFile(`${project}/package.json`, '{ "type": "module" }');
-    await inside(project, "npm", "install", "--no-audit", "--no-fund", "--prefer-offline", source);
-    return project;
-  }
-  // As for a user who has never run Deno, and has no network: an empty cache, and a registry that refuses.
-  const offline = { ...env, DENO_DIR: `${test.home}/deno`, NPM_CONFIG_REGISTRY: "http://127.0.0.1:1" };
-  const sauropod = async (cwd: string, ...args: string[]) =>
-    succeeded(await run("npx", ["--no", "--", "sauropod", ...args], { cwd, env: offline, timeoutMs: 300_000 }));
+  const offline = offlineEnvOf(test);
+  const sauropod = (cwd: string, ...args: string[]) => runPackaged(test, cwd, ...args);
   async function runPod(name: string): Promise<void> {
     await test.ok("run", name, "--image=sauropod.dev/echo:1");
     await test.ok("wait", "--for=condition=Ready", `pod/${name}`, "--timeout=50s");
   }
   const packed = await pack(repository, "always");
-  const project = await install("from a file", `${repository}/${tarballName}`);
+  const project = await installPackage(test, "from a file", `${repository}/${tarballName}`);
 
   await t.step("the package installed from its tarball runs a cluster without a download", async () => {
     assert.doesNotMatch(await sauropod(project, "up", "--control-planes", "1", "--workers", "1"), /deno task/);
@@ -155,9 +145,9 @@ Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"
 
   await sauropod(project, "envtest", "--dir", `${test.home}/envtest`);
 
-  await t.step("the package installed from git upgrades a cluster whose own package is gone", async () => {
+  await t.step("another installation upgrades a cluster whose own package is gone", async () => {
     await Deno.remove(project, { recursive: true });
-    await sauropod(await install("from git", `git+file://${repository}`), "upgrade");
+    await sauropod(await installPackage(test, "again", `${repository}/${tarballName}`), "upgrade");
     await runPod("second");
   });
 

@@ -4,7 +4,7 @@ import { ownVersion } from "../../cluster/directory/mod.ts";
 import { exists, lockFile } from "../../cluster/system/mod.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import manifest from "../../package.json" with { type: "json" };
-import { root, run, succeeded } from "../e2e/harness.ts";
+import { root, run, succeeded, type TestHome } from "../e2e/harness.ts";
 
 export const tarballName = `${manifest.name}-${manifest.version}.tgz`;
 /** The README's command that makes the tarball in a clone. */
@@ -45,4 +45,29 @@ export async function pack(repository: string, build: "always" | "unlessCached")
   await Deno.copyFile(`${repository}/${tarballName}`, `${cache}/${tarballName}`);
   await Deno.writeTextFile(keyFile, key);
   return output;
+}
+
+/** Returns the environment of a user of npm, which finds its registry and its cache in the user's own home. */
+export function npmEnvOf(test: TestHome): Record<string, string> {
+  return { ...test.env, HOME: Deno.env.get("HOME") ?? test.home };
+}
+
+/** Returns the environment of a user who has never run Deno and has no network: an empty cache, and a registry that refuses. */
+export function offlineEnvOf(test: TestHome): Record<string, string> {
+  return { ...npmEnvOf(test), DENO_DIR: `${test.home}/deno`, NPM_CONFIG_REGISTRY: "http://127.0.0.1:1" };
+}
+
+/** Installs the package in a new project. @returns the project's directory */
+export async function installPackage(test: TestHome, name: string, source: string): Promise<string> {
+  const cwd = `${test.home}/${name}`;
+  await Deno.mkdir(cwd);
+  await Deno.writeTextFile(`${cwd}/package.json`, '{ "type": "module" }');
+  const args = ["install", "--no-audit", "--no-fund", "--prefer-offline", source];
+  succeeded(await run("npm", args, { cwd, env: npmEnvOf(test), timeoutMs }));
+  return cwd;
+}
+
+/** Runs the CLI that a project has installed, without a network. */
+export async function runPackaged(test: TestHome, cwd: string, ...args: string[]): Promise<string> {
+  return succeeded(await run("npx", ["--no", "--", "sauropod", ...args], { cwd, env: offlineEnvOf(test), timeoutMs }));
 }

@@ -18,6 +18,7 @@ const needsRegistry: readonly string[] = [
   "tests/soak/observing_test.ts",
   "tests/soak/operator_test.ts",
   "tests/long/package_test.ts",
+  "tests/soak/package_test.ts",
   "tests/long/readme_test.ts",
   "tests/long/recovery_test.ts",
   "tests/long/rewriting_tasks_test.ts",
