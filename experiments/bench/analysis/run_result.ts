@@ -35,10 +35,9 @@ function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
 /** A job that could not run on the empty cluster says nothing about the scheduler, unless this scheduler did place it. */
 function rowsThatCanRun(rows: readonly number[], { log, jobs }: RunRecording): readonly number[] {
   if (jobs === undefined) return rows;
-  return rows.filter((row) => {
-    const job = jobs.jobOf(row);
-    return log.nodes[row] !== "" || !jobs.tooLarge.has(job) && !jobs.unplaceable.has(job);
-  });
+  const placed = new Set(rows.filter((row) => log.nodes[row] !== "").map((row) => jobs.jobOf(row)));
+  const canRun = (job: number) => placed.has(job) || !jobs.tooLarge.has(job) && !jobs.unplaceable.has(job);
+  return rows.filter((row) => canRun(jobs.jobOf(row)));
 }
 
 export function finishedRun(

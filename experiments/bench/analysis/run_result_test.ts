@@ -23,3 +23,17 @@ function keptUp(boundAfterMs: (row: number) => number | null): boolean | null {
 Deno.test("jobs that the simulation could not place are in the backlog only if the scheduler placed them", () => {
   assert.deepEqual([keptUp(() => null), keptUp(() => 1), keptUp((row) => 10 * row)], [true, true, false]);
 });
+
+Deno.test("the unbound pods of such a job are in the backlog once another of its pods is bound", () => {
+  const log = new PodLog({ name: "", operations: [] });
+  const jobs = new JobLog(0);
+  for (let i = 0; i < 40; i++) {
+    const pod = benchmarkPod();
+    log.arrive(`${i}`, pod, 10 * i, true);
+    jobs.addPod({ name: `${i}`, group: "gang", priority: 0, pod }, undefined, { durationMs: Infinity, minimum: 1 });
+  }
+  jobs.unplaceable.add(0);
+  log.bind(0, "node", 1);
+  const identity = { run: 1, workload: "", scheduler: "", seed: 1 };
+  assert.equal(finishedRun(identity, { log, jobs, problems: [] }, { rate: 100 }).result.keptUp, false);
+});
