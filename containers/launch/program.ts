@@ -46,12 +46,11 @@ export function execProgram(steps: SyscallListBuilder, spec: ProgramSpec, { host
   }
   if (!host.hasSingleId) steps.must("set groups", "setgroups", spec.groups.length, encodeInt32s(spec.groups));
   steps.must(`become group ${spec.gid}`, "setresgid", spec.gid, spec.gid, spec.gid);
-  // Under no_new_privs, execve grants only those of a file's capabilities that the process still has. So a user other
-  // than root keeps them until execve, which clears the rest. Otherwise setresuid clears them.
-  const keepsCapabilities = spec.uid !== 0 && spec.noNewPrivileges;
-  if (keepsCapabilities) steps.must("keep capabilities", "prctl", PR.SET_KEEPCAPS, 1, 0, 0, 0);
+  // As under runc, a user other than root keeps its capabilities until execve, which clears them. They let it start
+  // a program that only root may execute, and under no_new_privs execve grants a file no others.
+  if (spec.uid !== 0) steps.must("keep capabilities", "prctl", PR.SET_KEEPCAPS, 1, 0, 0, 0);
   steps.must(`become user ${spec.uid}`, "setresuid", spec.uid, spec.uid, spec.uid);
-  if (spec.uid === 0 || keepsCapabilities) setCapabilities(steps, keptCapabilities);
+  setCapabilities(steps, keptCapabilities);
   if (spec.noNewPrivileges) {
     steps.must("set no_new_privs", "prctl", PR.SET_NO_NEW_PRIVS, 1, 0, 0, 0);
     loadFilter(steps, spec.seccomp);

@@ -81,3 +81,16 @@ for (const [name, change] of Object.entries(cases)) {
     ["runc", setcap],
   );
 }
+
+containerTest(
+  "as under runc, a user other than root starts a program that only root may execute",
+  async (world) => {
+    const program = `${world.directory}/busybox/echo`;
+    await Deno.copyFile(programPath("busybox"), program);
+    await Deno.chmod(program, 0o744);
+    const spec = world.spec(["/echo", "ran"], { uid: 1000, gid: 1000, noNewPrivileges: false });
+    deepEqual([(await world.run(spec.argv, spec)).stdout, await runByRunc(world, spec)], ["ran\n", "ran\n"]);
+  },
+  {},
+  ["runc"],
+);
