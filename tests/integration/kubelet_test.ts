@@ -198,7 +198,7 @@ Deno.test("a kubelet that starts during a shutdown reports its end only after it
       if (resource === nodes) await world.platform.timers.sleep(300);
       return await client.get(resource, ...rest);
     };
-    const reported = Promise.withResolvers<PodObject>();
+    const reports: Promise<PodObject>[] = [];
     kubeletIn(world, {
       client: { ...client, get },
       shutdownRequests: {
@@ -206,10 +206,11 @@ Deno.test("a kubelet that starts during a shutdown reports its end only after it
           void follower(new Map([["worker-1", { regularMs: 10_000, criticalMs: 0 }]]));
           return () => {};
         },
-        reportShutDown: () => reported.resolve(getPod(world, "waiting")),
+        reportShutDown: () => void reports.push(getPod(world, "waiting")),
       },
     });
-    assert.equal((await reported.promise).status?.phase, "Failed");
+    const atReport = await until(async () => await reports[0], (pod) => pod !== undefined);
+    assert.equal(atReport?.status?.phase, "Failed");
   }));
 
 Deno.test("startHollowNodes() runs pods of any image on many nodes; their logs say that nothing runs", () =>
