@@ -11,7 +11,7 @@ import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import { getOrNull } from "./volumes/sources.ts";
 
-type EnvRequest = Pick<StartRequest, "pod" | "envSources">;
+type EnvRequest = Pick<StartRequest, "pod" | "envSources"> & Partial<Pick<StartRequest, "attempt">>;
 
 export type EnvironmentResult =
   | { readonly ok: true; readonly env: Readonly<Record<string, string>> }
@@ -80,7 +80,7 @@ export async function readEnvSources(node: NodeContext, request: EnvRequest): Pr
  */
 async function readData(
   { client, timers }: NodeContext,
-  { pod, envSources }: EnvRequest,
+  { pod, envSources, attempt }: EnvRequest,
   info: ResourceInfo,
   name: string,
 ): Promise<Record<string, string> | null> {
@@ -92,9 +92,8 @@ async function readData(
       envSources.set(key, data);
       return data;
     });
-  return before === undefined
-    ? fresh
-    : await raceTimeout(timers, limits.restartRefreshMs, fresh.catch(() => before), () => before);
+  const timeoutMs = attempt === 0 ? limits.firstStartRefreshMs : limits.restartRefreshMs;
+  return before === undefined ? fresh : await raceTimeout(timers, timeoutMs, fresh.catch(() => before), () => before);
 }
 
 export function hostnameOf(pod: Readonly<Pod>, node: Pick<NodeContext, "nodeName">): string {

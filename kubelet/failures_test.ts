@@ -54,6 +54,60 @@ Deno.test("a container that a restarted kubelet has adopted restarts with its va
   deepEqual([containerOf(node)?.restartCount, containerOf(node)?.ready], [1, true]);
 });
 
+Deno.test("a first start waits for a slow read of a Secret that changed during the pod's initialization", async () => {
+  using node = new TestNode();
+  const objects = { "secrets/s": { data: { KEY: btoa("placeholder") } } };
+  const { get } = readingClient(objects);
+  node.get = async (...args) => {
+    await node.platform.timers.sleep(2 * limits.restartRefreshMs);
+    return await get(...args);
+  };
+  const values: (string | undefined)[] = [];
+  const create = node.runtime.createContainer.bind(node.runtime);
+  node.runtime.createContainer = (sandboxId, config) => {
+    values.push(config.env.KEY);
+    return create(sandboxId, config);
+  };
+  const start = node.runtime.startContainer.bind(node.runtime);
+  node.runtime.startContainer = async (id) => {
+    await node.platform.timers.sleep(10_000);
+    objects["secrets/s"] = { data: { KEY: btoa("real") } };
+    await start(id);
+  };
+  const containers = [{ name: "c", image: "i", envFrom: [{ secretRef: { name: "s" } }] }];
+  node.put(podOf("p", { initContainers: [{ name: "init", image: "i" }], containers }));
+  await node.pass(30_000);
+  deepEqual(values, [undefined, "real"]);
+});
+
+for (const isTerminating of [false, true]) {
+  Deno.test(`after a kubelet's restart, a second pod's fsGroup spares the files of a ${isTerminating ? "terminating" : "running"} pod`, async () => {
+    using node = new TestNode();
+    const { disk, clock } = node.platform;
+    const claimRef = { uid: "claim", namespace: "n", name: "data" };
+    const client = readingClient({
+      "persistentvolumeclaims/data": { metadata: claimRef, spec: { volumeName: "pv" }, status: { phase: "Bound" } },
+      "persistentvolumes/pv": { metadata: { name: "pv" }, spec: { claimRef, local: { path: "/disk" } } },
+    });
+    const settled = async <T>(work: Promise<T>) => (await Promise.all([work, node.pass(1_000)]))[0];
+    async function restartWith(name: string): Promise<void> {
+      node.volumes = createVolumes("/kubelet", { client, disk, clock, hasOwners: true });
+      const volumes = [{ name: "v", persistentVolumeClaim: { claimName: "data" } }];
+      const spec = { securityContext: { fsGroup: 7 }, volumes, containers: [{ name: "c", image: "stubborn" }] };
+      node.restartKubelet(() => node.pods.set(name, podOf(name, spec)));
+      await node.pass(2_000);
+    }
+    const mode = async () => (await settled(disk.inspect("/disk/data")))?.mode.toString(8);
+    await settled(disk.mkdir("/disk/data"));
+    await restartWith("database");
+    equal((await mode())?.slice(0, 3), "277");
+    await settled(disk.setMode("/disk/data", 0o700));
+    if (isTerminating) node.delete("database", 300);
+    await restartWith("backup");
+    deepEqual([await node.running("database"), await node.running("backup"), await mode()], [["c"], ["c"], "700"]);
+  });
+}
+
 Deno.test("a refresh that a restart did not wait for leaves no Secret of a deleted pod on the disk", async () => {
   using node = new TestNode();
   const { disk, clock, timers } = node.platform;

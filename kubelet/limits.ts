@@ -117,6 +117,10 @@ export const volumeRefreshMs = 60_000;
 export const volumeReuseMs = 10_000;
 /** A restart waits this long for new volume contents and variables, and then uses those that it had. */
 export const restartRefreshMs = 1_000;
+/** A first start waits longer for its variables, because an init container may just have written them. */
+export const firstStartRefreshMs = 10_000;
+/** New pods wait no longer for a preempted one, which may be stuck in a pull or a mount. @see killPodNow of pkg/kubelet */
+export const preemptionWait = { minMs: 10_000, graceFactor: 1.5 } as const;
 /** The maximum total size of a ConfigMap's or Secret's files. The API limits objects to about this. */
 export const maxVolumeBytes = 4 * 1024 * 1024;
 /** The size of the tmpfs for Secrets and tokens, with room for two versions and per-file overhead. */

@@ -8,6 +8,7 @@ import { createEventRecorder, type EventRecorder, referenceTo, type RestClient }
 import { Semaphore } from "../platform/async/mod.ts";
 import type { DiskSpace, Platform } from "../platform/mod.ts";
 import type { Rejection } from "./core/admission.ts";
+import { claimsInUse } from "./claims_in_use.ts";
 import { currentSandbox } from "./core/containers.ts";
 import { minimumGraceSeconds } from "./core/lifecycle.ts";
 import type { NodeDescription } from "./core/node.ts";
@@ -154,6 +155,7 @@ export class NodeAgent {
       beforeContainerStart: deps.beforeContainerStart,
       prober: { steps, clock, timers, log, handlers, semaphore: new Semaphore(limits.maxProbesAtOnce) },
       services: deps.services,
+      claimsInUse: (pod) => claimsInUse(pod, this.#validWorkers(), runtime),
       refuseResize: (pod) => {
         const others = this.#admitted().filter((each) => each.metadata?.uid !== pod.metadata?.uid);
         return checkResize(pod, others, this.#statusManager.node);

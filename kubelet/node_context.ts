@@ -42,6 +42,8 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly beforeContainerStart?: ((pod: Readonly<Pod>) => Promise<void>) | undefined;
   /** Returns why the node cannot grant the resources in a pod's current spec, or null if it can. */
   refuseResize(pod: Readonly<Pod>): ResizeRejection | null;
+  /** Returns the keys of those of a pod's claims that another pod with a sandbox uses, whichever kubelet started it. */
+  claimsInUse(pod: Readonly<Pod>): Promise<ReadonlySet<string>>;
   /** Returns the Services for a pod's environment variables; none on hollow nodes. */
   services(pod: Readonly<Pod>): readonly Readonly<Service>[];
 }

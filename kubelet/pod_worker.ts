@@ -9,7 +9,14 @@ import { atLeast, isConflict, isNotFound, referenceTo } from "../client/mod.ts";
 import { describeFailure } from "../platform/csi/mod.ts";
 import type { Timer } from "../platform/mod.ts";
 import { readEnvSources } from "./container_env.ts";
-import { haltedProbes, minimumGraceSeconds, recordStartFailure, recordStartSuccess, step } from "./core/lifecycle.ts";
+import {
+  defaultGraceSeconds,
+  haltedProbes,
+  minimumGraceSeconds,
+  recordStartFailure,
+  recordStartSuccess,
+  step,
+} from "./core/lifecycle.ts";
 import { currentSandbox, latestInstance } from "./core/containers.ts";
 import { isProbed } from "./core/probes.ts";
 import { recordResizeResult, recoverAllocated, resizeMessage, withAllocatedResources } from "./core/resize.ts";
@@ -160,12 +167,18 @@ export class PodWorker {
   /** Evicts a pod whose resources have been given to another. */
   preempt(failure: PodFailure): void {
     this.#isRejected = true;
-    this.#preemption ??= Promise.withResolvers();
+    if (this.#preemption === null) {
+      const { resolve, promise } = this.#preemption = Promise.withResolvers<void>();
+      const graceMs = 1000 * (this.#pod.spec?.terminationGracePeriodSeconds ?? defaultGraceSeconds);
+      const { minMs, graceFactor } = limits.preemptionWait;
+      const timer = this.#node.timers.schedule(Math.max(minMs, graceFactor * graceMs), resolve);
+      void promise.then(() => timer.cancel());
+    }
     this.evict(failure);
     this.poke();
   }
 
-  /** Resolves once the containers of a preempted pod have ended. It is null for any other pod. */
+  /** Resolves once the containers of a preempted pod have ended, or have taken too long. It is null for any other pod. */
   get preemption(): Promise<void> | null {
     return this.#preemption?.promise ?? null;
   }
@@ -399,13 +412,13 @@ export class PodWorker {
   }
 
   /**
-   * Removes an evicted pod's files, as Kubernetes does, so that repeated evictions cannot fill the disk. It runs within
+   * Removes an evicted or preempted pod's files, as Kubernetes does, so that repeated evictions cannot fill the disk. It runs within
    * a sync step, so that no status is computed while only some of the containers are removed.
    */
   async #removeIfEvicted(): Promise<void> {
     // The status of an evicted pod that has succeeded has no reason.
-    const isEvicted = isPodTerminal(this.#pod) &&
-      (this.#pod.status?.reason ?? this.#state.failure?.reason) === "Evicted";
+    const reason = this.#pod.status?.reason ?? this.#state.failure?.reason;
+    const isEvicted = isPodTerminal(this.#pod) && (reason === "Evicted" || reason === "Preempting");
     const isStopped = this.#observed.sandboxes.length > 0 && currentSandbox(this.#observed) === undefined;
     if (!isEvicted || !isStopped || this.#finished || !this.#status.isWritten) return;
     await this.#release();

@@ -144,6 +144,27 @@ Deno.test("a preempted pod gets its grace period, may succeed, and ends before t
   deepEqual(phases(), ["Running", "Pending"]);
   await node.pass(2_000);
   deepEqual(phases(), ["Succeeded", "Running"]);
+  await node.pass(5_000);
+  deepEqual([phases(), await node.runtime.listContainers("victim")], [["Succeeded", "Running"], []]);
+});
+
+Deno.test("new pods wait one and a half grace periods for a preempted pod that is stuck in a pull", async () => {
+  using node = new TestNode();
+  const pull = node.runtime.pullImage.bind(node.runtime);
+  node.runtime.pullImage = async (image, ...rest) => {
+    if (image.includes("huge")) await node.platform.timers.sleep(3_600_000);
+    return await pull(image, ...rest);
+  };
+  const containers = [{ name: "c", image: "huge", resources: { requests: { cpu: "3" } } }];
+  node.put(podOf("victim", { containers, terminationGracePeriodSeconds: 30 }));
+  await node.pass(1_000);
+  node.put(podOf("critical", { ...requesting("3"), priority: 2_000_000_000 }));
+  node.put(podOf("bystander"));
+  const phases = () => ["critical", "bystander"].map((name) => node.pods.get(name)?.status?.phase);
+  await node.pass(44_000);
+  deepEqual(phases(), ["Pending", "Pending"]);
+  await node.pass(3_000);
+  deepEqual(phases(), ["Running", "Running"]);
 });
 
 Deno.test("a restarted kubelet repeats no startup probe, and keeps a pod ready until its probe fails", async () => {

@@ -88,7 +88,8 @@ async function trySetUp(
 ): Promise<ReadonlyMap<string, ReadyVolume> | null> {
   const { nodeName, hostIP, allocatable } = node;
   try {
-    return await node.volumes.setUp(pod, { ...sandbox, hostIP, nodeName, allocatable });
+    const claimsInUse = () => node.claimsInUse(pod);
+    return await node.volumes.setUp(pod, { ...sandbox, hostIP, nodeName, allocatable, claimsInUse });
   } catch (error) {
     const message = error instanceof VolumeError
       ? `MountVolume.${error.step} failed for volume "${error.volume}" : ${error.message}`

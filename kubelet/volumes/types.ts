@@ -22,6 +22,8 @@ export interface VolumeContext {
   readonly allocatable: Readonly<Record<string, string>>;
   /** Whether the pod is about to get a sandbox, so that none of its containers runs. */
   readonly isForNewSandbox?: boolean;
+  /** Returns the keys of those of the pod's claims that other pods on the node use. */
+  readonly claimsInUse?: () => Promise<ReadonlySet<string>>;
 }
 
 /** Restrictions that the kubelet itself must obey when it accesses a path of an isolated node. */

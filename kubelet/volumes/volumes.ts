@@ -72,7 +72,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
   const mutex = new KeyedMutex();
   /** The PersistentVolume that a pod's claim was found bound to. */
   const bound = new WeakMap<Volume, PersistentVolume>();
-  /** The paths of the `local` PersistentVolumes that each pod uses. */
+  /** The paths of the `local` PersistentVolumes that each pod uses, if this kubelet has set them up. */
   const localPaths = new Map<string, Set<string>>();
   let stampCounter = 0;
 
@@ -215,7 +215,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     pod: Readonly<Pod>,
     { name, persistentVolumeClaim }: Volume,
     volume: PersistentVolume,
-    { isForNewSandbox = false }: VolumeContext,
+    { isForNewSandbox = false, claimsInUse }: VolumeContext,
   ): Promise<ReadyVolume> {
     const { metadata, spec = {} } = volume;
     const { hostPath, local, csi } = spec;
@@ -243,7 +243,8 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (isBlock) return { ...found, kind: "device" };
     // As in Kubernetes, only the volume's first user applies its fsGroup, so running programs keep the modes they have set.
     await mutex.run(found.path, async () => {
-      const isFirst = isForNewSandbox && !localPaths.values().some((paths) => paths.has(found.path));
+      const isFirst = isForNewSandbox && !localPaths.values().some((paths) => paths.has(found.path)) &&
+        !(await claimsInUse?.())?.has(`${spec.claimRef?.namespace}/${spec.claimRef?.name}`);
       if (hasOwners && !found.readOnly && isFirst) await applyPodFsGroup(disk, found.path, pod, found);
       localPaths.getOrInsert(pod.metadata?.uid ?? "", new Set()).add(found.path);
     });
