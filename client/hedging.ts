@@ -18,28 +18,31 @@ export function createHedgingTransport(inner: Transport, afterMs: number): Trans
 
 export interface HedgedRequest {
   readonly afterMs: number;
+  /** The number of apiservers, to which the requests go in turn. */
+  readonly servers: number;
   readonly signal: AbortSignal | undefined;
   /** Sends the original, whose number is 0, or a copy. */
   readonly send: (number: number, signal: AbortSignal) => Promise<Response>;
 }
 
 /**
- * Resolves to the first response and the number of its request, and aborts the other request. Each copy replaces the one
- * before, so at most two are in flight. The original keeps its whole timeout, because on a busy machine every apiserver
- * may be slower than `afterMs`, and it alone can fail the call.
+ * Resolves to the first response and the number of its request, and aborts the others. A copy replaces only an earlier
+ * copy to the same apiserver, since a round trip may take longer than `afterMs`. The original keeps its whole timeout, because on a busy machine every apiserver
+ * may be slower than that, and it alone can fail the call.
  */
 export async function hedge(
-  { afterMs, signal, send }: HedgedRequest,
+  { afterMs, servers, signal, send }: HedgedRequest,
   timers: Timers,
 ): Promise<{ readonly response: Response; readonly number: number }> {
   signal?.throwIfAborted();
   const { promise, resolve, reject } = Promise.withResolvers<{ response: Response; number: number }>();
   const original = new AbortController();
   let isOriginalPending = true;
-  let copy: AbortController | undefined;
+  const copies = new Map<number, AbortController>();
   function sendCopy(number: number): void {
-    copy?.abort();
-    copy = new AbortController();
+    const copy = new AbortController();
+    copies.get(number % servers)?.abort();
+    copies.set(number % servers, copy);
     timer = timers.schedule(afterMs, () => sendCopy(number + 1));
     send(number, copy.signal).then((response) => {
       // An apiserver that cannot serve says nothing about the others.
@@ -58,7 +61,7 @@ export async function hedge(
   } finally {
     signal?.removeEventListener("abort", onAbort);
     timer.cancel();
-    copy?.abort();
+    for (const copy of copies.values()) copy.abort();
     if (isOriginalPending) original.abort();
   }
 }

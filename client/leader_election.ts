@@ -38,7 +38,7 @@ export interface LeaderElectionConfig {
   readonly alignsRenewals?: boolean | undefined;
   /**
    * Takes over as slowly as client-go does: the candidate polls the Lease instead of watching it, and waits for the
-   * expiry of one that an earlier process held under the same identity. Default false.
+   * expiry of one that an earlier process held under the same identity, or that it has failed to renew. Default false.
    */
   readonly waitsForExpiry?: boolean | undefined;
   /** Called each time this candidate becomes leader. `leadership` aborts when leadership is lost. */
@@ -259,6 +259,11 @@ class Election implements LeaderElection {
     log.info("stopped leading", { lease: name, identity });
     this.#config.onStoppedLeading?.();
     if (this.#stop.signal.aborted) await withTimeout(this.#deps.timers, this.#release(), renewDeadlineMs);
+    else if (this.#config.waitsForExpiry && failed && !this.#wasLeaseLost) {
+      // A component of Kubernetes exits now, and its next process waits for the expiry from its own first read.
+      this.#ownsIdentity = false;
+      this.#observed = null;
+    }
   }
 
   #untilDeadlineMs(): number {

@@ -166,6 +166,20 @@ Deno.test("a restarted leader can be configured to wait for its previous process
   await stop(restarted);
 });
 
+Deno.test("a leader that waits for expiries also waits for that of the Lease that it has failed to renew", async () => {
+  const { time, candidate, cut, stop } = setUp({ waitsForExpiry: true });
+  const leader = candidate("a", 1);
+  await time.advance(1_000);
+  cut.add("a");
+  await time.advance(2 * timing.leaseDurationMs);
+  cut.clear();
+  await time.advance(timing.leaseDurationMs - 1);
+  assert.equal(leader.isLeader, false);
+  await time.advance(4.4 * timing.retryPeriodMs + 1);
+  assert.equal(leader.isLeader, true);
+  await stop(leader);
+});
+
 Deno.test("a leader whose Lease a restore has set back ends its term, and somebody leads again", async () => {
   const { time, api, candidate, log, stop } = setUp();
   const { get, update } = api.client;

@@ -345,20 +345,35 @@ Deno.test("a hedged request passes two silent apiservers, and takes later reques
   assert.equal(time.pending, 0);
 });
 
-Deno.test("a hedged request succeeds if every apiserver is slow, with at most one copy in flight", async () => {
+Deno.test("a hedged request succeeds if every apiserver is slow, with at most one copy in flight to each", async () => {
   const world = setUp({});
   const signals: (AbortSignal | null | undefined)[] = [];
-  const slow: Responder = async (_url, { signal }) => {
+  const slow: Responder = async (url, { signal }) => {
+    if (!url.endsWith("/lease")) return new Response("ok");
     signals.push(signal);
-    assert.ok(signals.filter((each) => !each?.aborted).length <= 2);
-    await world.time.timers.sleep(1_900);
+    assert.ok(signals.filter((each) => !each?.aborted).length <= 4);
+    await world.time.timers.sleep(2_900);
     return new Response("ok");
   };
   Object.assign(world.hosts, { a: slow, b: slow, c: slow });
   const put = hedgedPut(world);
-  await world.time.advance(1_900);
+  await world.time.advance(2_900);
   assert.equal((await put).status, 200);
-  assert.deepEqual(signals.map((each) => each?.aborted), [false, true, true, true]);
+  assert.deepEqual(signals.map((each) => each?.aborted), [false, true, true, true, true, true]);
+});
+
+Deno.test("a hedged request passes a silent apiserver although a round trip takes longer than the wait for a copy", async () => {
+  const world = setUp({});
+  const respond: Responder = async () => {
+    await (world.sent.length === 1 ? new Promise(() => {}) : world.time.timers.sleep(600));
+    return new Response("ok");
+  };
+  Object.assign(world.hosts, { a: respond, b: respond, c: respond });
+  let status = 0;
+  const put = hedgedPut(world).then((response) => status = response.status);
+  await world.time.advance(1_100);
+  assert.equal(status, 200);
+  await put;
 });
 
 Deno.test("a hedged request ignores the 503 of a copy, and times out as any other does", async () => {
