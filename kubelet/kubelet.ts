@@ -304,18 +304,21 @@ class Kubelet {
     agent.start();
     await this.#readManifests(agent);
     await agent.registered;
+    const listedVolumes = () => agent.node.status?.volumesInUse ?? [];
+    const hasInheritedDisks = listedVolumes().length > 0;
+    simulatedDisks.inherit(listedVolumes());
     await csi?.start();
     if (runsPrograms) serviceInformer.start();
     this.#watchNode(agent);
     if (runsPrograms) await serviceInformer.synced;
     const fieldSelector = `spec.nodeName=${this.#config.nodeName}`;
-    await followPods(this.#informer<PodObject>(pods, { fieldSelector }), () => this.#stopped ? undefined : agent);
+    const podInformer = this.#informer<PodObject>(pods, { fieldSelector });
+    await followPods(podInformer, () => this.#stopped ? undefined : agent);
     await agent.untilAdmitted();
     if (this.#stopped) return;
     this.#followShutdownRequests(agent);
     await agent.removeLeftovers();
     if (this.#stopped) return;
-    const listedVolumes = () => agent.node.status?.volumesInUse ?? [];
     const { configRetryMs } = timingsOf(this.#config.timers);
     if (model !== undefined) {
       // An earlier kubelet may have left containers that no pod's status names.
@@ -323,7 +326,8 @@ class Kubelet {
       this.#every(configRetryMs, async () => agent.refreshVolumes(false));
     }
     if (!runtime.reachable) {
-      if (listedVolumes().length > 0) this.#every(configRetryMs, () => simulatedDisks.maintain(listedVolumes()));
+      const maintain = () => simulatedDisks.maintain(listedVolumes(), podInformer.list());
+      if (hasInheritedDisks) this.#every(configRetryMs, maintain);
       return;
     }
     if (runtime.isolates) this.#every(limits.hostDnsCheckMs, () => agent.followHostDns());

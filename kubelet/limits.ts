@@ -145,8 +145,8 @@ export const syncBackoff = { initialMs: 200, maxMs: 30_000 } as const;
 export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
-/** A write of the node's status that meets conflicts is tried this often in a row before a back-off. */
-export const maxNodeStatusTries = 5;
+/** After this many conflicts the node's status is patched without a precondition, as upstream, so that no writer starves it. */
+export const maxNodeStatusConflicts = 2;
 /** The longest delay until a CSI driver's socket is discovered, and the interval between attempts to register it. */
 export const pluginPollMs = 1_000;
 /** The polling delays while a volume is attached or a pod certificate signed. After the last, the next sync retries. */

@@ -183,26 +183,28 @@ export class NodeStatusManager {
   }
 
   async #writeStatus(): Promise<void> {
-    for (let tries = 1; this.#current !== null; tries++) {
+    for (let conflicts = 0; this.#current !== null; conflicts++) {
+      const isConditional = conflicts < limits.maxNodeStatusConflicts;
       try {
-        return await this.#patchStatus(this.#current);
+        return await this.#patchStatus(this.#current, isConditional);
       } catch (error) {
-        if (!isConflict(error) || tries >= limits.maxNodeStatusTries) throw error;
+        if (!isConflict(error) || !isConditional) throw error;
       }
     }
   }
 
   /**
-   * Unlike upstream's, the patch has a resourceVersion. It is hedged, so a hung apiserver may carry out a copy after a
-   * later patch. After a conflict, the Node has been read again.
+   * After a conflict, the Node has been read again.
+   * @param isConditional gives the patch a resourceVersion, because it is hedged, and a hung apiserver may carry out a copy
+   * after a later patch
    */
-  async #patchStatus(current: Readonly<NodeObject>): Promise<void> {
+  async #patchStatus(current: Readonly<NodeObject>, isConditional: boolean): Promise<void> {
     const { client, clock } = this.#deps;
     const status = nodeStatus(this.#node, current.status, this.#statusInput, clock.now());
     const differs = nodeStatusDiffers(current.status, status);
     if (!differs && clock.monotonic() - this.#reportedAtMs < limits.nodeStatusReportMs) return;
     const target = { name: this.#node.name, subresource: "status" };
-    const patch = { metadata: { resourceVersion: current.metadata?.resourceVersion }, status };
+    const patch = { ...isConditional && { metadata: { resourceVersion: current.metadata?.resourceVersion } }, status };
     const patched = await client.patch<NodeObject>(nodes, target, "strategic", patch).catch(async (error) => {
       if (!isConflict(error)) throw error;
       await this.#readNode();

@@ -20,10 +20,13 @@ async function setUp() {
   /** The changes of DiskPressure that the manager has said it wrote. */
   const written: string[] = [];
   const hedging = { isCopyAnsweredFirst: false };
+  const otherWriter = { isAlwaysFirst: false };
   const client: RestClient = {
     ...api.client,
     async patch<T extends KubeObject>(...args: Parameters<RestClient["patch"]>) {
       patches.push(args);
+      const metadata = { annotations: { count: `${patches.length}` } };
+      if (otherWriter.isAlwaysFirst) await api.client.patch(nodes, { name: "n" }, "merge", { metadata });
       if (hedging.isCopyAnsweredFirst) await api.client.patch<T>(...args);
       const patched = await api.client.patch<T>(...args);
       await time.timers.sleep(100);
@@ -54,6 +57,7 @@ async function setUp() {
     patches,
     written,
     hedging,
+    otherWriter,
     markUnknown: () =>
       api.client.patch<NodeObject>(nodes, { name: "n", subresource: "status" }, "merge", { status: { conditions } }),
     statusOf: (type: string) => findCondition(api.objects<NodeObject>(nodes)[0] ?? {}, type)?.status,
@@ -113,6 +117,14 @@ Deno.test("a kubelet whose watch has missed a change of its Node writes the stat
   world.manager.changed({ pressures: ["DiskPressure"] });
   await settle();
   assert.deepEqual([world.statusOf("Ready"), world.statusOf("DiskPressure")], ["True", "True"]);
+});
+
+Deno.test("a kubelet writes its status although another client changes the Node before each of its patches", async () => {
+  using world = await setUp();
+  world.otherWriter.isAlwaysFirst = true;
+  world.manager.changed({ pressures: ["DiskPressure"] });
+  await settle();
+  assert.equal(world.statusOf("DiskPressure"), "True");
 });
 
 Deno.test("a status patch counts as written once if its copy conflicts with the original", async () => {
