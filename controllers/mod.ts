@@ -287,7 +287,6 @@ function controllersBySource(
         {
           periodMs,
           graceMs,
-          retryPeriodMs: config.timers.retryPeriodMs,
           taintsAtOnce: (config.features ?? defaultFeatures).has("lostNodesAreTaintedAtOnce"),
           hollowSlowness,
           isKubeletRunning,
