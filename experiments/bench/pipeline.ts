@@ -8,7 +8,7 @@ import { hostPlatform, usageError } from "../../cluster/system/mod.ts";
 import { redactedAssignments } from "../engine/input/option_values.ts";
 import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
-import { writeFiles } from "../engine/common/output_files.ts";
+import { lockDirectory, writeFiles } from "../engine/common/output_files.ts";
 import { pauses } from "../engine/common/pauses.ts";
 import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
 import { auditNotes } from "./analysis/audit_notes.ts";
@@ -107,6 +107,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     isLive: !virtual,
     hasLiveJobs: !virtual && cases.some((each) => isRunAsJobs(each.workloadFor(seed))),
   };
+  await using _lock = out === undefined ? null : await lockDirectory(out);
   if (out !== undefined) await beginDirectory(out, kinds);
 
   const finished: FinishedRun[] = [];

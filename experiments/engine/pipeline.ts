@@ -12,7 +12,7 @@ import { type ExperimentReport, type FinishedRun, isRed, type Provenance, report
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
-import { writeFiles } from "./common/output_files.ts";
+import { lockDirectory, writeFiles } from "./common/output_files.ts";
 import { driveRun } from "./driver/run.ts";
 import { defaultCluster, experimentError } from "./file/read.ts";
 import type { Experiment } from "./file/types.ts";
@@ -93,6 +93,7 @@ export async function runPipeline(
   const planned = planRuns(groups, experiment);
   const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
   const hasClients = variants.some(({ traffic }) => traffic.some(({ kind }) => kind === "pod"));
+  await using _lock = out === undefined ? null : await lockDirectory(out);
   if (out !== undefined) await beginDirectory(out, { hasClients });
 
   const finished: FinishedRun[] = [];

@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import type { FinishedRun } from "../analysis/run_result.ts";
 import { parseLoadFactors } from "../input/flag_values.ts";
+import { runBench } from "../pipeline.ts";
 import { bench } from "../test_run.ts";
 import { beginDirectory, writeHistogram } from "./directory.ts";
 import { svgPlot, svgStart } from "./svg_plot.ts";
@@ -123,6 +124,20 @@ Deno.test("beginDirectory() removes an earlier benchmark's plots, and no other p
     assert.deepEqual(left.sort(), ["kept.svg", "plot-mine.svg"]);
   } finally {
     await Deno.remove(directory, { recursive: true });
+  }
+});
+
+Deno.test("two benchmarks with one --out take turns, so that its files are those of one of them", async () => {
+  const out = await Deno.makeTempDir();
+  const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
+  try {
+    await Promise.all([20, 30].map((pods) => runBench({ virtual: true, nodes: 2, pods, out }, hooks)));
+    const report: BenchReport = JSON.parse(await Deno.readTextFile(`${out}/report.json`));
+    const rows = (await Deno.readTextFile(`${out}/pods.csv`)).trim().split("\n").slice(1);
+    assert.equal(rows.length, report.runs[0]?.pods);
+    assert.deepEqual([...Deno.readDirSync(out)].filter(({ name }) => name.startsWith(".")), []);
+  } finally {
+    await Deno.remove(out, { recursive: true });
   }
 });
 

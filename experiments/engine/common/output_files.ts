@@ -1,4 +1,34 @@
-import { systemFailure, usageError } from "../../../cluster/system/mod.ts";
+import { lockFile, systemFailure, usageError } from "../../../cluster/system/mod.ts";
+import { DiskError } from "../../../platform/mod.ts";
+
+const lockName = ".sauropod-lock";
+/** A command whose launcher was killed needs some seconds to take its cluster down and write its report. */
+const lockWaitMs = 60_000;
+
+/**
+ * Keeps other commands from writing into a directory of results, and waits for one that still does.
+ * @throws CliError
+ */
+export async function lockDirectory(directory: string): Promise<AsyncDisposable> {
+  const path = `${directory}/${lockName}`;
+  while (true) {
+    await writeFiles(directory, {});
+    const lock = await lockFile(path, `another command, which writes into ${directory}`, lockWaitMs).catch((error) => {
+      // Some file systems have no locks. Any other problem of the directory shows at the first write.
+      if (error instanceof DiskError) return null;
+      throw usageError(`Another command still writes into ${directory}`, { hint: "give another --out", cause: error });
+    });
+    if (lock === null || await lock.isCurrent()) {
+      return {
+        async [Symbol.asyncDispose]() {
+          await Deno.remove(path).catch(() => {});
+          lock?.[Symbol.dispose]();
+        },
+      };
+    }
+    lock[Symbol.dispose]();
+  }
+}
 
 /** Creates a directory and replaces files in it. @throws CliError if that is not possible */
 export async function writeFiles(
