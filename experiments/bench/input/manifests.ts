@@ -17,7 +17,7 @@ import { gangSystemOf } from "../record_gangs.ts";
 import { Owners, selectorHolder, selectorOf } from "./owners.ts";
 import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
 import { tasksOf } from "./task_jobs.ts";
-import { type DrawnGang, type GangMember, TemplateGangs, withGangs } from "./template_gangs.ts";
+import { type DrawnGang, type GangMember, kueueJobNameOf, TemplateGangs, withGangs } from "./template_gangs.ts";
 import { defaultNode } from "./workload.ts";
 
 /** YAML reads `cpu: 2` as a number, and the scheduler expects the API's strings. */
@@ -279,7 +279,10 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
     if (owner?.managedBy === "kubelet" || owner?.kind === "DaemonSet") {
       podsByNode.getOrInsert(targetNode(template) ?? "", []).push({ name: owner.name, pod, replicas });
     } else if (kind === "DaemonSet") daemons.push({ name, pod, replicas });
-    else members.push({ template: { name, pod, replicas }, gang: gang ?? gangs.of(object, template) });
+    else {
+      const kueueJob = kueueJobNameOf(object);
+      members.push({ template: { name, pod, replicas }, gang: gang ?? gangs.of(object, template), kueueJob });
+    }
   }
   const { templates, gangNotes } = withGangs(members);
   const context = contextOf(objects, templates.map(({ pod }) => pod), owners);

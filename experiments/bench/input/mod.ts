@@ -1,8 +1,6 @@
 /** Turns the input of `bench`, a file or flags, into workloads. */
 import type { Node } from "../../../api/gen/types.ts";
-import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
-import { splitKey } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
 import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
@@ -12,6 +10,7 @@ import { forSchedulerUnderTest, repeating } from "./drawing.ts";
 import { type InputFile, readInputFile, readKubeconfigCluster } from "./files.ts";
 import { type ManifestParts, partsOf, suspensionsOf } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
+import { incompleteGangNotes, podGroupsOf } from "./pod_groups.ts";
 import { readNodeTable } from "./node_table.ts";
 import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
@@ -183,6 +182,7 @@ export async function casesOf(input: InputFile | null, given: InputOptions): Pro
   if (whole.arrivalAt === undefined) refuse(options, ["loadFactor"], "needs a trace with arrivals");
   const namespace = (input?.format === "manifests" ? undefined : options.namespace) ?? defaultNamespace;
   const listedGroups = podGroupsOf(list, namespace);
+  notes.push(...incompleteGangNotes(list, namespace));
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
   const workloadFor = (name: string, loadFactor: number, seed: number): Workload => {
     const chosen = options.inflate === undefined
@@ -327,24 +327,4 @@ function changeNotes(options: InputOptions): string[] {
       ? []
       : ["--speed shortens the durations too, so the load stays the same. --load-factor changes it."],
   ];
-}
-
-/** Returns a PodGroup for each gang, which needs its minimum or else all of its pods. */
-function podGroupsOf({ count, podAt, minPodsAt }: PodList, namespace: string): KubeObject[] {
-  const gangs = new Map<string, { size: number; minPods: number }>();
-  for (let i = 0; i < count; i++) {
-    const { metadata, spec } = podAt(i);
-    const name = spec?.schedulingGroup?.podGroupName;
-    if (name === undefined) continue;
-    const key = `${metadata?.namespace ?? namespace}/${name}`;
-    const gang = gangs.getOrInsert(key, { size: 0, minPods: 0 });
-    gang.size++;
-    gang.minPods = Math.max(gang.minPods, minPodsAt?.(i) ?? 0);
-  }
-  return [...gangs].map(([key, { size, minPods }]) => ({
-    apiVersion: "scheduling.k8s.io/v1alpha2",
-    kind: "PodGroup",
-    metadata: splitKey(key),
-    spec: { schedulingPolicy: { gang: { minCount: Math.min(size, minPods || size) } } },
-  }));
 }

@@ -19,6 +19,8 @@ export interface DrawnGang {
 export interface GangMember<Template> {
   readonly template: Template;
   readonly gang: Gang | undefined;
+  /** The name of its object, if that is a Job in a queue of Kueue, which admits its pods together. */
+  readonly kueueJob?: string | undefined;
 }
 
 const maxNamesInNote = 5;
@@ -53,6 +55,10 @@ export class TemplateGangs {
   }
 }
 
+export function kueueJobNameOf({ kind, metadata }: KubeObject): string | undefined {
+  return kind === "Job" && metadata?.labels?.["kueue.x-k8s.io/queue-name"] ? metadata.name : undefined;
+}
+
 /** Returns the templates in their order, each with its gang and that gang's minimum. */
 export function withGangs<Template extends { readonly replicas: number }>(
   members: readonly GangMember<Template>[],
@@ -75,11 +81,18 @@ export function withGangs<Template extends { readonly replicas: number }>(
     const readable = name.toLowerCase().replaceAll(/[^a-z0-9]/g, "-").slice(0, maxNameLength);
     drawn.set(name, { gang: `gang-${drawn.size + 1}-${readable}`, minPods, roundsPerGang: Math.ceil(minPods / pods) });
   }
+  const withoutWorkload = members.flatMap(({ template, gang, kueueJob }) =>
+    gang === undefined && template.replicas > 1 ? kueueJob ?? [] : []
+  );
   return {
     templates: members.map(({ template, gang }) => ({ ...template, ...drawn.get(gang?.name) })),
     gangNotes: [
       ...noteOn(unknown, "Gangs that need all their pods, because their PodGroup or Workload is not in the input"),
       ...noteOn(tooSmall, "Gangs that have fewer pods than their minimum, and are filled up with copies"),
+      ...noteOn(
+        withoutWorkload,
+        "Jobs of Kueue that are drawn as single pods, because their Workload is not in the input",
+      ),
     ],
   };
 }

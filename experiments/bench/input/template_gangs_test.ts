@@ -78,6 +78,18 @@ Deno.test("a gang with fewer pods than its minimum is filled up with copies, and
   assert.match(notes, /fewer pods than their minimum[^:]*: default\.g\./);
 });
 
+Deno.test("the report names a gang that --pods cuts short, and a Job of Kueue that lacks its Workload", async () => {
+  const gang = [group(coscheduling, 3), member(coscheduling, "web", 3)];
+  assert.match((await place(gang, { cpu: 5, pods: 5 })).notes, /start below their minimum.*: 1\. The first has 2 of 3/);
+  const job = {
+    apiVersion: "batch/v1",
+    kind: "Job",
+    metadata: { name: "train", labels: { "kueue.x-k8s.io/queue-name": "team" } },
+    spec: { parallelism: 4, template: { spec: requesting(1, { restartPolicy: "Never" }) } },
+  };
+  assert.match((await place([job], { cpu: 4, pods: 4 })).notes, /Jobs of Kueue that are drawn as single pods.*: train/);
+});
+
 Deno.test("a workload of a dump is in the gang that only its pods name, or whose Workload it owns", async () => {
   const pods = podsOf("Deployment", "web", ["n0", "", "", ""], requesting(1))
     .map((pod) => ({ ...pod, metadata: { ...pod.metadata, ...volcano.metadata } }));
