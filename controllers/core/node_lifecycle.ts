@@ -122,7 +122,7 @@ function hasNeverReported({ node, hasLease }: NodeView): boolean {
 function noKubeletEvent(node: Readonly<Node>): Action {
   const message = `Node ${node.metadata?.name ?? ""} has no kubelet, so it is not Ready, and pods that need it stay ` +
     "Pending. Unlike kwok, Sauropod does not simulate a Node that you apply. " +
-    "For a simulated node, run: sauropod node add --hollow";
+    "Add a simulated node, and give it the labels that your pods select: sauropod node add --hollow";
   return { kind: "announce", event: eventsFor(nodes, node)("Warning", "NoKubelet", message) };
 }
 
