@@ -73,8 +73,8 @@ export function overloadOf(log: PodLog, measured: readonly number[], live: LiveF
   const lastMs = log.arrivedMs[rows.at(-1) ?? 0] ?? 0;
   const backlogs = backlogsOf(log, rows);
   if (!grows(backlogs, lastMs - firstMs, rows.filter((row) => log.isWaiting(row)).length)) return null;
-  const backlog = backlogs.at(-1) ?? 0;
-  if (live === undefined) return { backlog, bottleneck: "room", part: null };
+  const sizes = { backlog: backlogs.at(-1) ?? 0, peak: backlogs.reduce((a, b) => Math.max(a, b)) };
+  if (live === undefined) return { ...sizes, bottleneck: "room", part: null };
   const timeOf = timeMeasureOf(log, rows);
   const hasPath = log.pathMs.submit.length > 0;
   const parts = pathParts.map((part) => ({ part, ms: timeOf((row) => log.pathMs[part][row]) }));
@@ -84,7 +84,7 @@ export function overloadOf(log: PodLog, measured: readonly number[], live: LiveF
   const create = timeOf((row) => log.stagesMs.create[row]);
   // A job's pods that this process creates wait for the API before their admission too.
   const admission = Math.max(0, timeOf((row) => log.stagesMs.admission[row]) - Math.max(create, generator));
-  if (lacksRoom(log, rows, lastMs) || admission > whole / 2) return { backlog, bottleneck: "room", part };
+  if (lacksRoom(log, rows, lastMs) || admission > whole / 2) return { ...sizes, bottleneck: "room", part };
 
   const [, deliver = 0, decide = 0, , notify = 0] = parts.map(({ ms }) => ms);
   // A scheduler that lists seldom, or reads its watch slowly, delays `deliver` itself. A slow watch delays `notify` as much.
@@ -95,7 +95,7 @@ export function overloadOf(log: PodLog, measured: readonly number[], live: LiveF
   const where = generator > Math.max(api, scheduler) ? "generator" : api > scheduler ? "API" : "scheduler";
   // A scheduler may also be idle because an API without CPU time answers its bindings slowly.
   const isApiCalm = hasPath && api < whole / 10;
-  return { backlog, bottleneck: live.cpuUse ? bottleneckOf(where, live.cpuUse, isApiCalm) : where, part };
+  return { ...sizes, bottleneck: live.cpuUse ? bottleneckOf(where, live.cpuUse, isApiCalm) : where, part };
 }
 
 /**

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import fc from "fast-check";
 import { benchmarkPod } from "../input/workload.ts";
 import { PodLog } from "../pod_log.ts";
-import { type CpuUse, type PathPart, pathParts } from "../report/latency_types.ts";
+import { type CpuUse, type Overload, type PathPart, pathParts } from "../report/latency_types.ts";
 import { overloadOf } from "./backlog.ts";
 
 interface Run {
@@ -15,7 +15,7 @@ interface Run {
   readonly cpuUse?: Partial<CpuUse>;
 }
 
-function bottleneckOf({ waitMs, pods = 400, part = "decide", isLate, isRejected, cpuUse }: Run): string | undefined {
+function overloadIn({ waitMs, pods = 400, part = "decide", isLate, isRejected, cpuUse }: Run): Overload | null {
   const log = new PodLog({ name: "", operations: [] });
   const rows = Array.from({ length: pods }, (_, i) => log.arrive(`${i}`, benchmarkPod(), 10 * i, true));
   for (const row of rows) {
@@ -29,7 +29,11 @@ function bottleneckOf({ waitMs, pods = 400, part = "decide", isLate, isRejected,
     clusterCpuMs: null,
     warmUp: { pods: 0, isLevel: true },
     cpuUse: { machine: 0.5, generator: 0.2, scheduler: 0.4, ...cpuUse },
-  })?.bottleneck;
+  });
+}
+
+function bottleneckOf(run: Run): string | undefined {
+  return overloadIn(run)?.bottleneck;
 }
 
 Deno.test("a long delay, a stall and a long cycle are no growing backlog", () => {
@@ -85,4 +89,30 @@ Deno.test("a serial scheduler with one pause falls behind just if its capacity a
     }),
     { seed: 1, numRuns: 200 },
   );
+});
+
+Deno.test("a pause that a scheduler with little spare capacity is still working off shows as a fall from the peak", () => {
+  const cases = fc.record({
+    pods: fc.integer({ min: 600, max: 2_000 }),
+    eachMs: fc.constantFrom(9, 9.5),
+    pausePercent: fc.integer({ min: 30, max: 62 }),
+    pauseLengthPercent: fc.integer({ min: 4, max: 12 }),
+  });
+  let behind = 0;
+  fc.assert(
+    fc.property(cases, ({ pods, eachMs, pausePercent, pauseLengthPercent }) => {
+      let freeAtMs = 0;
+      const waitsMs = Array.from({ length: pods }, (_, row) => {
+        const pauseMs = row === Math.floor(pods * pausePercent / 100) ? pods * pauseLengthPercent / 10 : 0;
+        freeAtMs = Math.max(freeAtMs, 10 * row) + pauseMs + eachMs;
+        return freeAtMs - 10 * row;
+      });
+      const overload = overloadIn({ pods, waitMs: (row) => waitsMs[row] ?? NaN });
+      if (overload === null) return;
+      behind++;
+      assert.ok(overload.backlog < 0.9 * overload.peak, JSON.stringify(overload));
+    }),
+    { seed: 1, numRuns: 50 },
+  );
+  assert.notEqual(behind, 0);
 });

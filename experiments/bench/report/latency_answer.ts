@@ -159,7 +159,7 @@ function workloadSentences(report: BenchReport, points: readonly Point[]): strin
   return [
     ...failureSentences(points),
     ...behind.map(({ scheduler, runs }) => `${scheduler} ${overloadText(runs)}`),
-    ...behind.length > 0 ? ["Such a run's latency grows with the number of pods, so it is not ranked by that."] : [],
+    ...behind.length > 0 ? ["Such a run's latency depends on the number of pods, so it is not ranked by that."] : [],
     ...measured.some(isBurst) ? throughputSentence(measured) : mediansSentence(measured),
     ...isRanked ? sentencesOn(report, ranked.flatMap(({ runs }) => runs)) : [],
     ...pathSentences(measured),
@@ -201,6 +201,22 @@ function sloSentences(report: BenchReport, points: readonly Point[], sloMs: numb
   return [
     `Within a p99 of ${durationText(sloMs)}${where}, ${listText(results.map(({ claim }) => claim))}.`,
     ...results.flatMap(({ limit }) => limit ?? []),
+    ...durationSentences(report, points),
+  ];
+}
+
+/** A scheduler whose client may send a burst passes a short run at a rate that it cannot hold. */
+function durationSentences({ sustained }: BenchReport, points: readonly Point[]): string[] {
+  const best = points.filter((point) =>
+    sustained.some(({ scheduler, nodes, rate }) =>
+      point.scheduler === scheduler && point.nodes === nodes && point.rate === rate
+    )
+  );
+  const durationsMs = best.flatMap(({ runs }) => runs.map(({ pods, rate }) => 1_000 * pods / (rate ?? NaN)));
+  if (durationsMs.length === 0) return [];
+  const shortest = durationText(Math.min(...durationsMs));
+  return [
+    `A rate was held for as little as ${shortest}, in which a client's burst allowance can hide an overload; more --pods would tell.`,
   ];
 }
 

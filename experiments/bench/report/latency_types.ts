@@ -36,6 +36,8 @@ export type Bottleneck = "scheduler" | "API" | "generator" | "machine" | "room";
 export interface Overload {
   /** The pods that waited when the last one arrived. */
   readonly backlog: number;
+  /** The most pods that waited at any arrival. */
+  readonly peak: number;
   readonly bottleneck: Bottleneck;
   /** The part of the path that grew most. It is null without a path. */
   readonly part: PathPart | null;

@@ -4,6 +4,8 @@ import type { Bottleneck } from "./latency_types.ts";
 import type { BenchRun } from "./types.ts";
 
 const shortRunSeconds = 5;
+/** A backlog that ends below this share of its peak may have been draining. */
+const drainingShare = 0.9;
 
 export function rateNumber(rate: number): string {
   return `${rate >= 100 ? Math.round(rate) : Number(rate.toPrecision(3))}`;
@@ -49,15 +51,17 @@ function evidenceOf({ overload, live }: BenchRun): string {
 export function overloadText(runs: readonly BenchRun[]): string {
   const behind = runs.filter(({ overload }) => overload !== null);
   const worst = behind.reduce((a, b) => (b.overload?.backlog ?? 0) > (a.overload?.backlog ?? 0) ? b : a);
-  const { backlog = 0, bottleneck = "scheduler" } = worst.overload ?? {};
+  const { backlog = 0, peak = 0, bottleneck = "scheduler" } = worst.overload ?? {};
   const often = runs.length > 1 ? ` in ${behind.length} of ${runs.length} runs` : "";
   const isShort = worst.pods < shortRunSeconds * (worst.rate ?? 0) && bottleneck !== "room";
-  const caution = isShort
+  const caution = backlog < drainingShare * peak && bottleneck !== "room"
+    ? ` The backlog had fallen from ${peak}, so it may only have been working off a pause; more --pods would tell.`
+    : isShort
     ? ` In a run of under ${shortRunSeconds} s, one pause can look like this; more --pods would tell.`
     : "";
   return `did not keep up with ${rateText(worst.rate ?? NaN)}${often}: it bound ${
     rateNumber(worst.podsPerSecond ?? 0)
-  } a second, and its backlog grew to ${counted(backlog, "pod")}. The bottleneck is ${bottleneckWords[bottleneck]}${
-    evidenceOf(worst)
-  }.${caution}`;
+  } a second, and had a backlog of ${counted(backlog, "pod")} at the last arrival. The bottleneck is ${
+    bottleneckWords[bottleneck]
+  }${evidenceOf(worst)}.${caution}`;
 }

@@ -36,10 +36,10 @@ function busyWarnings({ machine }: Facts): string[] {
   ];
 }
 
-/** A run that fell behind names its bottleneck itself. */
+/** A run that fell behind names its bottleneck itself, so it is listed only beside one that kept up. */
 function saturationWarnings({ runs }: Facts): string[] {
-  const full = runs.filter(({ live, keptUp }) => keptUp === true && (live?.cpuUse?.machine ?? 0) >= cpuUse.saturated);
-  return full.length === 0 ? [] : [
+  const full = runs.filter(({ live }) => (live?.cpuUse?.machine ?? 0) >= cpuUse.saturated);
+  return !full.some(({ keptUp }) => keptUp === true) ? [] : [
     `The machine's cores were over ${100 * cpuUse.saturated} % busy in ${full.length === 1 ? "run" : "runs"} ${
       full.map(({ run }) => run).join(", ")
     }. Every part of the path, decide too, then includes time in which a process waited for a core.`,
