@@ -108,6 +108,26 @@ for (const isTerminating of [false, true]) {
   });
 }
 
+Deno.test("a container that may not run as root still gets its subPath made, which other containers see", async () => {
+  using node = new TestNode();
+  const made: string[] = [];
+  const simulated = createSimulatedVolumes(readingClient({}));
+  node.volumes = {
+    ...simulated,
+    subPath: (volume, subPath) => (made.push(subPath), simulated.subPath(volume, subPath)),
+  };
+  node.restartKubelet();
+  const container = {
+    name: "c",
+    image: "i",
+    securityContext: { runAsNonRoot: true, runAsUser: 0 },
+    volumeMounts: [{ name: "v", mountPath: "/v", subPath: "dir" }],
+  };
+  node.put(podOf("p", { volumes: [{ name: "v", emptyDir: {} }], containers: [container] }));
+  await node.pass(1_000);
+  deepEqual([containerOf(node)?.state?.waiting?.reason, made[0]], ["CreateContainerConfigError", "dir"]);
+});
+
 Deno.test("a refresh that a restart did not wait for leaves no Secret of a deleted pod on the disk", async () => {
   using node = new TestNode();
   const { disk, clock, timers } = node.platform;

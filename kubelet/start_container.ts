@@ -109,10 +109,12 @@ async function configOf(
   const { pod, container, attempt } = request;
   const environment = await resolveEnvironment(node, request);
   if (!environment.ok) return environment.message;
-  const rootError = runAsNonRootError(pod, container, imageUser);
-  if (rootError !== null) return rootError;
   const { env } = environment;
   try {
+    // As in Kubernetes, the subPaths are made even for a container that is then refused.
+    const mounts = await mountsOf(node, request, volumes, env);
+    const rootError = runAsNonRootError(pod, container, imageUser);
+    if (rootError !== null) return rootError;
     // Validate the readiness annotations here, because the prober that uses them cannot report errors.
     if (!node.runtime.reachable) {
       for (const check of [simulatedReadyAfterMs, simulatedStopMs]) check(pod, container.name);
@@ -125,7 +127,7 @@ async function configOf(
       args: (container.args ?? []).map((word) => expand(word, env)),
       env,
       workingDir: container.workingDir ?? "",
-      mounts: await mountsOf(node, request, volumes, env),
+      mounts,
       stdin: container.stdin ?? false,
       tty: container.tty ?? false,
       terminationMessagePath: container.terminationMessagePath ?? "/dev/termination-log",
