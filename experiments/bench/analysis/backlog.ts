@@ -51,7 +51,7 @@ function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean 
   // A scheduler that works in cycles shows no steady trend, and may show no trough in a short time, so its peaks must rise too.
   const earlier = trough(0.25, 0.5);
   const staysHigh = Math.min(trough(0.75, 1) - earlier, peak(0.75, 1) - peak(0, 0.5)) > marginOver(earlier);
-  const isRecovering = trough(0.25, 0.75) <= least && trendOf(part(0.95, 1)) === "falling";
+  const isRecovering = trough(0.25, 0.75) <= least && [0.75, 0.95].some((from) => trendOf(part(from, 1)) === "falling");
   return unbound > least || isRising || staysHigh && !isRecovering;
 }
 

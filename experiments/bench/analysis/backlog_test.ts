@@ -91,14 +91,13 @@ Deno.test("a serial scheduler with one pause falls behind just if its capacity a
   );
 });
 
-Deno.test("a pause that a scheduler with little spare capacity is still working off shows as a fall from the peak", () => {
+Deno.test("a pause that a scheduler with little spare capacity works off through the last quarter is no growing backlog", () => {
   const cases = fc.record({
     pods: fc.integer({ min: 600, max: 2_000 }),
     eachMs: fc.constantFrom(9, 9.5),
     pausePercent: fc.integer({ min: 30, max: 62 }),
     pauseLengthPercent: fc.integer({ min: 4, max: 12 }),
   });
-  let behind = 0;
   fc.assert(
     fc.property(cases, ({ pods, eachMs, pausePercent, pauseLengthPercent }) => {
       let freeAtMs = 0;
@@ -107,12 +106,8 @@ Deno.test("a pause that a scheduler with little spare capacity is still working 
         freeAtMs = Math.max(freeAtMs, 10 * row) + pauseMs + eachMs;
         return freeAtMs - 10 * row;
       });
-      const overload = overloadIn({ pods, waitMs: (row) => waitsMs[row] ?? NaN });
-      if (overload === null) return;
-      behind++;
-      assert.ok(overload.backlog < 0.9 * overload.peak, JSON.stringify(overload));
+      assert.equal(overloadIn({ pods, waitMs: (row) => waitsMs[row] ?? NaN }), null);
     }),
     { seed: 1, numRuns: 50 },
   );
-  assert.notEqual(behind, 0);
 });
