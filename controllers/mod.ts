@@ -287,6 +287,7 @@ function controllersBySource(
         {
           periodMs,
           graceMs,
+          retryPeriodMs: config.timers.retryPeriodMs,
           taintsAtOnce: (config.features ?? defaultFeatures).has("lostNodesAreTaintedAtOnce"),
           hollowSlowness,
           isKubeletRunning,

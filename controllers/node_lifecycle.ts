@@ -60,6 +60,8 @@ export function nodeLifecycleController(
     /** A node without a heartbeat for longer than this is not ready. */
     readonly graceMs: number;
     readonly periodMs: number;
+    /** How often this process renews its own Lease. */
+    readonly retryPeriodMs: number;
     /** Whether a silent node is tainted in the pass that marks it Unknown, and not in the next one. */
     readonly taintsAtOnce: boolean;
     readonly evictionIntervalMs?: number | undefined;
@@ -76,7 +78,10 @@ export function nodeLifecycleController(
   let passes = new MonitorPasses(clock.monotonic(), timers.periodMs);
   /** When any Lease last changed. This process renews its own, so a long silence is the API's fault and not a node's. */
   let leaseChangedAt = clock.monotonic();
-  const apiSilenceMs = timers.graceMs * limits.apiSilenceFraction;
+  const apiSilenceMs = Math.max(
+    timers.graceMs * limits.apiSilenceFraction,
+    timers.retryPeriodMs * limits.apiSilenceRenewals,
+  );
   const isApiSilent = () => clock.monotonic() - leaseChangedAt > apiSilenceMs;
   let leadership: AbortSignal | undefined;
   let judged: { readonly pass: number; readonly heldZones: ReadonlySet<string> } | undefined;

@@ -46,6 +46,9 @@ function leastGraceMs(heartbeatMs: number, storeFailoverMs: number): number {
     Math.max(storeFailoverMs + 2 * shortestHedgeMs, Math.round(Math.min(withShareMs, withLongestMs)));
 }
 
+/** The node monitor tells an outage of the API by this many `retryPeriod` without a renewal of its own Lease. */
+const outageRenewals = 1.25;
+
 function brokenRules(timers: ClusterTimers): SafetyRule[] {
   const { node, leaderElection } = timers;
   const storeFailoverMs = longestElectionMs(timers);
@@ -55,6 +58,12 @@ function brokenRules(timers: ClusterTimers): SafetyRule[] {
       leastGraceMs(node.heartbeatMs, storeFailoverMs),
       ["nodeHeartbeat", "storeElection"],
       "the loss of a control plane can make healthy nodes NotReady",
+    ],
+    [
+      "nodeMonitorGrace",
+      node.heartbeatMs + outageRenewals * leaderElection.retryPeriodMs,
+      ["nodeHeartbeat", "retryPeriod"],
+      "an outage of the API can make healthy nodes NotReady",
     ],
     [
       "podEviction",
@@ -69,7 +78,11 @@ function brokenRules(timers: ClusterTimers): SafetyRule[] {
       "an election of the store can end the term of the scheduler and the controller manager",
     ],
   ];
-  return rules.filter(([name, leastMs]) => readTimer(timers, name) < leastMs);
+  // Of two rules for one timer, only the stricter matters.
+  const strictest = Map.groupBy(rules, ([name]) => name).values().map((own) =>
+    own.reduce((a, b) => b[1] > a[1] ? b : a)
+  );
+  return strictest.filter(([name, leastMs]) => readTimer(timers, name) < leastMs).toArray();
 }
 
 /**

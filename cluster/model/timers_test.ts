@@ -69,3 +69,10 @@ Deno.test("a warning about renewDeadline names the leaseDuration that its advice
   const advised = ["storeElection=5s", "renewDeadline=17s", "leaseDuration=18.7s"];
   deepEqual([timerProblem(timersOf("upstream"), advised), warningOf(...advised)], [null, ""]);
 });
+
+Deno.test("timerWarnings() names a retryPeriod that hides an outage of the API from the node monitor", () => {
+  const warningsFor = (retryPeriod: string) =>
+    timerWarnings(timersOf("fast", ["leaseDuration=30s", "renewDeadline=20s", `retryPeriod=${retryPeriod}`]));
+  deepEqual(warningsFor("2s"), []);
+  match(warningsFor("5s").join(), /nodeMonitorGrace.*retryPeriod \(5s\)/);
+});
