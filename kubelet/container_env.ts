@@ -11,7 +11,7 @@ import * as limits from "./limits.ts";
 import type { NodeContext, StartRequest } from "./node_context.ts";
 import { getOrNull } from "./volumes/sources.ts";
 
-type EnvRequest = Pick<StartRequest, "pod" | "envSources"> & Partial<Pick<StartRequest, "attempt">>;
+type EnvRequest = Pick<StartRequest, "pod" | "envSources">;
 
 export type EnvironmentResult =
   | { readonly ok: true; readonly env: Readonly<Record<string, string>> }
@@ -24,13 +24,15 @@ export async function resolveEnvironment(node: NodeContext, request: StartReques
   const references = envReferences(container);
   const configData = new Map<string, Record<string, string>>();
   const secretData = new Map<string, Record<string, string>>();
+  const patientUntilMs = request.attempt === 0 ? node.clock.monotonic() + limits.firstStartRefreshMs : 0;
+  const timeoutMs = () => Math.max(limits.restartRefreshMs, patientUntilMs - node.clock.monotonic());
   try {
     for (const name of references.configMaps) {
-      const data = await readData(node, request, configMaps, name);
+      const data = await readData(node, request, configMaps, name, timeoutMs());
       if (data !== null) configData.set(name, data);
     }
     for (const name of references.secrets) {
-      const data = await readData(node, request, secrets, name);
+      const data = await readData(node, request, secrets, name, timeoutMs());
       if (data === null) continue;
       const texts = Object.entries(data).map((
         [key, text],
@@ -80,9 +82,10 @@ export async function readEnvSources(node: NodeContext, request: EnvRequest): Pr
  */
 async function readData(
   { client, timers }: NodeContext,
-  { pod, envSources, attempt }: EnvRequest,
+  { pod, envSources }: EnvRequest,
   info: ResourceInfo,
   name: string,
+  timeoutMs: number = limits.restartRefreshMs,
 ): Promise<Record<string, string> | null> {
   const key = `${info.resource}/${name}`;
   const before = envSources.get(key);
@@ -92,7 +95,6 @@ async function readData(
       envSources.set(key, data);
       return data;
     });
-  const timeoutMs = attempt === 0 ? limits.firstStartRefreshMs : limits.restartRefreshMs;
   return before === undefined ? fresh : await raceTimeout(timers, timeoutMs, fresh.catch(() => before), () => before);
 }
 

@@ -204,7 +204,10 @@ export class NodeStatusManager {
     const differs = nodeStatusDiffers(current.status, status);
     if (!differs && clock.monotonic() - this.#reportedAtMs < limits.nodeStatusReportMs) return;
     const target = { name: this.#node.name, subresource: "status" };
-    const patch = { ...isConditional && { metadata: { resourceVersion: current.metadata?.resourceVersion } }, status };
+    // The rest of the status repeats other clients' extended resources, which they may have changed since.
+    const patch = isConditional
+      ? { metadata: { resourceVersion: current.metadata?.resourceVersion }, status }
+      : { status: { conditions: status.conditions } };
     const patched = await client.patch<NodeObject>(nodes, target, "strategic", patch).catch(async (error) => {
       if (!isConflict(error)) throw error;
       await this.#readNode();

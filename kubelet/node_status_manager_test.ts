@@ -25,8 +25,10 @@ async function setUp() {
     ...api.client,
     async patch<T extends KubeObject>(...args: Parameters<RestClient["patch"]>) {
       patches.push(args);
-      const metadata = { annotations: { count: `${patches.length}` } };
-      if (otherWriter.isAlwaysFirst) await api.client.patch(nodes, { name: "n" }, "merge", { metadata });
+      if (otherWriter.isAlwaysFirst) {
+        const status = { capacity: { "example.com/count": `${patches.length}` } };
+        await api.client.patch(nodes, { name: "n", subresource: "status" }, "merge", { status });
+      }
       if (hedging.isCopyAnsweredFirst) await api.client.patch<T>(...args);
       const patched = await api.client.patch<T>(...args);
       await time.timers.sleep(100);
@@ -124,7 +126,8 @@ Deno.test("a kubelet writes its status although another client changes the Node 
   world.otherWriter.isAlwaysFirst = true;
   world.manager.changed({ pressures: ["DiskPressure"] });
   await settle();
-  assert.equal(world.statusOf("DiskPressure"), "True");
+  const count = world.api.objects<NodeObject>(nodes)[0]?.status?.capacity?.["example.com/count"];
+  assert.deepEqual([world.statusOf("DiskPressure"), count], ["True", `${world.patches.length}`]);
 });
 
 Deno.test("a status patch counts as written once if its copy conflicts with the original", async () => {
