@@ -16,22 +16,22 @@ export function createHedgingTransport(inner: Transport, afterMs: number): Trans
   return (path, init) => inner(path, init.stream === true ? init : { ...init, hedgeAfterMs: afterMs });
 }
 
+const maxCopies = 3;
+
 export interface HedgedRequest {
   readonly afterMs: number;
-  /** The number of apiservers, to which the requests go in turn. */
-  readonly servers: number;
   readonly signal: AbortSignal | undefined;
   /** Sends the original, whose number is 0, or a copy. */
   readonly send: (number: number, signal: AbortSignal) => Promise<Response>;
 }
 
 /**
- * Resolves to the first response and the number of its request, and aborts the others. A copy replaces only an earlier
- * copy to the same apiserver, since a round trip may take longer than `afterMs`. The original keeps its whole timeout, because on a busy machine every apiserver
+ * Resolves to the first response and the number of its request, and aborts the others. A copy lives until the third
+ * after it, since a round trip may take longer than `afterMs`. The original keeps its whole timeout, because on a busy machine every apiserver
  * may be slower than that, and it alone can fail the call.
  */
 export async function hedge(
-  { afterMs, servers, signal, send }: HedgedRequest,
+  { afterMs, signal, send }: HedgedRequest,
   timers: Timers,
 ): Promise<{ readonly response: Response; readonly number: number }> {
   signal?.throwIfAborted();
@@ -41,8 +41,8 @@ export async function hedge(
   const copies = new Map<number, AbortController>();
   function sendCopy(number: number): void {
     const copy = new AbortController();
-    copies.get(number % servers)?.abort();
-    copies.set(number % servers, copy);
+    copies.get(number % maxCopies)?.abort();
+    copies.set(number % maxCopies, copy);
     timer = timers.schedule(afterMs, () => sendCopy(number + 1));
     send(number, copy.signal).then((response) => {
       // An apiserver that cannot serve says nothing about the others.

@@ -198,8 +198,7 @@ class EndpointPool {
       if (number === 0) return await this.request(path, { ...init, signal });
       return await this.#requestEndpoint(endpointOf(number), path, { ...init, signal });
     };
-    const request = { afterMs, servers: order.length, signal: init.signal, send };
-    const { response, number } = await hedge(request, this.#deps.timers);
+    const { response, number } = await hedge({ afterMs, signal: init.signal, send }, this.#deps.timers);
     if (number === 0) return response;
     const winner = endpointOf(number);
     this.#noteAnswer(winner);

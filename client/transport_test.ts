@@ -345,7 +345,7 @@ Deno.test("a hedged request passes two silent apiservers, and takes later reques
   assert.equal(time.pending, 0);
 });
 
-Deno.test("a hedged request succeeds if every apiserver is slow, with at most one copy in flight to each", async () => {
+Deno.test("a hedged request succeeds if every apiserver is slow, with at most three copies in flight", async () => {
   const world = setUp({});
   const signals: (AbortSignal | null | undefined)[] = [];
   const slow: Responder = async (url, { signal }) => {
