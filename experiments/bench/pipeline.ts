@@ -107,7 +107,9 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     isLive: !virtual,
     hasLiveJobs: !virtual && cases.some((each) => isRunAsJobs(each.workloadFor(seed))),
   };
-  await using _lock = out === undefined ? null : await lockDirectory(out);
+  await using _lock = out === undefined
+    ? null
+    : await lockDirectory(out, hooks.signal, (what) => hooks.onStatus(`waiting for ${what}`));
   if (out !== undefined) await beginDirectory(out, kinds);
 
   const finished: FinishedRun[] = [];

@@ -93,7 +93,9 @@ export async function runPipeline(
   const planned = planRuns(groups, experiment);
   const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
   const hasClients = variants.some(({ traffic }) => traffic.some(({ kind }) => kind === "pod"));
-  await using _lock = out === undefined ? null : await lockDirectory(out);
+  await using _lock = out === undefined
+    ? null
+    : await lockDirectory(out, signal, (what) => onProgress({ kind: "waiting", what }));
   if (out !== undefined) await beginDirectory(out, { hasClients });
 
   const finished: FinishedRun[] = [];

@@ -65,6 +65,12 @@ Deno.test("a growing backlog is blamed on the part in which it grows, unless CPU
   assert.equal(bottleneckOf({ waitMs: (row) => row % 2 === 0 ? 1 : 8_000 - 20 * row }), "scheduler");
 });
 
+Deno.test("a backlog that is still high at the end has its peak beside its last size", () => {
+  // Nothing is bound for the first 3 s of 4, and then two pods for each that arrives.
+  const { backlog, peak } = overloadIn({ waitMs: (row) => 3_002 - 5 * row }) ?? {};
+  assert.deepEqual([backlog, peak], [201, 300]);
+});
+
 Deno.test("a serial scheduler with one pause falls behind just if its capacity at the end is below the rate", () => {
   const between = (min: number, max: number) => fc.integer({ min, max });
   // Pods arrive every 10 ms, so a scheduler that needs longer for each is too slow.

@@ -1,33 +1,41 @@
-import { lockFile, systemFailure, usageError } from "../../../cluster/system/mod.ts";
-import { DiskError } from "../../../platform/mod.ts";
+import { hostPlatform, systemFailure, usageError } from "../../../cluster/system/mod.ts";
 
 const lockName = ".sauropod-lock";
 /** A command whose launcher was killed needs some seconds to take its cluster down and write its report. */
 const lockWaitMs = 60_000;
+const lockPollMs = 100;
 
 /**
  * Keeps other commands from writing into a directory of results, and waits for one that still does.
+ * @param onWait gets what is waited for, at the start of a wait
  * @throws CliError
  */
-export async function lockDirectory(directory: string): Promise<AsyncDisposable> {
+export async function lockDirectory(
+  directory: string,
+  signal: AbortSignal,
+  onWait: (what: string) => void,
+): Promise<AsyncDisposable | null> {
   const path = `${directory}/${lockName}`;
-  while (true) {
-    await writeFiles(directory, {});
-    const lock = await lockFile(path, `another command, which writes into ${directory}`, lockWaitMs).catch((error) => {
-      // Some file systems have no locks. Any other problem of the directory shows at the first write.
-      if (error instanceof DiskError) return null;
-      throw usageError(`Another command still writes into ${directory}`, { hint: "give another --out", cause: error });
-    });
-    if (lock === null || await lock.isCurrent()) {
+  const { disk, timers } = hostPlatform;
+  await writeFiles(directory, {});
+  for (let waitedMs = 0; waitedMs < lockWaitMs && !(waitedMs > 0 && signal.aborted); waitedMs += lockPollMs) {
+    // Some file systems have no locks. Any other problem of the directory shows at the first write.
+    const lock = await disk.tryLock(path, { shared: false }).catch(() => undefined);
+    if (lock === undefined) return null;
+    // The last holder may have removed the file just after it was opened here.
+    if (await lock?.isCurrent()) {
       return {
         async [Symbol.asyncDispose]() {
-          await Deno.remove(path).catch(() => {});
-          lock?.[Symbol.dispose]();
+          await disk.remove(path).catch(() => {});
+          lock?.release();
         },
       };
     }
-    lock[Symbol.dispose]();
+    lock?.release();
+    if (waitedMs === 0) onWait(`another command, which writes into ${directory}`);
+    await timers.sleep(lockPollMs);
   }
+  throw usageError(`Another command still writes into ${directory}`, { hint: "give another --out" });
 }
 
 /** Creates a directory and replaces files in it. @throws CliError if that is not possible */
