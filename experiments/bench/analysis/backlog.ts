@@ -33,8 +33,17 @@ function trendOf(stretch: Uint32Array): "rising" | "falling" | null {
   return steps.every(({ change, arrivals }) => change > 0 && change < arrivals) ? "rising" : null;
 }
 
+/** Returns the coefficient of variation of the times between arrivals, from 0 for steady ones up to the 1 of Poisson's. */
+function irregularityOf(arrivalsMs: readonly number[]): number {
+  const gapsMs = arrivalsMs.slice(1).map((atMs, i) => atMs - (arrivalsMs[i] ?? 0));
+  const meanMs = mean(gapsMs);
+  return Math.min(1, Math.sqrt(mean(gapsMs.map((ms) => (ms - meanMs) ** 2))) / meanMs) || 0;
+}
+
 /** The first quarter has no meaningful trough, because every run starts empty. */
-function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean {
+function grows(backlogs: Uint32Array, arrivalsMs: readonly number[], unbound: number): boolean {
+  const spanMs = (arrivalsMs.at(-1) ?? 0) - (arrivalsMs[0] ?? 0);
+  const irregularity = irregularityOf(arrivalsMs);
   const part = (from: number, to: number) =>
     backlogs.subarray(Math.floor(from * backlogs.length), Math.ceil(to * backlogs.length));
   const trough = (from: number, to: number) => part(from, to).reduce((a, b) => Math.min(a, b));
@@ -42,7 +51,7 @@ function grows(backlogs: Uint32Array, spanMs: number, unbound: number): boolean 
   const { share, pods, endMs } = limits.backlogGrowth;
   const least = Math.max(pods, share * backlogs.length);
   // The number of pods under way varies by its square root if they arrive at random.
-  const marginOver = (baseline: number) => Math.max(least, 2 * Math.sqrt(baseline));
+  const marginOver = (baseline: number) => Math.max(least, 2 * irregularity * Math.sqrt(baseline));
   const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
   const isRising = [0.75, end].some((from) => {
     const baseline = trough(0.25, from);
@@ -69,10 +78,10 @@ function lacksRoom(log: PodLog, rows: readonly number[], atMs: number): boolean 
 /** Returns null if the backlog did not grow. @param live is undefined in virtual time, where pods wait only for room */
 export function overloadOf(log: PodLog, measured: readonly number[], live: LiveFigures | undefined): Overload | null {
   const rows = measured.toSorted((a, b) => (log.arrivedMs[a] ?? 0) - (log.arrivedMs[b] ?? 0));
-  const firstMs = log.arrivedMs[rows[0] ?? 0] ?? 0;
-  const lastMs = log.arrivedMs[rows.at(-1) ?? 0] ?? 0;
+  const arrivalsMs = rows.map((row) => log.arrivedMs[row] ?? 0);
+  const lastMs = arrivalsMs.at(-1) ?? 0;
   const backlogs = backlogsOf(log, rows);
-  if (!grows(backlogs, lastMs - firstMs, rows.filter((row) => log.isWaiting(row)).length)) return null;
+  if (!grows(backlogs, arrivalsMs, rows.filter((row) => log.isWaiting(row)).length)) return null;
   const sizes = { backlog: backlogs.at(-1) ?? 0, peak: backlogs.reduce((a, b) => Math.max(a, b)) };
   if (live === undefined) return { ...sizes, bottleneck: "room", part: null };
   const timeOf = timeMeasureOf(log, rows);

@@ -97,6 +97,22 @@ Deno.test("a serial scheduler with one pause falls behind just if its capacity a
   );
 });
 
+/** Returns the run of a scheduler that takes `eachMs` for one pod after the other, and pauses once. */
+function serialRunOf(
+  { pods, eachMs, pausePercent, pauseLengthPercent }: Record<
+    "pods" | "eachMs" | "pausePercent" | "pauseLengthPercent",
+    number
+  >,
+): Run {
+  let freeAtMs = 0;
+  const waitsMs = Array.from({ length: pods }, (_, row) => {
+    const pauseMs = row === Math.floor(pods * pausePercent / 100) ? pods * pauseLengthPercent / 10 : 0;
+    freeAtMs = Math.max(freeAtMs, 10 * row) + pauseMs + eachMs;
+    return freeAtMs - 10 * row;
+  });
+  return { pods, waitMs: (row) => waitsMs[row] ?? NaN };
+}
+
 Deno.test("a pause that a scheduler with little spare capacity works off through the last quarter is no growing backlog", () => {
   const cases = fc.record({
     pods: fc.integer({ min: 600, max: 2_000 }),
@@ -105,15 +121,20 @@ Deno.test("a pause that a scheduler with little spare capacity works off through
     pauseLengthPercent: fc.integer({ min: 4, max: 12 }),
   });
   fc.assert(
-    fc.property(cases, ({ pods, eachMs, pausePercent, pauseLengthPercent }) => {
-      let freeAtMs = 0;
-      const waitsMs = Array.from({ length: pods }, (_, row) => {
-        const pauseMs = row === Math.floor(pods * pausePercent / 100) ? pods * pauseLengthPercent / 10 : 0;
-        freeAtMs = Math.max(freeAtMs, 10 * row) + pauseMs + eachMs;
-        return freeAtMs - 10 * row;
-      });
-      assert.equal(overloadIn({ pods, waitMs: (row) => waitsMs[row] ?? NaN }), null);
-    }),
+    fc.property(cases, (drawn) => assert.equal(overloadIn(serialRunOf(drawn)), null)),
+    { seed: 1, numRuns: 50 },
+  );
+});
+
+Deno.test("an early pause does not hide that a scheduler is a little too slow for steady arrivals", () => {
+  const cases = fc.record({
+    pods: fc.integer({ min: 300, max: 2_000 }),
+    eachMs: fc.constantFrom(10.4, 10.5, 11),
+    pausePercent: fc.integer({ min: 0, max: 40 }),
+    pauseLengthPercent: fc.integer({ min: 0, max: 12 }),
+  });
+  fc.assert(
+    fc.property(cases, (drawn) => assert.notEqual(overloadIn(serialRunOf(drawn)), null)),
     { seed: 1, numRuns: 50 },
   );
 });

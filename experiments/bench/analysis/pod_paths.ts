@@ -85,7 +85,7 @@ export function addPaths(
   const untimed = log.isMeasured.filter((isMeasured, row) => isMeasured && log.pathMs.submit[row] === undefined).length;
   return [
     untimed > 0 &&
-    `The path leaves out ${untimed} pods, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them.`,
+    `The path leaves out ${untimed} pods, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them, as after a step of the clock.`,
     unseen.length > 0 &&
     `It never read ${unseen.length} pods, such as ${
       unseen[0]
