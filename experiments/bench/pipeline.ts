@@ -165,7 +165,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     finished.push(run);
     if (signal.aborted || recording.problems.length + run.result.audit.violations.length > 0) broken.add(run);
     notes.push(...recording.notes ?? []);
-    for (const warning of recording.warnings ?? []) runWarnings.add(`${label}: ${warning}`);
+    for (const warning of [...recording.warnings ?? [], ...run.warnings]) runWarnings.add(`${label}: ${warning}`);
     if (out !== undefined) {
       await appendRun(out, run, recording.log, kinds);
       const warning = await writeHistogram(out, run);

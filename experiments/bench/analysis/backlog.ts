@@ -40,16 +40,19 @@ function irregularityOf(arrivalsMs: readonly number[]): number {
   return Math.min(1, Math.sqrt(mean(gapsMs.map((ms) => (ms - meanMs) ** 2))) / meanMs) || 0;
 }
 
+function leastGrowthOf(pods: number): number {
+  return Math.max(limits.backlogGrowth.pods, limits.backlogGrowth.share * pods);
+}
+
 /** The first quarter has no meaningful trough, because every run starts empty. */
-function grows(backlogs: Uint32Array, arrivalsMs: readonly number[], unbound: number): boolean {
+function grows(backlogs: Uint32Array, arrivalsMs: readonly number[], irregularity: number): boolean {
   const spanMs = (arrivalsMs.at(-1) ?? 0) - (arrivalsMs[0] ?? 0);
-  const irregularity = irregularityOf(arrivalsMs);
   const part = (from: number, to: number) =>
     backlogs.subarray(Math.floor(from * backlogs.length), Math.ceil(to * backlogs.length));
   const trough = (from: number, to: number) => part(from, to).reduce((a, b) => Math.min(a, b));
   const peak = (from: number, to: number) => part(from, to).reduce((a, b) => Math.max(a, b));
-  const { share, pods, endMs } = limits.backlogGrowth;
-  const least = Math.max(pods, share * backlogs.length);
+  const { endMs } = limits.backlogGrowth;
+  const least = leastGrowthOf(backlogs.length);
   // The number of pods under way varies by its square root if they arrive at random.
   const marginOver = (baseline: number) => Math.max(least, 2 * irregularity * Math.sqrt(baseline));
   const end = 1 - Math.min(0.25, Math.max(0.1, endMs / spanMs));
@@ -61,7 +64,7 @@ function grows(backlogs: Uint32Array, arrivalsMs: readonly number[], unbound: nu
   const earlier = trough(0.25, 0.5);
   const staysHigh = Math.min(trough(0.75, 1) - earlier, peak(0.75, 1) - peak(0, 0.5)) > marginOver(earlier);
   const isRecovering = trough(0.25, 0.75) <= least && [0.75, 0.95].some((from) => trendOf(part(from, 1)) === "falling");
-  return unbound > least || isRising || staysHigh && !isRecovering;
+  return isRising || staysHigh && !isRecovering;
 }
 
 /** A scheduler of somebody's own may not mark the pods that it cannot place, so full nodes count too. */
@@ -75,13 +78,23 @@ function lacksRoom(log: PodLog, rows: readonly number[], atMs: number): boolean 
   return isFull || rejected.length > 0 && rejected.length >= Math.min(waiting.length, limits.inspectedPods) / 2;
 }
 
+function historyOf(log: PodLog, measured: readonly number[]) {
+  const rows = measured.toSorted((a, b) => (log.arrivedMs[a] ?? 0) - (log.arrivedMs[b] ?? 0));
+  return { rows, arrivalsMs: rows.map((row) => log.arrivedMs[row] ?? 0), backlogs: backlogsOf(log, rows) };
+}
+
+/** Returns whether the backlog would count as growing if the arrivals had been steady. */
+export function mayHaveGrown(log: PodLog, measured: readonly number[]): boolean {
+  const { arrivalsMs, backlogs } = historyOf(log, measured);
+  return grows(backlogs, arrivalsMs, 0);
+}
+
 /** Returns null if the backlog did not grow. @param live is undefined in virtual time, where pods wait only for room */
 export function overloadOf(log: PodLog, measured: readonly number[], live: LiveFigures | undefined): Overload | null {
-  const rows = measured.toSorted((a, b) => (log.arrivedMs[a] ?? 0) - (log.arrivedMs[b] ?? 0));
-  const arrivalsMs = rows.map((row) => log.arrivedMs[row] ?? 0);
+  const { rows, arrivalsMs, backlogs } = historyOf(log, measured);
   const lastMs = arrivalsMs.at(-1) ?? 0;
-  const backlogs = backlogsOf(log, rows);
-  if (!grows(backlogs, arrivalsMs, rows.filter((row) => log.isWaiting(row)).length)) return null;
+  const hasLeftPods = rows.filter((row) => log.isWaiting(row)).length > leastGrowthOf(rows.length);
+  if (!hasLeftPods && !grows(backlogs, arrivalsMs, irregularityOf(arrivalsMs))) return null;
   const sizes = { backlog: backlogs.at(-1) ?? 0, peak: backlogs.reduce((a, b) => Math.max(a, b)) };
   if (live === undefined) return { ...sizes, bottleneck: "room", part: null };
   const timeOf = timeMeasureOf(log, rows);

@@ -8,7 +8,7 @@ import { verdictText } from "../report/capacity_tables.ts";
 import { type PathPart, pathParts } from "../report/latency_types.ts";
 import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
 import { auditRun } from "./audit.ts";
-import { overloadOf } from "./backlog.ts";
+import { mayHaveGrown, overloadOf } from "./backlog.ts";
 import { distributionOf, jobFiguresOf, jobSamplesOf } from "./job_figures.ts";
 import { builtInStepsOf, decideMeansOf, partTimesOf, pathTimesOf } from "./pod_paths.ts";
 import { countSlowPods } from "./slow_pods.ts";
@@ -16,6 +16,7 @@ import { countSlowPods } from "./slow_pods.ts";
 export interface FinishedRun {
   readonly result: BenchRun;
   readonly isUnanswered: boolean;
+  readonly warnings: readonly string[];
   readonly waitsMs: Float64Array;
   readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
   readonly pathMs: ReadonlyMap<PathPart, Float64Array>;
@@ -26,6 +27,9 @@ export interface FinishedRun {
   readonly points: readonly Float64Array[];
   readonly dataItems: readonly DataItem[];
 }
+
+const uncertainBacklogWarning =
+  "It may not have kept up: its backlog rose, though no more than random arrivals can explain. Steady --arrivals or more --pods would tell.";
 
 /** A closure inside `finishedRun` would keep the run's whole log of pods alive. */
 function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
@@ -118,6 +122,9 @@ export function finishedRun(
       problems: problems.length > 0 && (rows.length === 0 || jobLog?.isInterrupted) ? problems : [...problems, ...own],
     },
     isUnanswered: recording.isUnanswered ?? false,
+    warnings: live !== undefined && overload === null && offered.length > 0 && mayHaveGrown(log, offered)
+      ? [uncertainBacklogWarning]
+      : [],
     waitsMs,
     stagesMs,
     pathMs,

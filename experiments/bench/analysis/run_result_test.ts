@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { prng } from "../../../base/prng.ts";
 import { benchmarkPod } from "../input/workload.ts";
 import { JobLog } from "../job_log.ts";
 import { PodLog } from "../pod_log.ts";
@@ -36,4 +37,25 @@ Deno.test("the unbound pods of such a job are in the backlog once another of its
   log.bind(0, "node", 1);
   const identity = { run: 1, workload: "", scheduler: "", seed: 1 };
   assert.equal(finishedRun(identity, { log, jobs, problems: [] }, { rate: 100 }).result.keptUp, false);
+});
+
+Deno.test("a scheduler that is 9 % too slow for random arrivals, and pauses early, seldom passes without a warning", () => {
+  const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: true } };
+  const identity = { run: 1, workload: "", scheduler: "", seed: 1 };
+  const verdictOf = (seed: number, eachMs: number) => {
+    const random = prng(seed);
+    const log = new PodLog({ name: "", operations: [] });
+    for (let i = 0, atMs = 0, freeAtMs = 0; i < 300; i++) {
+      atMs -= 50 * Math.log(1 - random.next());
+      freeAtMs = Math.max(freeAtMs, atMs) + eachMs + (i === 10 ? 2_000 : 0);
+      log.bind(log.arrive(`${i}`, benchmarkPod(), atMs, true), "node", freeAtMs);
+    }
+    const { result, warnings } = finishedRun(identity, { log, problems: [], live }, { rate: 20 });
+    return result.keptUp ? warnings.length > 0 ? "warned" : "silent" : "behind";
+  };
+  const seeds = Array.from({ length: 40 }, (_, i) => i + 1);
+  const slow = seeds.map((seed) => verdictOf(seed, 55));
+  // In some draws the pods arrive no faster than they are bound.
+  assert.ok(slow.includes("warned") && slow.filter((each) => each === "silent").length <= 10, slow.join());
+  assert.deepEqual(new Set(seeds.map((seed) => verdictOf(seed, 10))), new Set(["silent"]));
 });
