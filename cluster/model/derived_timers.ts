@@ -78,7 +78,7 @@ function brokenRules(timers: ClusterTimers): SafetyRule[] {
       "an election of the store can end the term of the scheduler and the controller manager",
     ],
   ];
-  // Of two rules for one timer, only the stricter matters.
+  // A timer with two rules is judged by the stricter one.
   const strictest = Map.groupBy(rules, ([name]) => name).values().map((own) =>
     own.reduce((a, b) => b[1] > a[1] ? b : a)
   );
