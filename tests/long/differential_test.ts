@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { suites } from "../differential/run.ts";
+import { testBesideKubernetes } from "../differential/slice.ts";
 import { laterGates, type Target } from "../differential/target.ts";
 import { run, succeeded } from "../e2e/harness.ts";
-import { testBesideKubernetes } from "./differential.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
 /** The scenarios of lost nodes wait for half a minute, and need a machine that is not busy. */

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import { skipReason } from "../../containers/testing/own_network.ts";
 import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
-import { listing, unexplained } from "../differential/report.ts";
-import { runSuites } from "../differential/run.ts";
-import type { Target } from "../differential/target.ts";
-import { upstreamPrograms } from "./upstream.ts";
+import { listing, unexplained } from "./report.ts";
+import { runSuites } from "./run.ts";
+import type { Target } from "./target.ts";
+import { upstreamPrograms } from "../long/upstream.ts";
 
 export function testBesideKubernetes(title: string, target: Target, suites: readonly string[]): void {
   const obstacle = suites.includes("connections") ? skipReason() : null;
