@@ -24,19 +24,20 @@ export async function resolveEnvironment(node: NodeContext, request: StartReques
   const references = envReferences(container);
   const configData = new Map<string, Record<string, string>>();
   const secretData = new Map<string, Record<string, string>>();
-  const patientUntilMs = request.attempt === 0 ? node.clock.monotonic() + limits.firstStartRefreshMs : 0;
-  const timeoutMs = () => Math.max(limits.restartRefreshMs, patientUntilMs - node.clock.monotonic());
+  const timeoutMs = request.attempt === 0 ? limits.firstStartRefreshMs : limits.restartRefreshMs;
+  const readAll = (info: ResourceInfo, names: Iterable<string>) =>
+    Promise.all(
+      Array.from(names, async (name) => [name, await readData(node, request, info, name, timeoutMs)] as const),
+    );
   try {
-    for (const name of references.configMaps) {
-      const data = await readData(node, request, configMaps, name, timeoutMs());
-      if (data !== null) configData.set(name, data);
-    }
-    for (const name of references.secrets) {
-      const data = await readData(node, request, secrets, name, timeoutMs());
+    const [maps, encoded] = await Promise.all([
+      readAll(configMaps, references.configMaps),
+      readAll(secrets, references.secrets),
+    ]);
+    for (const [name, data] of maps) if (data !== null) configData.set(name, data);
+    for (const [name, data] of encoded) {
       if (data === null) continue;
-      const texts = Object.entries(data).map((
-        [key, text],
-      ) => [key, fromUtf8(Uint8Array.fromBase64(text))]);
+      const texts = Object.entries(data).map(([key, text]) => [key, fromUtf8(Uint8Array.fromBase64(text))]);
       secretData.set(name, Object.fromEntries(texts));
     }
   } catch (error) {

@@ -56,7 +56,11 @@ Deno.test("a container that a restarted kubelet has adopted restarts with its va
 
 Deno.test("a first start waits for a slow read of a Secret that changed during the pod's initialization", async () => {
   using node = new TestNode();
-  const objects = { "secrets/s": { data: { KEY: btoa("placeholder") } } };
+  const maps = ["a", "b", "c", "d", "e", "f"];
+  const objects = {
+    ...Object.fromEntries(maps.map((name) => [`configmaps/${name}`, { data: {} }])),
+    "secrets/s": { data: { KEY: btoa("placeholder") } },
+  };
   const { get } = readingClient(objects);
   node.get = async (...args) => {
     await node.platform.timers.sleep(2 * limits.restartRefreshMs);
@@ -70,13 +74,14 @@ Deno.test("a first start waits for a slow read of a Secret that changed during t
   };
   const start = node.runtime.startContainer.bind(node.runtime);
   node.runtime.startContainer = async (id) => {
-    await node.platform.timers.sleep(10_000);
+    await node.platform.timers.sleep(20_000);
     objects["secrets/s"] = { data: { KEY: btoa("real") } };
     await start(id);
   };
-  const containers = [{ name: "c", image: "i", envFrom: [{ secretRef: { name: "s" } }] }];
+  const envFrom = [...maps.map((name) => ({ configMapRef: { name } })), { secretRef: { name: "s" } }];
+  const containers = [{ name: "c", image: "i", envFrom }];
   node.put(podOf("p", { initContainers: [{ name: "init", image: "i" }], containers }));
-  await node.pass(30_000);
+  await node.pass(60_000);
   deepEqual(values, [undefined, "real"]);
 });
 

@@ -145,7 +145,7 @@ export const syncBackoff = { initialMs: 200, maxMs: 30_000 } as const;
 export const minStallMs = 1_000;
 /** The node's status is written at least this often, changed or not. Upstream's default. */
 export const nodeStatusReportMs = 300_000;
-/** After this many conflicts the node's conditions are patched without a precondition, so that no writer starves them. */
+/** After this many conflicts the node's status is patched without a precondition, so that no writer starves it. */
 export const maxNodeStatusConflicts = 2;
 /** The longest delay until a CSI driver's socket is discovered, and the interval between attempts to register it. */
 export const pluginPollMs = 1_000;

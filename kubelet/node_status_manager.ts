@@ -204,10 +204,10 @@ export class NodeStatusManager {
     const differs = nodeStatusDiffers(current.status, status);
     if (!differs && clock.monotonic() - this.#reportedAtMs < limits.nodeStatusReportMs) return;
     const target = { name: this.#node.name, subresource: "status" };
-    // The rest of the status repeats other clients' extended resources, which they may have changed since.
+    // The status repeats other clients' extended resources, which they may have changed since.
     const patch = isConditional
       ? { metadata: { resourceVersion: current.metadata?.resourceVersion }, status }
-      : { status: { conditions: status.conditions } };
+      : { status: { ...status, capacity: this.#node.capacity, allocatable: this.#node.allocatable } };
     const patched = await client.patch<NodeObject>(nodes, target, "strategic", patch).catch(async (error) => {
       if (!isConflict(error)) throw error;
       await this.#readNode();

@@ -124,10 +124,11 @@ Deno.test("a kubelet whose watch has missed a change of its Node writes the stat
 Deno.test("a kubelet writes its status although another client changes the Node before each of its patches", async () => {
   using world = await setUp();
   world.otherWriter.isAlwaysFirst = true;
-  world.manager.changed({ pressures: ["DiskPressure"] });
+  world.manager.changed({ pressures: ["DiskPressure"], images: [{ names: ["new"] }] });
   await settle();
-  const count = world.api.objects<NodeObject>(nodes)[0]?.status?.capacity?.["example.com/count"];
-  assert.deepEqual([world.statusOf("DiskPressure"), count], ["True", `${world.patches.length}`]);
+  const { capacity, images } = world.api.objects<NodeObject>(nodes)[0]?.status ?? {};
+  assert.deepEqual([world.statusOf("DiskPressure"), images], ["True", [{ names: ["new"] }]]);
+  assert.equal(capacity?.["example.com/count"], `${world.patches.length}`);
 });
 
 Deno.test("a status patch counts as written once if its copy conflicts with the original", async () => {
