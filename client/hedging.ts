@@ -26,9 +26,9 @@ export interface HedgedRequest {
 }
 
 /**
- * Resolves to the first response and the number of its request, and aborts the others. A copy lives until the third
- * after it, since a round trip may take longer than `afterMs`. The original keeps its whole timeout, because on a busy machine every apiserver
- * may be slower than that, and it alone can fail the call.
+ * Resolves to the first response and the number of its request, and aborts the others. A copy lives until the third after
+ * it, since a round trip may take longer than `afterMs`. The original keeps its whole timeout, because on a busy machine
+ * every apiserver may be slower than that, and it alone can fail the call.
  */
 export async function hedge(
   { afterMs, signal, send }: HedgedRequest,
