@@ -1,313 +1,243 @@
+/**
+ * The judge of interrupted commands. After an interruption no container stays stopped, and `status` exits with 0 only if
+ * the command has had all of its effect or none. Repeating it, or `start`, then gives a working cluster with all its data.
+ */
 import assert from "node:assert/strict";
-import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
-import { exists } from "../../cluster/system/files.ts";
+import type { Pod } from "../../api/gen/types.ts";
+import type { ClusterStatus } from "../../cli/status.ts";
+import { isReady } from "../../cluster/model/ready.ts";
+import { exists, tryRead } from "../../cluster/system/files.ts";
 import { readTree } from "../../cluster/testing.ts";
-import { createDisk } from "../../platform/deno/mod.ts";
-import { type Ran, succeeded, type TestHome } from "../e2e/harness.ts";
-import { assertIntact, inputs, shape } from "./fixture.ts";
-
-/** Every verb that changes something in several steps, killed before each of them; then repeated, or followed by `start`. */
+import { until } from "../../platform/deno/test_wait.ts";
+import { type Ran, succeeded } from "../e2e/harness.ts";
+import { disturbances, type DisturbedRun, type Interruption, runDisturbed } from "./disturbances.ts";
+import { assertIntact, type FixtureOptions, populate, volumeDirectory } from "./fixture.ts";
+import { canEmulateMachines, TestMachine } from "./machine.ts";
+import { processesOfHome, stateOfProcess } from "./processes.ts";
 
 export interface Scenario {
   readonly title: string;
+  readonly fixture?: Omit<FixtureOptions, "hasContainers">;
   readonly command: readonly string[];
+  /** The machine that runs the command, by default that of the fixture. */
+  readonly machine?: () => TestMachine;
+  /** The cluster that the command is for, by default `default`. */
+  readonly cluster?: string;
+  /** The command that reports on that cluster, if it is not `status`. */
+  readonly status?: readonly string[];
   /** Brings about the state that the command starts from; also after it has run. */
   readonly before?: () => Promise<unknown>;
-  /** It adds one more each time: `start` alone follows it, and the result is whole, with the change or without. */
+  /** The command is not repeated: `start` alone follows it, and the result is whole, with the change or without. */
   readonly isCumulative?: true;
-  /** The cluster that `start` is for; by default `other` if the command names it, else `default`. */
-  readonly cluster?: string;
+  /** The command fails even if nothing disturbs it. */
+  readonly fails?: true;
+  /** The command restores an earlier state, which kills the containers and drops the latest writes. */
+  readonly goesBack?: true;
+  /** Returns what the command changes, beyond the spec, the keys, the Nodes and the StorageClasses. */
+  readonly progress?: () => Promise<unknown>;
+  /** Asserts what must hold right after an interruption. */
+  readonly meanwhile?: () => Promise<unknown>;
   /** Asserts that the command has had its whole effect. */
   readonly check: () => Promise<unknown>;
   /** Back to the fixture's state. */
   readonly after?: () => Promise<unknown>;
 }
 
-export function scenarios(test: TestHome): Scenario[] {
-  const files = inputs(test);
-  const does = (...commands: string[][]) => async () => {
-    for (const command of commands) await test.clusterOk(...command);
-  };
-  const spec = async () => JSON.parse(await Deno.readTextFile(`${test.home}/clusters/default/cluster.json`));
-  const other = ["--name", "other"];
-  const inOther = (...args: string[]) => test.ok("--context=sauropod-other", ...args);
-  const removeOther = does(["down", ...other], ["kubeconfig", "--merge"]);
-  const configuration = `${test.home}/inputs/other.yaml`;
+/** The supervisor resumes the containers of a killed backup within two of its periods. */
+const resumeMs = 8_000;
 
-  /** The processes, the Nodes and the store's members are those of the spec, and all are ready. */
-  async function assertWhole(expected: Readonly<Record<string, unknown>> = {}): Promise<void> {
-    const now = await spec();
-    assert.partialDeepStrictEqual(now, expected);
-    await test.until("every component is ready", async () =>
-      (await test.status()).components.every((each) => each.ready));
-    const kinds = Map.groupBy((await test.status()).components, ({ kind }) => kind);
-    assert.equal(kinds.get("kubelet")?.length, now.workers);
-    assert.equal(kinds.get("apiserver")?.length, now.controlPlanes);
-    const members: unknown[] = JSON.parse((await test.cluster(["member", "list", "-o", "json"])).stdout);
-    assert.equal(members.length, kinds.get("store")?.length);
-    await test.until("the Nodes are those of the spec", async () => {
-      const lines = (await test.ok("get", "nodes", "--no-headers")).trim().split("\n");
-      return lines.length === now.workers + now.hollowNodes && lines.every((line) => / Ready /.test(line));
+/** The fixture's cluster `default`, on a machine of its own. */
+export class Site implements AsyncDisposable {
+  readonly machine: TestMachine;
+  /** What a scenario has made besides, such as other machines. */
+  readonly resources = new AsyncDisposableStack();
+  readonly hasContainers = canEmulateMachines();
+  #volume = "";
+  #writes = 0;
+  /** The commands since the last interruption began, with their output, for the report of a failure. */
+  #transcript: string[] = [];
+
+  private constructor(machine: TestMachine) {
+    this.machine = machine;
+  }
+
+  static async make(): Promise<Site> {
+    return new Site(await TestMachine.make());
+  }
+
+  async populate({ fixture }: Pick<Scenario, "fixture"> = {}): Promise<void> {
+    await populate(this.machine.test, { ...fixture, hasContainers: this.hasContainers });
+    this.#volume = await volumeDirectory(this.machine.test);
+    await this.machine.sync();
+  }
+
+  /** Runs the scenario's command, and judges what is left. @param interruption null for an undisturbed run */
+  async play(scenario: Scenario, interruption: Interruption | null): Promise<DisturbedRun> {
+    this.#transcript = [];
+    try {
+      return await this.#play(scenario, interruption);
+    } catch (cause) {
+      const { home } = (scenario.machine?.() ?? this.machine).test;
+      const directory = `${home}/clusters/${scenario.cluster ?? "default"}/logs`;
+      const logs = Object.entries(exists(directory) ? readTree(directory) : {})
+        .flatMap(([file, text]) =>
+          text.match(/^.*("error"|error:|Uncaught).*/gm)?.slice(-2).map((it) => `${file}: ${it}`)
+        );
+      const lines = [...this.#transcript, ...logs.flatMap((line) => line?.slice(0, 400) ?? [])];
+      throw new Error(lines.join("\n"), { cause });
+    }
+  }
+
+  async #play(scenario: Scenario, interruption: Interruption | null): Promise<DisturbedRun> {
+    const { test } = this.machine;
+    const { command, cluster = "default", goesBack } = scenario;
+    const write = String(++this.#writes);
+    await test.ok("annotate", "--overwrite", "configmap/precious", `write=${write}`);
+    await scenario.before?.();
+    const machine = scenario.machine?.() ?? this.machine;
+    const stateBefore = await this.#observe(scenario, machine);
+    const lifeBefore = this.#life().length;
+
+    const first = await runDisturbed({ machine, cluster }, command, interruption);
+    this.#note(command, first.code, first.output);
+    const disturbance = interruption !== null && first.wasDisturbed ? disturbances[interruption.kind] : null;
+    if (disturbance === null) assert.equal(first.code !== 0, scenario.fails === true, "the undisturbed exit code");
+    const stopped = () => processesOfHome(machine.test.home).filter((pid) => stateOfProcess(pid) === "T");
+    await until(() => stopped().length === 0, {
+      description: "stopped processes",
+      timeoutMs: resumeMs,
+      intervalMs: 250,
     });
+    await scenario.meanwhile?.();
+    const isFinishedByItself = disturbance !== null && await this.#judgeStatus(scenario, machine, stateBefore);
+    if (disturbance !== null && !isFinishedByItself) await this.#recover(scenario, machine, first, disturbance);
+    else if (scenario.fails) await this.#start(machine, cluster);
+
+    if (!isFinishedByItself) await scenario.check();
+    if (!tryRead(test.kubeconfig)?.match(/^current-context: sauropod-default$/m)) {
+      await test.clusterOk("kubeconfig", "--merge", "--name", "default");
+    }
+    await this.#assertWorks();
+    if (goesBack) return first;
+    assert.equal(await test.ok("get", "configmap/precious", "-o", "jsonpath={.metadata.annotations.write}"), write);
+    if (!disturbance?.endsContainers) {
+      const life = this.#life().slice(Math.max(0, lifeBefore - 1)).join(", ");
+      assert.doesNotMatch(life, /start v., start/, "a container was killed without SIGTERM");
+    }
+    return first;
   }
-  const scale = (what: string, field: string, from: number, to: number, usual: number): Scenario => ({
-    title: `scale ${what} from ${from} to ${to}`,
-    before: does(["scale", what, String(from)]),
-    command: ["scale", what, String(to)],
-    check: () => assertWhole({ [field]: to }),
-    after: does(["scale", what, String(usual)]),
-  });
-  const classes = () => test.ok("get", "storageclass", "-o", "name");
-  const hasImage = async (name: string) => (await test.clusterOk("image", "ls")).includes(name);
-  const withoutImage = () => test.cluster(["image", "rm", "app:2"]);
-  const makesImage = (title: string, ...args: string[]): Scenario => ({
-    title,
-    before: withoutImage,
-    command: [...title.split(" "), ...args],
-    check: does(["image", "save", `${test.home}/saved`, "app:2"]),
-    after: withoutImage,
-  });
-  const firstMember = async () => `store-${(await spec()).storeMembers?.numbers[0] ?? 0}`;
-  /** The command's last word becomes the name of a member, since a name is never used twice. */
-  const onMember = (verb: string, members: number): Scenario => {
-    const command = ["member", verb, ""];
-    return {
-      title: `member ${verb}`,
-      command,
-      async before() {
-        await test.clusterOk("scale", "control-planes", "3");
-        command[2] = await firstMember();
-      },
-      async check() {
-        await assertWhole();
-        const listed = await test.clusterOk("member", "list");
-        assert.doesNotMatch(listed, new RegExp(`^${command[2]} `, "m"));
-        assert.equal(listed.match(/^store-/gm)?.length, members);
-      },
-      after: does(["scale", "control-planes", "1"]),
-    };
-  };
-  const laterFile = `${test.home}/clusters/default/volumes/later`;
-  const federationUp = ["federation", "up", "--members", "2", "--runtime", "hollow"];
-  const recover = ["recover", "--from", ""];
 
-  return [
-    {
-      title: "up",
-      async before() {
-        await removeOther();
-        const manifests = `manifests: [${JSON.stringify(files.manifest)}]`;
-        await Deno.writeTextFile(configuration, `apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${manifests}\n`);
-      },
-      command: ["up", ...shape, "--all-in-one", "-f", configuration, ...other],
-      check: () => inOther("get", "storageclass/standard", "deployment/precious"),
-      after: removeOther,
-    },
-    {
-      title: "snapshot restore",
-      before: removeOther,
-      command: ["snapshot", "restore", files.snapshot, ...shape, ...other],
-      check: () => inOther("get", "configmap/precious"),
-      after: removeOther,
-    },
-    {
-      title: "down",
-      before: does(["up", ...shape, "--all-in-one", ...other]),
-      command: ["down", ...other],
-      async check() {
-        assert.deepEqual(await Deno.stat(`${test.home}/clusters/other`).catch(() => null), null);
-        for (const file of ["kubeconfig", "clusters/slices.json"]) {
-          assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-other|"other"/);
-        }
-      },
-    },
-    {
-      title: "stop",
-      before: does(["start"]),
-      command: ["stop"],
-      async check() {
-        assert.match(await test.clusterOk("list"), /default +Stopped/);
-        await test.clusterOk("start");
-      },
-    },
-    { title: "start", before: does(["stop"]), command: ["start"], check: assertWhole },
-    { title: "upgrade", command: ["upgrade"], check: assertWhole },
-    scale("workers", "workers", 1, 2, 1),
-    scale("workers", "workers", 2, 1, 1),
-    scale("hollow-nodes", "hollowNodes", 1, 3, 0),
-    scale("hollow-nodes", "hollowNodes", 3, 1, 0),
-    scale("control-planes", "controlPlanes", 1, 3, 1),
-    scale("control-planes", "controlPlanes", 3, 1, 1),
-    {
-      ...scale("workers", "workers", 1, 2, 1),
-      title: "node add",
-      command: ["node", "add"],
-      isCumulative: true,
-      check: assertWhole,
-    },
-    { ...scale("workers", "workers", 2, 1, 1), title: "node remove", command: ["node", "remove", "worker-2"] },
-    {
-      title: "node drain",
-      before: () => test.ok("uncordon", "worker-1"),
-      command: ["node", "drain", "worker-1"],
-      check: async () => assert.equal(await test.ok("get", "pods", "--field-selector=spec.nodeName=worker-1"), ""),
-      after: () => test.ok("uncordon", "worker-1"),
-    },
-    {
-      title: "addons enable",
-      before: does(["addons", "disable", "storage"]),
-      command: ["addons", "enable", "storage"],
-      check: async () => assert.match(await classes(), /standard/),
-    },
-    {
-      title: "addons disable",
-      before: does(["addons", "enable", "storage"]),
-      command: ["addons", "disable", "storage"],
-      check: async () => assert.equal(await classes(), ""),
-      after: does(["addons", "enable", "storage"]),
-    },
-    {
-      title: "config scheduler",
-      command: ["config", "scheduler", files.scheduler],
-      check: async () => assert.equal((await spec()).schedulerProfiles.length, 2),
-    },
-    {
-      title: "kubeconfig --merge",
-      command: ["kubeconfig", "--merge"],
-      check: () => test.ok("get", "nodes"),
-    },
-    {
-      title: "snapshot save",
-      before: () => Deno.remove(`${test.home}/saved`).catch(() => {}),
-      command: ["snapshot", "save", `${test.home}/saved`],
-      check: does(["snapshot", "status", `${test.home}/saved`]),
-    },
-    {
-      title: "snapshot restore --replace",
-      async before() {
-        await test.ok("create", "configmap", "later");
-        await test.clusterOk("stop");
-      },
-      command: ["snapshot", "restore", "--replace", files.snapshot],
-      async check() {
-        await test.clusterOk("start");
-        assert.doesNotMatch(await test.ok("get", "configmaps"), /later/);
-      },
-    },
-    {
-      title: "backup save",
-      before: () => Deno.copyFile(files.backup, `${test.home}/saved`),
-      command: ["backup", "save", `${test.home}/saved`, "--with-images"],
-      check: async () => assert.ok((await verifyBackup(createDisk(), `${test.home}/saved`)).manifest.withImages),
-      after: () => Deno.remove(`${test.home}/saved`),
-    },
-    {
-      title: "backup restore",
-      before: () => test.ok("create", "configmap", "later"),
-      command: ["backup", "restore", files.backup],
-      check: async () => assert.doesNotMatch(await test.ok("get", "configmaps"), /later/),
-    },
-    {
-      title: "backup restore, then start",
-      async before() {
-        await test.ok("create", "configmap", "later");
-        await Deno.writeTextFile(laterFile, "");
-      },
-      command: ["backup", "restore", files.backup],
-      isCumulative: true,
-      async check() {
-        const hasObject = /later/.test(await test.ok("get", "configmaps"));
-        assert.equal(exists(laterFile), hasObject, "the store and the volumes are of different times");
-        await test.ok("delete", "configmap", "later", "--ignore-not-found");
-      },
-      after: () => Deno.remove(laterFile).catch(() => {}),
-    },
-    {
-      title: "backup restore when empty",
-      before: does(["down"]),
-      command: ["backup", "restore", files.backup],
-      check: assertWhole,
-    },
-    {
-      title: "kind create cluster",
-      before: does(["kind", "delete", "cluster", ...other]),
-      command: ["kind", "create", "cluster", ...other],
-      cluster: "kind-other",
-      check: () => test.ok("--context=kind-other", "get", "node/other-control-plane"),
-      after: does(["kind", "delete", "cluster", ...other], ["kubeconfig", "--merge"]),
-    },
-    {
-      title: "kind delete cluster",
-      before: does(["kind", "create", "cluster", ...other]),
-      command: ["kind", "delete", "cluster", ...other],
-      async check() {
-        assert.doesNotMatch(await test.clusterOk("kind", "get", "clusters"), /other/);
-        for (const file of ["kubeconfig", "clusters/slices.json"]) {
-          assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-other/);
-        }
-      },
-    },
-    {
-      title: "federation up",
-      before: does(["federation", "down"]),
-      command: federationUp,
-      check: async () => assert.match(await test.clusterOk("federation", "status"), /member2 +Ready/),
-      after: does(["federation", "down"], ["kubeconfig", "--merge"]),
-    },
-    {
-      title: "federation down",
-      before: does(federationUp),
-      command: ["federation", "down"],
-      async check() {
-        assert.doesNotMatch(await test.clusterOk("list"), /hub|member/);
-        for (const file of ["kubeconfig", "clusters/slices.json"]) {
-          assert.doesNotMatch(await Deno.readTextFile(`${test.home}/${file}`), /-hub|"hub"|"member\d"/);
-        }
-      },
-    },
-    {
-      title: "member add",
-      before: does(["scale", "control-planes", "1"]),
-      command: ["member", "add"],
-      check: assertWhole,
-      after: does(["scale", "control-planes", "1"]),
-    },
-    onMember("remove", 2),
-    onMember("replace", 3),
-    { title: "recover", before: async () => recover[2] = await firstMember(), command: recover, check: assertWhole },
-    makesImage("image tag", "app:1", "app:2"),
-    makesImage("image load", files.archive, "--tag", "app:2"),
-    makesImage("image build", files.context, "--no-cache", "--tag", "app:2"),
-    {
-      title: "image rm",
-      before: does(["image", "build", files.context, "--tag", "app:2"]),
-      command: ["image", "rm", "app:2"],
-      check: async () => assert.deepEqual([await hasImage("app:1"), await hasImage("app:2")], [true, false]),
-    },
-  ];
-}
+  /** Waits until `status` explains what is wrong, or finds nothing. @returns whether the command's effect is complete */
+  async #judgeStatus(scenario: Scenario, machine: TestMachine, stateBefore: string): Promise<boolean> {
+    const args = [...scenario.status ?? ["status", "--name", scenario.cluster ?? "default"], "-o", "json"];
+    let isFine = false;
+    await machine.test.until("status is ready, or says what is wrong", async () => {
+      const { code, stdout, stderr } = await machine.test.cluster(args);
+      const { problems = [], components }: Partial<ClusterStatus> = JSON.parse(stdout || "{}");
+      const unready = components?.filter(({ ready }) => !ready).map(({ name }) => name);
+      this.#note(args, code, `${stderr}${problems.map(({ cause }) => cause).join("\n")} ${unready ?? ""}`);
+      isFine = code === 0;
+      const isStopped = components?.every(({ pid }) => pid === null) ?? true;
+      return isFine || isStopped || problems.some(({ check }) => check !== "disk");
+    }, 120_000);
+    if (!isFine || await this.#observe(scenario, machine) === stateBefore) return false;
+    await scenario.check().catch((cause) => {
+      throw new Error("status exits with 0, although the command has had only part of its effect", { cause });
+    });
+    return true;
+  }
 
-/** @param step from 1 @returns false: the command has fewer steps, and ran to its end */
-export async function interrupt(test: TestHome, scenario: Scenario, step: number): Promise<boolean> {
-  const { command, before, isCumulative, check, cluster = command.includes("other") ? "other" : "default" } = scenario;
-  const run = (args: readonly string[], env = {}): Promise<Ran> => test.cluster(args, { env, timeoutMs: 180_000 });
-  await before?.();
-  const preload = ["--preload", new URL("kill_at.ts", import.meta.url).pathname];
-  const first = await test.cluster(command, { denoFlags: preload, env: { KILL_AT: String(step) }, timeoutMs: 180_000 });
-  const wasKilled = first.code === 137;
-  const said: string[] = [];
-  try {
-    if (!wasKilled) succeeded(first);
-    const again = wasKilled && isCumulative !== true ? await run(command) : first;
-    said.push(again.stderr);
-    assert.doesNotMatch(again.stderr, /\n\s+at /, "a stack trace");
-    if (again.code !== 0) await test.clusterOk("start", "--name", cluster);
-    await check();
-    await test.clusterOk("kubeconfig", "--merge", "--name", "default");
+  /** Does what the manual says: repeats the command, and runs `start` if that is refused or the cluster has stopped. */
+  async #recover(
+    { command, cluster = "default", isCumulative }: Scenario,
+    machine: TestMachine,
+    first: DisturbedRun,
+    { restartsMachine }: { readonly restartsMachine?: true },
+  ): Promise<void> {
+    // A command that has reported success is not repeated, so all that it wrote must have been synced.
+    const repeat = async () => first.code === 0 || isCumulative ? null : await this.#run(machine, command);
+    const again = await repeat();
+    const hasSpec = (name: string) => exists(`${machine.test.home}/clusters/${name}/cluster.json`);
+    const clusters = restartsMachine ? [...Deno.readDirSync(`${machine.test.home}/clusters`)].map((it) => it.name) : [];
+    const isLeftStopped = command[0] === "stop" || command.includes("--replace");
+    for (const name of new Set([...clusters, ...again?.code === 0 ? [] : [cluster]].filter(hasSpec))) {
+      if (!(isLeftStopped && name === cluster && (again ?? first).code === 0)) await this.#start(machine, name);
+    }
+    // The second repetition may be refused because nothing is left to do, which the scenario's check decides.
+    if (again !== null && again.code !== 0) await repeat();
+  }
+
+  async #start(machine: TestMachine, cluster: string): Promise<void> {
+    succeeded(await this.#run(machine, ["start", "--name", cluster, "--wait", "2m"]));
+  }
+
+  /** Every pod is Ready, the container writes, nothing is lost, and `status` has nothing to say. */
+  async #assertWorks(): Promise<void> {
+    const { test } = this.machine;
+    await test.until(
+      "status exits with 0",
+      async () => (await this.#run(this.machine, ["status"])).code === 0,
+      120_000,
+    );
+    await test.until("every pod is Ready", async () => {
+      const listed = await test.kubectl(["get", "pods", "-A", "-o", "json"]);
+      const all: Pod[] = JSON.parse(listed.stdout || "{}").items ?? [];
+      // An evicted pod stays in the API beside its successor.
+      const pods = all.filter(({ status }) => !["Failed", "Succeeded"].includes(status?.phase ?? ""));
+      const unready = pods.filter((pod) => !isReady(pod));
+      if (unready.length > 0) {
+        this.#note(
+          ["pods"],
+          0,
+          JSON.stringify(unready.map(({ status }) => status?.containerStatuses ?? status)),
+        );
+      }
+      return unready.length === 0 && pods.some(({ metadata }) => metadata?.labels?.["app"] === "precious");
+    }, 120_000);
     await assertIntact(test);
-  } catch (cause) {
-    const logs = Object.entries(readTree(`${test.home}/clusters/default/logs`, /^(?!supervisor)/)).flat().join("\n");
-    throw new Error(`${scenario.title}, killed at step ${step}:\n${said.join("\n")}\n${logs.slice(-1_500)}`, { cause });
+    if (!this.hasContainers) return;
+    const beats = () => Deno.statSync(`${this.#volume}/beat`).size;
+    const before = beats();
+    await until(() => beats() > before, { description: "a write of the container", intervalMs: 100 });
   }
-  return wasKilled;
+
+  /** Asserts that the container runs this build of its image. */
+  async assertRunsVersion(version: string): Promise<void> {
+    if (!this.hasContainers) return;
+    await this.#assertWorks();
+    assert.equal(this.#life().at(-1), `start ${version}`, "the image and the data are of different times");
+  }
+
+  #life(): string[] {
+    return tryRead(`${this.#volume}/life`)?.split("\n") ?? [];
+  }
+
+  async #observe({ cluster = "default", progress }: Scenario, { test }: TestMachine): Promise<string> {
+    const directory = `${test.home}/clusters/${cluster}`;
+    const files = ["cluster.json", "pki/ca.crt", "config/encryption.yaml"].map((file) =>
+      tryRead(`${directory}/${file}`)
+    );
+    const fields = "jsonpath={.items[*].metadata.name} {.items[*].spec.unschedulable}";
+    const objects = await this.machine.test.kubectl(["get", "nodes,storageclasses", "-o", fields]);
+    return JSON.stringify([files, objects.stdout, await progress?.()]);
+  }
+
+  async #run({ test }: TestMachine, args: readonly string[]): Promise<Ran> {
+    const ran = await test.cluster(args, { timeoutMs: 240_000 });
+    this.#note(args, ran.code, args[0] === "status" && ran.code !== 0 ? ran.stdout + ran.stderr : ran.stderr);
+    return ran;
+  }
+
+  /** Adds a command to the transcript, where it replaces the previous round of a poll. */
+  #note(args: readonly string[], code: number, output: string): void {
+    const heading = `$ ${args.join(" ")}: exit ${code}\n`;
+    if (this.#transcript.at(-1)?.startsWith(heading)) this.#transcript.pop();
+    this.#transcript.push(heading + output.trim().slice(-1_500));
+    assert.doesNotMatch(output, /\n\s+at /, "a stack trace");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await using _machine = this.machine;
+    await this.resources.disposeAsync();
+  }
 }

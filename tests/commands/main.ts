@@ -1,48 +1,91 @@
 /**
- * `deno task soak:commands [TEXT]`: every bad value, and every step of every changing verb, against a live cluster.
- * With TEXT only the commands whose line or title begins with it; `values` and `kills` choose one half.
+ * `deno task soak:commands [values | kills] [TEXT...]`: every bad value, and an interruption of every changing verb at each
+ * of its steps, against a live cluster. With TEXT, only the commands whose line or title begins with it.
+ *
+ * `kills` takes `--seed N`, `--draws N` for so many interruptions of each verb, `--jobs N` for verbs at once, and
+ * `--at KIND:STEP[:DELAY_MS]`, which repeats one that it has printed.
  */
+import { parseArgs } from "node:util";
+import { ownNetworkVariable, skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
 import { TestHome } from "../e2e/harness.ts";
 import { badCommands, tryBadCommands } from "./bad_values.ts";
 import { populate } from "./fixture.ts";
-import { interrupt, scenarios } from "./interruptions.ts";
+import { Site } from "./interruptions.ts";
+import { allScenarios, parseInterruption, playScenario } from "./kills.ts";
 
-const only = Deno.args.filter((word) => word !== "values" && word !== "kills");
+const { values, positionals } = parseArgs({
+  args: Deno.args,
+  allowPositionals: true,
+  options: {
+    seed: { type: "string", default: "1" },
+    draws: { type: "string" },
+    jobs: { type: "string", default: "1" },
+    at: { type: "string", multiple: true },
+    // The process of one scenario gets its title by this option.
+    scenario: { type: "string" },
+  },
+});
+const only = positionals.filter((word) => word !== "values" && word !== "kills");
 const isChosen = (title: string) => only.length === 0 || only.some((text) => title.startsWith(text));
+const interruptions = values.at?.map(parseInterruption);
+const program = [Deno.execPath(), "run", "--allow-all", "--quiet", "--no-check", new URL(import.meta.url).pathname];
+const isPrivileged = Deno.uid() === 0 && skipReason() === null;
 let passed = 0;
 let failed = 0;
 
-if (!Deno.args.includes("kills")) {
+/** Runs this program with its own network and mounts if it can, so that it may reset them as a restart does. */
+function again(args: readonly string[], stdout: "piped" | "inherit"): Deno.ChildProcess {
+  const command = [...program, ...args];
+  const [first = "", ...rest] = isPrivileged ? ["unshare", "--mount", ...unshareArgs(...command)] : command;
+  // D-Bus crosses network namespaces, so firewall-cmd would change the host's firewall.
+  const env = isPrivileged ? { [ownNetworkVariable]: "own", DBUS_SYSTEM_BUS_ADDRESS: "unix:path=/nonexistent" } : {};
+  return new Deno.Command(first, { args: rest, env, stdout }).spawn();
+}
+
+async function tryValues(): Promise<void> {
   await using test = await TestHome.make();
   await populate(test);
   const commands = badCommands(test).filter((command) => isChosen(command.join(" ")));
   const failures = await tryBadCommands(test, commands);
   console.log([...failures, `bad values: ${commands.length} commands`].join("\n\n"));
-  passed = commands.length - failures.length;
-  failed = failures.length;
+  passed += commands.length - failures.length;
+  failed += failures.length;
 }
 
-// A cluster for each scenario, so that one failure does not fail those after it.
-for (let index = 0, count = Deno.args.includes("values") ? 0 : 1; index < count; index++) {
-  await using test = await TestHome.make();
-  const all = scenarios(test);
-  const scenario = all[index];
-  count = all.length;
-  if (scenario === undefined || !isChosen(scenario.title)) continue;
-  await populate(test);
-  try {
-    let step = 1;
-    while (await interrupt(test, scenario, step)) {
-      step++;
-      passed++;
-    }
-    if (step === 1) throw new Error(`${scenario.title} was never killed`);
-    console.log(`${scenario.title}: ${step - 1} steps`);
-  } catch (error) {
-    failed++;
-    console.log(error);
+async function chosenTitles(): Promise<string[]> {
+  await using site = await Site.make();
+  return allScenarios(site).map(({ title }) => title).filter(isChosen);
+}
+
+async function tryKills(): Promise<void> {
+  if (!isPrivileged) {
+    console.log("Not tried without root: real containers, full disks, losses of power, other machines");
   }
+  const titles = (await chosenTitles()).values();
+  await Promise.all(Array.from({ length: Number(values.jobs) }, async () => {
+    for (const title of titles) {
+      const child = again([...Deno.args, "--scenario", title], "piped");
+      let output = "";
+      for await (const text of child.stdout.pipeThrough(new TextDecoderStream())) {
+        console.log(text.trimEnd());
+        output += text;
+      }
+      const { success } = await child.status;
+      if (!success) console.log(`FAILED "${title}", outside an interruption`);
+      passed += output.match(/^ok "/gm)?.length ?? 0;
+      failed += (output.match(/^FAILED "/gm)?.length ?? 0) + Number(!success);
+    }
+  }));
 }
 
-console.log(`${passed} passed, ${failed} failed`);
-Deno.exit(failed === 0 ? 0 : 1);
+if (values.scenario !== undefined) {
+  const draws = values.draws === undefined ? undefined : Number(values.draws);
+  await playScenario(values.scenario, { seed: Number(values.seed), draws, interruptions });
+} else if (isPrivileged && Deno.env.get(ownNetworkVariable) !== "own") {
+  Deno.exit((await again(Deno.args, "inherit").status).code);
+} else {
+  if (!positionals.includes("kills")) await tryValues();
+  if (!positionals.includes("values")) await tryKills();
+  console.log(`${passed} passed, ${failed} failed`);
+  Deno.exit(failed === 0 && passed > 0 ? 0 : 1);
+}

@@ -85,10 +85,18 @@ export class TestHome {
     this.#env.DENO_DIR = cache;
   }
 
-  /** @param networkOf pid of a process whose network the CLI is to run in: another machine's, as it were */
-  static async make(env: Readonly<Record<string, string>> = {}, networkOf?: number): Promise<TestHome> {
+  /**
+   * @param networkOf pid of a process whose network the CLI is to run in: another machine's, as it were
+   * @param parent the directory in which the home is made, by default the temporary one
+   */
+  static async make(
+    env: Readonly<Record<string, string>> = {},
+    networkOf?: number,
+    parent?: string,
+  ): Promise<TestHome> {
     const network = networkOf === undefined ? [] : ["nsenter", "--target", String(networkOf), "--net", "--"];
-    const test = new TestHome(await Deno.makeTempDir({ prefix: "sauropod-e2e-" }), env, network);
+    const home = await Deno.makeTempDir({ prefix: "sauropod-e2e-", ...parent && { dir: parent } });
+    const test = new TestHome(home, env, network);
     test.#kubectl = await findKubectl();
     return test;
   }
@@ -101,9 +109,13 @@ export class TestHome {
     return this.#env.KUBECONFIG ?? "";
   }
 
+  /** The program and the arguments that run the CLI in this home's network. */
+  commandLine(args: readonly string[], denoFlags: readonly string[] = []): string[] {
+    return [...this.#network, Deno.execPath(), ...cliFlags.toSpliced(1, 0, ...denoFlags), ...args];
+  }
+
   cluster(args: readonly string[], options: RunOptions & { denoFlags?: readonly string[] } = {}): Promise<Ran> {
-    const flags = cliFlags.toSpliced(1, 0, ...options.denoFlags ?? []);
-    const [program = "", ...rest] = [...this.#network, Deno.execPath(), ...flags, ...args];
+    const [program = "", ...rest] = this.commandLine(args, options.denoFlags);
     return run(program, rest, { ...options, env: { ...this.#env, ...options.env } });
   }
 

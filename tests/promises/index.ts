@@ -76,7 +76,7 @@ export const promises: Readonly<Record<string, string>> = {
     the kubeconfig context of a cluster of the same name in another SAUROPOD_HOME => cluster/operations/lifecycle/bring_up_test.ts => keeps the context of another home's cluster
     volumes of claims, static pod manifests => tests/long/promises_test.ts => node remove keeps volumes
     your objects, and the CRDs that it installed => tests/long/promises_test.ts => addons disable leaves the user's object
-    the store's former content, once the new one is complete => tests/commands/interruptions.ts => snapshot restore --replace
+    the store's former content, once the new one is complete => tests/commands/scenarios.ts => snapshot restore --replace
     if that fails, only what it has restored => tests/long/backup_test.ts => a restore whose cluster does not start is rolled back
     a cluster that the backup was not taken of, without --replace => tests/long/backup_test.ts => is replaced only with --replace
     any other file of that name => cluster/operations/backup/save_test.ts => refuses to overwrite a non-backup file
@@ -94,7 +94,7 @@ export const promises: Readonly<Record<string, string>> = {
     No image loses its last name to a restore => tests/long/backup_test.ts => keeps an image whose name it takes
     No removal descends into a mounted file system => platform/deno/disk_test.ts => does not descend into a mounted volume
     mean the cluster default => cli/chosen_cluster_test.ts => instead of picking the only existing cluster
-    one of them finishes it => tests/long/commands_test.ts => is finished by repeating it or by start
+    one of them finishes it => tests/long/interruptions_test.ts => is finished by repeating it or by start
     go ahead after 10 s => tests/long/promises_test.ts => down goes ahead beside a command that hangs
     the next command removes it after 3 s => cluster/host/kubeconfig/lock_test.ts => withKubeconfigLock
     a command reserves its addresses for the whole machine => cluster/host/network/slices_test.ts => a cluster in another SAUROPOD_HOME has reserved

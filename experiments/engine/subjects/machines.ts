@@ -84,7 +84,8 @@ export class Machine {
   readonly home: string;
   /** The command prefix that runs a program in the machine's network namespace. */
   readonly enter: string;
-  readonly #networkOf: number;
+  /** The pid of a process in the machine's network namespace. */
+  readonly networkOf: number;
   readonly #signal: AbortSignal;
 
   /** @param networkOf the pid of a process in the machine's network namespace @param signal aborts its commands */
@@ -93,7 +94,7 @@ export class Machine {
     this.address = place.address;
     this.home = place.home;
     this.enter = `nsenter --target ${networkOf} --net`;
-    this.#networkOf = networkOf;
+    this.networkOf = networkOf;
     this.#signal = signal;
   }
 
@@ -103,7 +104,7 @@ export class Machine {
   }
 
   withCluster(name: string): Machine {
-    return new Machine({ name, address: this.address, home: this.home }, this.#networkOf, this.#signal);
+    return new Machine({ name, address: this.address, home: this.home }, this.networkOf, this.#signal);
   }
 
   /** Runs a CLI verb without `--name`. @returns its output @throws CliError if it fails */

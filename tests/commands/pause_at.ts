@@ -1,17 +1,19 @@
 /**
- * Preloaded into the CLI: kills the process just before its Nth effect, N being `KILL_AT`. An effect is a change of a
- * file, a started or signalled process, a request that changes the supervisor, or a write to the API.
+ * Preloaded into the CLI: stops the process just before its Nth effect, N being `PAUSE_AT`, so that the test can disturb
+ * it there. An effect is a change of a file, a started or signalled process, a request that changes the supervisor, or a
+ * write to the API. A command that ends by itself prints how many it had.
  */
-const killAt = Number(Deno.env.get("KILL_AT"));
+const pauseAt = Number(Deno.env.get("PAUSE_AT"));
 const kill = Deno.kill;
-Deno.env.delete("KILL_AT");
+Deno.env.delete("PAUSE_AT");
 let effects = 0;
+addEventListener("unload", () => console.error(`effects: ${effects}`));
 
 function count<T extends object>(owner: T, name: keyof T & string, isEffect: (...args: never[]) => boolean): void {
   const original = owner[name] as (...args: unknown[]) => unknown; // each name below is a function's
   Object.defineProperty(owner, name, {
     value(this: unknown, ...args: never[]) {
-      if (isEffect(...args) && ++effects === killAt) kill(Deno.pid, "SIGKILL");
+      if (isEffect(...args) && ++effects === pauseAt) kill(Deno.pid, "SIGSTOP");
       return Reflect.apply(original, this, args);
     },
   });

@@ -1,0 +1,30 @@
+import assert from "node:assert/strict";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
+import { disturbances } from "../commands/disturbances.ts";
+import { Site } from "../commands/interruptions.ts";
+import { parseInterruption } from "../commands/kills.ts";
+import { scenarios } from "../commands/scenarios.ts";
+
+/** A slice of `deno task soak:commands kills`. */
+const slice = [
+  ["up", "kill:3"],
+  ["down", "kill:9"],
+  ["scale hollow-nodes from 1 to 3", "kill:3"],
+] as const;
+
+testWith(["busybox"], "cluster: an interrupted command is finished by repeating it or by start", async (t) => {
+  await using site = await Site.make();
+  await site.populate();
+  for (const [title, text] of slice) {
+    const interruption = parseInterruption(text);
+    const isOutOfReach = disturbances[interruption.kind].needsOwnDisk && !site.hasContainers;
+    await t.step({
+      ...skipIf(isOutOfReach ? "a disk of its own needs root" : null, `${title}, ${text}`),
+      async fn() {
+        const scenario = scenarios(site).find((each) => each.title === title) ?? assert.fail(title);
+        assert.ok((await site.play(scenario, interruption)).wasDisturbed, "it has fewer steps");
+        await scenario.after?.();
+      },
+    });
+  }
+});
