@@ -19,11 +19,12 @@ import { fetchImages, onInterrupt, StartPrinter } from "./up.ts";
 export async function save({ name }: ClusterSpec, file: string, withImages: boolean): Promise<void> {
   requireLinux("A backup");
   const path = toAbsolutePath(file);
-  let tempFile: string | undefined;
-  const removeInterruptHandler = onInterrupt(async () =>
-    tempFile === undefined ? undefined : await Deno.remove(tempFile).catch(() => {})
-  );
-  const request = { name, path, withImages, onWarning: printNote, onDraft: (each: string) => tempFile = each };
+  let drafts: readonly string[] = [];
+  const removeInterruptHandler = onInterrupt(async () => {
+    await Promise.allSettled(drafts.map((each) => Deno.remove(each)));
+  });
+  const onDrafts = (paths: readonly string[]) => drafts = paths;
+  const request = { name, path, withImages, onWarning: printNote, onDrafts };
   const { images } = await withCliErrors(() => saveCluster(request, cliPlatform())).finally(removeInterruptHandler);
   const { size } = await Deno.stat(path);
   const imagesNote = images.length === 0 ? "" : `, ${withImages ? "with" : "without"} its ${images.length} images`;

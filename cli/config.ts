@@ -17,7 +17,7 @@ import {
   workerNumbers,
 } from "../cluster/model/mod.ts";
 import { clusterPaths, dataDirectory, requireSpec } from "../cluster/directory/mod.ts";
-import { readTextIfPresent, writeTextAtomic } from "../cluster/system/mod.ts";
+import { readTextIfPresent, writeDurableFile } from "../cluster/system/mod.ts";
 import { print, printNote } from "./output.ts";
 import { nearestVersion, type OptionValues, resolveVersionSettings } from "../cluster/options/mod.ts";
 import { readConfigurationFile, resolveConfiguration, type ResolvedConfiguration } from "../cluster/request/mod.ts";
@@ -35,7 +35,7 @@ export async function saveConfigurationRecord(
   name: string,
   { values, origins, extras }: ConfigurationRecord,
 ): Promise<void> {
-  await writeTextAtomic(
+  await writeDurableFile(
     `${dataDirectory(name)}/${clusterPaths.configuration}`,
     encodeRecord({ values, origins, extras }),
   );

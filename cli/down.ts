@@ -1,5 +1,5 @@
 import { errorMessage } from "../base/errors.ts";
-import { removeCluster, stopCluster } from "../cluster/operations/lifecycle/mod.ts";
+import { containerGraceMs, removeCluster, stopCluster } from "../cluster/operations/lifecycle/mod.ts";
 import { DeadlineError } from "../cluster/system/mod.ts";
 import {
   checkClusterName,
@@ -45,9 +45,6 @@ export async function down(name: string | null): Promise<void> {
   }
   if (failures.length > 0) throw failures[0];
 }
-
-/** The grace period between SIGTERM and SIGKILL for the containers that no kubelet has stopped. */
-const containerGraceMs = 3_000;
 
 /** Stops the cluster's processes and keeps its data, so that `start` can resume it. */
 export async function stop(spec: ClusterSpec, podGraceMs: number): Promise<void> {

@@ -1,7 +1,7 @@
 /** Implements `cluster service`, which installs a systemd unit that starts the cluster at boot. */
 import { resolve } from "node:path";
 import { fromUtf8 } from "../base/bytes.ts";
-import { failedError, readTextIfPresent, runWithTimeout, writeTextAtomic } from "../cluster/system/mod.ts";
+import { failedError, readTextIfPresent, runWithTimeout, writeDurableFile } from "../cluster/system/mod.ts";
 import { checkClusterName, clusterPaths, denoRunCommand, homeDirectory, ownProgram } from "../cluster/directory/mod.ts";
 import {
   hasSystemd,
@@ -75,7 +75,8 @@ export async function install(spec: ClusterSpec, onlyPrint: boolean): Promise<vo
   }
   await requireOwnUnit(name);
   await Deno.mkdir(unitDirectory(), { recursive: true });
-  await writeTextAtomic(`${unitDirectory()}/${unitName(name)}`, text, 0o644);
+  await writeDurableFile(`${unitDirectory()}/${unitName(name)}`, text);
+  await Deno.chmod(`${unitDirectory()}/${unitName(name)}`, 0o644);
   await systemctl("daemon-reload");
   // Start the unit now, because systemd stops the cluster cleanly at shutdown only if the unit is active.
   await systemctl("enable", "--now", unitName(name));

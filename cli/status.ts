@@ -142,15 +142,6 @@ function memoryWarning(spec: ClusterSpec, { name, memoryGrowth }: ComponentStatu
   ];
 }
 
-function upgradeWarning({ name, upgradingFrom, kubernetesVersion }: ClusterSpec): string[] {
-  if (upgradingFrom === undefined) return [];
-  return [
-    "",
-    `The upgrade to Kubernetes ${kubernetesVersion} has not finished: some components may still run ${upgradingFrom}`,
-    `  If it was interrupted: deno task cluster upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`,
-  ];
-}
-
 /** Returns a row's DETAIL. Without a word on it, `etcd-N` beside `store-N` looks like a second database. */
 export function detailOf({ name, detail }: Pick<ComponentStatus, "name" | "detail">): string {
   const number = /^etcd-(\d+)$/.exec(name)?.[1];
@@ -187,7 +178,6 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
       table(["COMPONENT", "STATE", "ROLE", "PID", "MEMORY", "RESTARTS", "ADDRESS", "DETAIL"], rows),
       ...problems.flatMap(({ name, message, hint }) => ["", `${name}: ${message}`, `  ${hint}`]),
       ...(supervisor?.components ?? []).flatMap((each) => memoryWarning(spec, each)),
-      ...upgradeWarning(spec),
       ...(faults.length > 0 ? ["", "BROKEN ON PURPOSE (deno task cluster chaos heal ends it):"] : []),
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),

@@ -1,4 +1,5 @@
-import { requireLinux, usageError } from "../cluster/system/mod.ts";
+import { shellWord } from "../base/shell.ts";
+import { hostPlatform, requireLinux, usageError } from "../cluster/system/mod.ts";
 import {
   type ClusterSpec,
   type Flags,
@@ -6,7 +7,7 @@ import {
   isWorkerOnly,
   type ParsedValue,
 } from "../cluster/model/mod.ts";
-import { requireSpec } from "../cluster/directory/mod.ts";
+import { dataDirectory, requireSpec, withUnfinishedRecord } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
@@ -105,10 +106,16 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
     readonly onWorkers?: true;
     /** Marks a destructive verb. Without `--name`, it applies only to `default` and never guesses a cluster. */
     readonly destroys?: true;
+    /**
+     * The whole name of a verb that changes a running cluster in several steps, by which `status` reports it after an
+     * interruption. Repeating it finishes it, unless it adds something each time.
+     */
+    readonly recordedAs?: string;
+    readonly addsEachTime?: true;
     run(cluster: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
-  const { run, flags, flagGroups = {}, onWorkers, destroys, ...rest } = definition;
+  const { run, flags, flagGroups = {}, onWorkers, destroys, recordedAs, addsEachTime, ...rest } = definition;
   return {
     ...defineVerb<None, A>({ ...rest, run: async () => {} }),
     flags: { name: nameFlag, ...flags },
@@ -125,7 +132,11 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
         const what = `Cluster "${cluster.name}" lives on ${cluster.joined.server}, and this machine has joined it`;
         throw usageError(what, { hint: `there, ${definition.name} works` });
       }
-      return await run(cluster, given as ParsedInput<F, A>);
+      const change = () => run(cluster, given as ParsedInput<F, A>);
+      if (recordedAs === undefined) return await change();
+      const finishedBy = addsEachTime ? `start --name ${cluster.name}` : Deno.args.map(shellWord).join(" ");
+      const site = { directory: dataDirectory(cluster.name), disk: hostPlatform.disk };
+      return await withUnfinishedRecord(site, { verb: recordedAs, finishedBy }, change);
     },
   };
 }

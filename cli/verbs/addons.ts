@@ -12,6 +12,7 @@ const addonsList = defineClusterVerb({
 const addonsEnable = defineClusterVerb({
   name: "enable",
   summary: "enable an add-on in the running cluster, or recreate its missing objects",
+  recordedAs: "addons enable",
   takes: { addon: { help: "the add-on's name", choices: addOns } },
   flags: { wait: waitFlag },
   examples: ["deno task cluster addons enable metrics && kubectl top nodes"],
@@ -21,6 +22,7 @@ const addonsEnable = defineClusterVerb({
 const addonsDisable = defineClusterVerb({
   name: "disable",
   summary: "disable an add-on and delete its objects; your own objects and its CRDs are kept",
+  recordedAs: "addons disable",
   destroys: true,
   takes: { addon: { help: "the add-on's name", choices: addOns } },
   run: async (cluster, { addon }) => (await import("../addons.ts")).disableAddOn(cluster, addon),

@@ -39,6 +39,7 @@ const configSchema = defineVerb({
 const configScheduler = defineClusterVerb({
   name: "scheduler",
   summary: "apply a new scheduler configuration to the running cluster",
+  recordedAs: "config scheduler",
   takes: { file: { help: "a KubeSchedulerConfiguration (docs/scheduling.md)", parse: path } },
   flags: { wait: waitFlag },
   examples: ["deno task cluster config scheduler examples/scheduler.yaml"],

@@ -4,6 +4,7 @@ import { defineClusterVerb, type VerbGroup } from "../verb.ts";
 const machineRemove = defineClusterVerb({
   name: "remove",
   summary: "remove a lost control-plane machine from the cluster, with its store members and its Nodes",
+  recordedAs: "machine remove",
   destroys: true,
   takes: { machine: { help: "machine name, as status shows it" } },
   flags: { wait: waitFlag },
@@ -14,6 +15,7 @@ const machineRemove = defineClusterVerb({
 const machineAddress = defineClusterVerb({
   name: "address",
   summary: "give this machine a new address, or tell it the new addresses of control-plane machines",
+  recordedAs: "machine address",
   onWorkers: true,
   takes: { addresses: { help: "this machine's ADDRESS, or MACHINE=ADDRESS", many: true } },
   flags: { wait: waitFlag },

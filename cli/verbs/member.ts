@@ -11,6 +11,7 @@ const memberList = defineClusterVerb({
 const memberAdd = defineClusterVerb({
   name: "add",
   summary: "add a store member, with its own process and etcd gateway",
+  recordedAs: "member add",
   flags: { learner: { help: "add it as a learner, which replicates the log but does not vote" }, wait: waitFlag },
   run: async (cluster, { learner, wait }) =>
     (await import("../member.ts")).memberAdd(cluster, { learner, waitMs: wait }),
@@ -26,6 +27,7 @@ const memberPromote = defineClusterVerb({
 const memberRemove = defineClusterVerb({
   name: "remove",
   summary: "remove a member from the store; its data directory is kept",
+  recordedAs: "member remove",
   destroys: true,
   takes: { member: { help: "member name, e.g. store-3" } },
   run: async (cluster, { member }) => (await import("../member.ts")).memberRemove(cluster, member),
@@ -34,6 +36,7 @@ const memberRemove = defineClusterVerb({
 const memberReplace = defineClusterVerb({
   name: "replace",
   summary: "replace a member whose data is lost or damaged",
+  recordedAs: "member replace",
   destroys: true,
   takes: { member: { help: "member name, e.g. store-1" } },
   flags: { wait: waitFlag },

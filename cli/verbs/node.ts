@@ -16,6 +16,8 @@ import { defineClusterVerb, type VerbGroup } from "../verb.ts";
 const nodeAdd = defineClusterVerb({
   name: "add",
   summary: "add workers or simulated nodes, and wait until they are Ready",
+  recordedAs: "node add",
+  addsEachTime: true,
   flags: {
     count: { value: "<n>", help: "number of nodes to add", parse: parseWholeNumber, max: maxHollowNodes, default: 1 },
     hollow: { help: "add simulated (hollow) nodes instead of workers" },
@@ -87,6 +89,7 @@ const nodeAdd = defineClusterVerb({
 const nodeDrain = defineClusterVerb({
   name: "drain",
   summary: "cordon nodes and evict their pods, respecting PodDisruptionBudgets",
+  recordedAs: "node drain",
   destroys: true,
   takes: { nodes: { help: "node names, e.g. worker-2", parse: parseObjectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },
@@ -103,6 +106,7 @@ const nodeDrain = defineClusterVerb({
 const nodeRemove = defineClusterVerb({
   name: "remove",
   summary: "drain workers, then remove their Nodes, processes and files",
+  recordedAs: "node remove",
   destroys: true,
   takes: { nodes: { help: "node names, e.g. worker-2", parse: parseObjectName, many: true } },
   flags: { force: forceFlag, wait: waitFlag },

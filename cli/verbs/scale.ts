@@ -6,6 +6,7 @@ import { defineClusterVerb } from "../verb.ts";
 export const scale = defineClusterVerb({
   name: "scale",
   summary: "change the number of control planes or nodes of a running cluster",
+  recordedAs: "scale",
   destroys: true,
   takes: {
     what: { help: "what to scale", choices: ["control-planes", "workers", "hollow-nodes"] },

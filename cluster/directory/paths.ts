@@ -31,6 +31,10 @@ export const clusterPaths = {
   experimentUndo: "experiment-undo",
   /** The files of a `backup restore`, until the cluster has started from them. */
   restore: "restore",
+  /** The names that images must have for the data in place, until they have been set. */
+  imageNames: "image-names.json",
+  /** One file for each command that changes the running cluster and has not finished. */
+  unfinished: "unfinished",
   run: "run",
   logs: "logs",
   state: "run/state.json",
@@ -66,6 +70,8 @@ export const clusterPaths = {
   backupFailure: "run/backup-failure",
   /** The start time of a scheduled backup that is taking too long. The file is absent once its process has ended. */
   backupHanging: "run/backup-hanging",
+  /** The processes that a backup has stopped. */
+  pausedWriters: "run/paused-writers.json",
   supervisorPid: "run/supervisor.pid",
   /** The port forwarder of a rootless cluster, which runs on the host's network. */
   forwarderPid: "run/gate.pid",

@@ -129,8 +129,9 @@ export async function writeCreationProgress(
   disk: Disk,
 ): Promise<void> {
   const path = `${dataDirectory(name)}/${clusterPaths.creation}`;
-  if (creation === null) await disk.remove(path);
-  else await disk.writeFileAtomic(path, utf8(stringifyWithBigints(creation) + "\n"));
+  if (creation !== null) return await disk.writeFileAtomic(path, utf8(stringifyWithBigints(creation) + "\n"));
+  await disk.remove(path);
+  await disk.syncDirectory(dataDirectory(name));
 }
 
 /** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */

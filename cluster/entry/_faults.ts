@@ -50,6 +50,7 @@ export function listenForFaults(
   },
 ): (report: Extract<ControlRequest, { op: "report" }>) => void {
   let pinged: FrameConnection | null = null;
+  let lastReport: ControlRequest | null = null;
   // With a slow clock the heartbeats would be late, and the watchdog would restart the component.
   const deps = { ...platform, ...clock.real };
   const scheduleRedial = () => void deps.timers.schedule(redialMs, () => void dial());
@@ -87,6 +88,8 @@ export function listenForFaults(
       scheduleRedial();
     };
     connection.send(encodeControlMessage({ op: "listen", name, pid: Deno.pid, answersPings: true }));
+    // The successor of a supervisor that has died knows nothing of this component.
+    if (lastReport !== null) void sendControlRequest(deps.network, `unix:${clusterPaths.control}`, lastReport);
     // A supervisor up to commit 7c1ec835 sends no pings, and expects periodic heartbeats.
     const sendHeartbeat = () => {
       connection.send(encodeControlMessage({ op: "heartbeat" }));
@@ -96,6 +99,7 @@ export function listenForFaults(
   }
   void dial();
   return (report) => {
+    lastReport = report;
     if (pinged !== null) pinged.send(encodeControlMessage(report));
     else void sendControlRequest(deps.network, `unix:${clusterPaths.control}`, report);
   };

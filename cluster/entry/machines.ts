@@ -2,7 +2,7 @@ import { must } from "../../base/assert.ts";
 import { certificates } from "../../platform/deno/mod.ts";
 import type { Component } from "../../platform/mod.ts";
 import { clusterPaths } from "../directory/paths.ts";
-import { writeTextAtomic } from "../system/files.ts";
+import { writeTransientFile } from "../system/files.ts";
 import { createLiveControl } from "../operations/control/processes.ts";
 import type { PodRoutes } from "../operations/machines/controller.ts";
 import { followRoster } from "../operations/machines/follower.ts";
@@ -78,7 +78,7 @@ function podRoutesOf({ spec, currentSpec, instance, platform, dataDirectory }: E
       await removePeerRoute(neighbour, { launcher: await launcher() });
     },
     async admit(peers) {
-      await writeTextAtomic(clusterPaths.peers, JSON.stringify(peers));
+      await writeTransientFile(clusterPaths.peers, JSON.stringify(peers));
       await (await clusterNetworkOf(spec, `${directory}/shared`, platform))?.setUp();
     },
   };

@@ -16,7 +16,7 @@ import { noFaults } from "../host/faults/table.ts";
 import { writeBackSignal } from "../host/volumes/power_loss.ts";
 import { podsUsing, serverFiles } from "../host/volumes/records.ts";
 import { powerLossSignal } from "../host/volumes/servers.ts";
-import { tryRead, writeTextAtomic } from "../system/files.ts";
+import { tryRead, writeTransientFile } from "../system/files.ts";
 import { identifyProcess, onSignals } from "../system/processes.ts";
 import { listenForFaults } from "./_faults.ts";
 
@@ -67,6 +67,6 @@ onSignals(() => {
 await feed.publish(decodeTable(tryRead(clusterPaths.faults)));
 // Faults end with the supervisor, so that a stalled disk does not hold up the pods while the cluster stops.
 listenForFaults(name, feed, { ...faultPlatform, onLost: () => void feed.publish(noFaults) });
-await writeTextAtomic(processFile, JSON.stringify({ ...identifyProcess(Deno.pid), writesBack: !isStrict }) + "\n");
+await writeTransientFile(processFile, JSON.stringify({ ...identifyProcess(Deno.pid), writesBack: !isStrict }) + "\n");
 await mount.unmounted;
 Deno.exit(0);

@@ -1,5 +1,5 @@
 import { basename, dirname, join } from "node:path";
-import { readText } from "../../platform/files.ts";
+import { readText, writeText } from "../../platform/files.ts";
 import { type Disk, DiskError } from "../../platform/mod.ts";
 import { hostPlatform } from "./host.ts";
 
@@ -54,11 +54,19 @@ export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array
   for (let at = 0; at < bytes.length;) at += file.writeSync(bytes.subarray(at));
 }
 
-/** Writes a file atomically, by rename. Unlike `Disk.writeFileAtomic` it does not sync, which saves milliseconds. */
-export async function writeTextAtomic(path: string, text: string, mode = 0o600): Promise<void> {
+/** Replaces a file of the host by `Disk.writeFileAtomic`, through which goes every file that a cluster needs to start. */
+export function writeDurableFile(path: string, text: string): Promise<void> {
+  return writeText(hostPlatform.disk, path, text);
+}
+
+/**
+ * Replaces a file that only describes running processes. It is not synced, which saves milliseconds, so after a loss of
+ * power it may be empty or old.
+ */
+export async function writeTransientFile(path: string, text: string): Promise<void> {
   const temporary = `${path}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
-    await Deno.writeTextFile(temporary, text, { mode });
+    await Deno.writeTextFile(temporary, text, { mode: 0o600 });
     await Deno.rename(temporary, path);
   } catch (error) {
     await Deno.remove(temporary).catch(() => {});

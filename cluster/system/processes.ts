@@ -1,7 +1,7 @@
 import { asRecord } from "../../api/json_value.ts";
 import { signalProcess } from "../../platform/deno/local/mod.ts";
 import type { ProcessId } from "../../platform/mod.ts";
-import { readTextIfPresent, tryRead, writeTextAtomic } from "./files.ts";
+import { readTextIfPresent, tryRead, writeTransientFile } from "./files.ts";
 import { hostSystem } from "./host.ts";
 import { parseObjectOrEmpty } from "./json.ts";
 import type { Command } from "./command.ts";
@@ -56,7 +56,7 @@ export function asProcessId(value: unknown): ProcessId | null {
 
 /** Writes the file that {@linkcode readRunningProcess} reads. */
 export async function recordProcess(path: string, process: ProcessId | null): Promise<void> {
-  await writeTextAtomic(path, JSON.stringify(process) + "\n");
+  await writeTransientFile(path, JSON.stringify(process) + "\n");
 }
 
 export async function readRunningProcess(path: string): Promise<ProcessId | null> {

@@ -69,6 +69,11 @@ export async function writeUserFile(path: string, content: ReadableStream<Uint8A
   const temporary = `${target}.${crypto.randomUUID().slice(0, 8)}.tmp`;
   try {
     await Deno.writeFile(temporary, content, { createNew: true, ...(present?.mode ? { mode: present.mode } : {}) });
+    {
+      // Without this, a loss of power could leave an empty file in place of both the former and the new one.
+      using file = await Deno.open(temporary);
+      await file.sync();
+    }
     await Deno.rename(temporary, target);
   } catch (error) {
     await Deno.remove(temporary).catch(() => {});

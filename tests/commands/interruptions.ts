@@ -49,7 +49,7 @@ const resumeMs = 8_000;
 /** The fixture's cluster `default`, on a machine of its own. */
 export class Site implements AsyncDisposable {
   readonly machine: TestMachine;
-  /** What a scenario has made besides, such as other machines. */
+  /** A scenario adds its other machines and their network here. */
   readonly resources = new AsyncDisposableStack();
   readonly hasContainers = canEmulateMachines();
   #volume = "";

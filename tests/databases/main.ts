@@ -2,7 +2,7 @@
 import { cp } from "node:fs/promises";
 import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
-import { exitCode, readTextIfPresent, writeTextAtomic } from "../../cluster/system/mod.ts";
+import { exitCode, readTextIfPresent, writeDurableFile } from "../../cluster/system/mod.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
 import { percentile } from "../../experiments/engine/common/statistics.ts";
@@ -175,7 +175,7 @@ async function outcomeOf(name: string, example: Example, seed: number): Promise<
   if (imageNames.size === 0) await loadImages();
   const outcome = await tryExample(name, example, seed, out);
   if (typeof outcome === "string") return { checks: [[`${name}, seed ${seed}: ${outcome}`, false]] };
-  await writeTextAtomic(`${out}.json`, JSON.stringify(outcome) + "\n");
+  await writeDurableFile(`${out}.json`, JSON.stringify(outcome) + "\n");
   return outcome;
 }
 

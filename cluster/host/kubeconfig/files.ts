@@ -1,11 +1,13 @@
 import { Buffer } from "node:buffer";
 import { delimiter, dirname, resolve } from "node:path";
 import { decodeTextFile, TextFileError } from "../../../base/text_file.ts";
+import { withFile } from "../../../platform/files.ts";
 import {
   accountOf,
   chownToSudoCaller,
   CliError,
   failedError,
+  hostPlatform,
   isDiskFull,
   makeCallersDirectory,
   mayExist,
@@ -113,18 +115,20 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
   try {
     const bytes = await encodeAsExisting(target, text);
     try {
-      await Deno.writeFile(temporary, bytes, { mode: 0o600, createNew: true });
+      await hostPlatform.disk.writeFileAtomic(temporary, bytes);
       await (info === null ? chownToSudoCaller(temporary) : preserveOwner(temporary, info));
       await Deno.chmod(temporary, mode);
       if (info !== null && (info.nlink ?? 1) > 1) {
         throw new Error("the file has other names, which must show the change");
       }
       await Deno.rename(temporary, target);
+      await hostPlatform.disk.syncDirectory(dirname(target));
     } catch (error) {
       await Deno.remove(temporary).catch(() => {});
       // Do not fall back to an in-place write for a new file or on a full disk.
       if (info === null || isDiskFull(error)) throw error;
       await Deno.writeFile(target, bytes, { create: false });
+      await withFile(hostPlatform.disk, target, {}, (file) => file.sync());
     }
   } catch (cause) {
     throw cannotEditError(path, systemFailure(cause).reason, cause, "make it writable");

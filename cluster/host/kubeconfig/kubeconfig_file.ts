@@ -3,7 +3,7 @@ import { createPrivateKey, X509Certificate } from "node:crypto";
 import { text } from "../../../base/json.ts";
 import { stringify } from "yaml";
 import { type KubeContext, mergeContext } from "../../../client/mod.ts";
-import { CliError, failedError, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { CliError, failedError, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
 import { clusterPaths, dataDirectory, readSpec } from "../../directory/mod.ts";
 import {
   addContext,
@@ -86,7 +86,7 @@ export async function writeKubeconfig(
   spec: ClusterSpec,
   options: { readonly merge: boolean; readonly server?: string },
 ): Promise<void> {
-  await writeTextAtomic(`${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`, await kubeconfigText(spec));
+  await writeDurableFile(`${dataDirectory(spec.name)}/${clusterPaths.kubeconfig}`, await kubeconfigText(spec));
   if (!options.merge) return;
   const paths = kubeconfigPaths();
   const path = await pathForNewContext(paths);
@@ -123,7 +123,7 @@ async function mergeInto(path: string, context: KubeContext, name: string, recor
       undo: added.undo,
       displaced,
     };
-    await writeTextAtomic(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
+    await writeDurableFile(`${dataDirectory(name)}/${recordFile}`, JSON.stringify(record));
     if (added.text !== text) await writeKubeconfigText(path, added.text);
   });
 }
@@ -154,7 +154,7 @@ export async function renewInKubeconfigs(directory: string, renewed: ReadonlyMap
   const renew = (text: string) => text.replace(/[A-Za-z0-9+/]+=*/g, (value) => encoded.get(value) ?? value);
   for (const path of [...recordFiles, clusterPaths.kubeconfig].map((file) => `${directory}/${file}`)) {
     const text = await readTextIfPresent(path);
-    if (text !== null) await writeTextAtomic(path, renew(text));
+    if (text !== null) await writeDurableFile(path, renew(text));
   }
   for (const { path } of records) {
     await withKubeconfigLock(path, async () => {

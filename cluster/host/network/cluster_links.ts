@@ -11,7 +11,7 @@ import {
   listDirectory,
   readRunningProcess,
   recordProcess,
-  writeTextAtomic,
+  writeTransientFile,
 } from "../../system/mod.ts";
 import { clusterCidr, type ClusterSpec, isRootless, workerOf, workersOf } from "../../model/mod.ts";
 import { findLinkedClusters } from "./linked_clusters.ts";
@@ -53,7 +53,7 @@ export class ClusterLinks {
       if (isRootless(spec)) await this.#route(spec, others, before.filter((each) => !ranges.includes(each)));
       if (String(ranges) === String(before)) return;
       // The kubelets read this file whenever they reconcile their rules, and the proxies watch it.
-      await writeTextAtomic(`${directory}/${clusterPaths.linkedClusters}`, JSON.stringify(ranges));
+      await writeTransientFile(`${directory}/${clusterPaths.linkedClusters}`, JSON.stringify(ranges));
       await (await clusterNetworkOf(spec, `${directory}/${clusterPaths.links}/launcher`, this.#platform))?.setUp();
       this.#platform.log.info("pods are connected to other clusters", {
         clusters: String(others.map(({ name }) => name)),

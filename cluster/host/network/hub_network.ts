@@ -7,7 +7,7 @@ import { type Cluster, clusters } from "../../../federation/mod.ts";
 import { type Component, NetworkError, parseAddress, type Platform, type Streams } from "../../../platform/mod.ts";
 import { cidrMatcher, startProxy } from "../../../proxy/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { writeTextAtomic } from "../../system/mod.ts";
+import { writeTransientFile } from "../../system/mod.ts";
 import {
   balancerUrl,
   clusterCidr,
@@ -60,7 +60,7 @@ export function withHubNetwork(
     }
     const members = localMembersOf(registered, specs, before);
     if (equalJson(members, announcedMembers)) return;
-    await writeTextAtomic(clusterPaths.localMembers, JSON.stringify(members));
+    await writeTransientFile(clusterPaths.localMembers, JSON.stringify(members));
     await Promise.all([...new Set([...before, ...members].map(({ name }) => name))].map(announce));
     announcedMembers = members;
   }

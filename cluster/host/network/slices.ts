@@ -1,6 +1,6 @@
 import { writeText } from "../../../platform/files.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
-import { failedError, hostPlatform, readTextIfPresent, withLock, writeTextAtomic } from "../../system/mod.ts";
+import { failedError, hostPlatform, readTextIfPresent, withLock, writeDurableFile } from "../../system/mod.ts";
 import { apiServerPort, balancerMetricsPort, storeMetricsPort, subnetReservationPort } from "../../model/mod.ts";
 import { homeDirectory, readSpec } from "../../directory/mod.ts";
 import { isFree } from "./taken_addresses.ts";
@@ -128,7 +128,7 @@ function encode(register: SliceRegistry): string {
 
 async function record(register: SliceRegistry, name: string, claim: SubnetClaim): Promise<SubnetClaim> {
   try {
-    await writeTextAtomic(registryPath(), encode({ ...register, [name]: claim.slice }));
+    await writeDurableFile(registryPath(), encode({ ...register, [name]: claim.slice }));
     return claim;
   } catch (error) {
     claim[Symbol.dispose]();
@@ -143,7 +143,7 @@ export async function releaseSlice(name: string): Promise<void> {
     const register = await readRegistry();
     delete register[name];
     if (Object.keys(register).length > 0) {
-      await writeTextAtomic(registryPath(), encode(register));
+      await writeDurableFile(registryPath(), encode(register));
     } else {
       // The lock file stays: removing it would let two processes lock two different files of one name.
       await Deno.remove(registryPath()).catch(() => {});

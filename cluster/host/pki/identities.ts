@@ -1,7 +1,8 @@
 import { X509Certificate } from "node:crypto";
 import { isIpv4 } from "../../../api/names.ts";
+import type { Disk } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { hostPlatform, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
 import { withFirstBlock } from "./pem_blocks.ts";
@@ -16,8 +17,8 @@ export async function writeIdentities(spec: ClusterSpec): Promise<void> {
   const { createAuthority, createSigningKey } = await import("../authority/mod.ts");
   const signing = await createSigningKey();
   await Promise.all([
-    writeTextAtomic(`${directory}/sa.key`, signing.privateKey),
-    writeTextAtomic(`${directory}/sa.pub`, signing.publicKey),
+    writeDurableFile(`${directory}/sa.key`, signing.privateKey),
+    writeDurableFile(`${directory}/sa.pub`, signing.publicKey),
     ...certificateAuthorities.map(async (name) => {
       const authority = await createAuthority(`sauropod-${spec.name}-${name}`);
       const own = certificatesOf(spec).filter((each) => each.authority === name);
@@ -47,6 +48,15 @@ export async function issueMissingCertificates(
   }
 }
 
+/** Repairs the empty keys and certificates that a loss of power may have left. Only their CA has to be intact. */
+export async function reissueEmptyCertificates(spec: ClusterSpec, disk: Disk): Promise<void> {
+  const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
+  const files = certificatesOf(spec).flatMap(({ file }) => [`${file}.crt`, `${file}.key`]);
+  const sizes = await Promise.all(files.map(async (file) => (await disk.stat(`${directory}/${file}`))?.size));
+  // If this fails too, the check of the files that follows names them.
+  if (sizes.includes(0)) await issueMissingCertificates(spec).catch(() => {});
+}
+
 type Issue = CertificateAuthority["issue"];
 
 async function complete(path: string, request: LeafRequest, issue: Issue): Promise<void> {
@@ -57,14 +67,18 @@ async function complete(path: string, request: LeafRequest, issue: Issue): Promi
   if ((request.names ?? []).every((name) => existingSans.has(`${isIpv4(name) ? "IP Address" : "DNS"}:${name}`))) return;
   // Keep the key, so that a component starting right now reads a matching pair.
   const { cert } = await issue({ ...request, replaces: existingPair });
-  await writeTextAtomic(`${path}.crt`, withFirstBlock(existingPair.cert, cert));
+  await writeDurableFile(`${path}.crt`, withFirstBlock(existingPair.cert, cert));
 }
 
 async function readPair(path: string): Promise<KeyPair | null> {
   const [cert, key] = await Promise.all([readTextIfPresent(`${path}.crt`), readTextIfPresent(`${path}.key`)]);
-  return cert === null || key === null ? null : { cert, key };
+  // Releases up to commit acf87eb6 did not sync these files, so a loss of power may have left them empty.
+  return !cert || !key ? null : { cert, key };
 }
 
 async function writePair(path: string, { cert, key }: KeyPair): Promise<void> {
-  await Promise.all([writeTextAtomic(`${path}.key`, key), writeTextAtomic(`${path}.crt`, cert)]);
+  // Without its certificate, a pair that is interrupted half-way is issued again.
+  await hostPlatform.disk.remove(`${path}.crt`);
+  await writeDurableFile(`${path}.key`, key);
+  await writeDurableFile(`${path}.crt`, cert);
 }

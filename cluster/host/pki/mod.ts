@@ -1,5 +1,5 @@
 /** Issuing and renewing the certificates of a cluster's components. */
-export { issueMissingCertificates, writeIdentities } from "./identities.ts";
+export { issueMissingCertificates, reissueEmptyCertificates, writeIdentities } from "./identities.ts";
 export { findDamagedPkiFiles, findUnusablePkiFiles, requireIntactPki, signingFiles } from "./integrity.ts";
 export { findInvalidCertificate, type RenewalResult, renewCertificates } from "./renewal.ts";
 export {

@@ -1,6 +1,6 @@
 import { X509Certificate } from "node:crypto";
 import type { Component, Platform } from "../../../platform/mod.ts";
-import { exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { exists, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
 import { caValidityDays, leafValidityDays, renewalFraction } from "../../model/mod.ts";
 import { withFirstBlock } from "./pem_blocks.ts";
 
@@ -96,7 +96,7 @@ export async function renewCertificates(directory: string, now: number): Promise
     const { renewCertificate } = await import("../authority/mod.ts");
     const key = await Deno.readTextFile(`${directory}/${authority.file.replace(/crt$/, "key")}`);
     const cert = withFirstBlock(found.cert, await renewCertificate(found.cert, { cert: authority.cert, key }, now));
-    await writeTextAtomic(`${directory}/${found.file}`, cert);
+    await writeDurableFile(`${directory}/${found.file}`, cert);
     renewed.set(found.cert, cert);
     wasTooLate ||= now < found.parsed.validFromDate.getTime() || now > found.parsed.validToDate.getTime();
   };

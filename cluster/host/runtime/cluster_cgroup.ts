@@ -9,7 +9,7 @@
  * A delegated cgroup is recorded in the cluster's directory, so that any login session can find it.
  */
 import type { Platform } from "../../../platform/mod.ts";
-import { type Command, exists, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { type Command, exists, readTextIfPresent, writeTransientFile } from "../../system/mod.ts";
 import { dataDirectory } from "../../directory/mod.ts";
 import { type ClusterSpec, isRootless, runtimeOf } from "../../model/mod.ts";
 import { cgroupMount, findDelegatedService, ifAccepted, isLingering, probeScopes } from "./systemd.ts";
@@ -55,7 +55,7 @@ export async function supervisorCgroupWrapper(
     await Deno.remove(recordPath(name)).catch(() => {});
     const service = await findDelegatedService();
     if (service !== null) {
-      await writeTextAtomic(recordPath(name), `${service}\n`);
+      await writeTransientFile(recordPath(name), `${service}\n`);
       return inLeaf;
     }
   }

@@ -1,7 +1,7 @@
 import type { ProcessId } from "../../../platform/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { identifyProcess, isAlive, readTextIfPresent, writeTextAtomic } from "../../system/mod.ts";
+import { identifyProcess, isAlive, readTextIfPresent, writeTransientFile } from "../../system/mod.ts";
 
 /** Hands running components to a new supervisor. It needs only the old one's status, which every release reports. */
 
@@ -20,8 +20,12 @@ export async function writeHandover(
     const process = status.pid === null ? null : identifyProcess(status.pid);
     return process === null ? [] : [{ process, status }];
   });
-  await writeTextAtomic(`${directory}/${clusterPaths.handover}`, JSON.stringify(running) + "\n");
+  await writeHandoverFile(directory, running);
   return running;
+}
+
+export function writeHandoverFile(directory: string, running: readonly InheritedProcess[]): Promise<void> {
+  return writeTransientFile(`${directory}/${clusterPaths.handover}`, JSON.stringify(running) + "\n");
 }
 
 /** Reads and removes the handover file, and returns the processes that still run. */
@@ -30,6 +34,6 @@ export async function consumeHandoverFile(directory: string): Promise<InheritedP
   const text = await readTextIfPresent(path);
   if (text === null) return [];
   await Deno.remove(path);
-  // `writeHandover` wrote this file.
-  return (JSON.parse(text) as InheritedProcess[]).filter(({ process }) => isAlive(process));
+  // `writeHandoverFile` wrote this file, which a loss of power may have emptied.
+  return (JSON.parse(text || "[]") as InheritedProcess[]).filter(({ process }) => isAlive(process));
 }

@@ -1,7 +1,7 @@
 import type { Metrics, Platform } from "../../../platform/mod.ts";
 import { abortAfter } from "../../../platform/async/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { parseObjectOrEmpty, tryRead, writeTextAtomic } from "../../system/mod.ts";
+import { parseObjectOrEmpty, tryRead, writeTransientFile } from "../../system/mod.ts";
 import { type MemoryGrowth, MemoryHistory } from "../../model/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 
@@ -81,7 +81,7 @@ export class MemoryMonitor {
       return [name, bytes - explainedBytes];
     })));
     if (text === this.#published) return;
-    await writeTextAtomic(`${this.#config.dataDirectory}/${clusterPaths.unexplainedMemory}`, text);
+    await writeTransientFile(`${this.#config.dataDirectory}/${clusterPaths.unexplainedMemory}`, text);
     this.#published = text;
   }
 }

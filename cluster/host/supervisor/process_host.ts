@@ -1,5 +1,5 @@
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
-import { clusterPaths } from "../../directory/mod.ts";
+import { clusterPaths, ownVersion } from "../../directory/mod.ts";
 import {
   type Command,
   identifyProcess,
@@ -8,7 +8,7 @@ import {
   spawnDetached,
   terminateProcesses,
   waitForExit,
-  writeTextAtomic,
+  writeTransientFile,
 } from "../../system/mod.ts";
 import { isWaitingForEvents, readKernelWaitState, sampleMainThread } from "./process_state.ts";
 import { type Instance, stopGraceMs } from "../../model/mod.ts";
@@ -167,10 +167,10 @@ export class ProcessHost {
   #saveState(): void {
     const components = this.pool.statuses().filter(({ pid }) => pid !== null)
       .map(({ name }) => ({ name, ...this.#byName.get(name)?.process }));
-    const text = JSON.stringify({ supervisor: identifyProcess(Deno.pid), components }) + "\n";
+    const text = JSON.stringify({ supervisor: identifyProcess(Deno.pid), version: ownVersion(), components }) + "\n";
     // Writes are chained, so that an older state never overwrites a newer one.
     this.#stateWrite = this.#stateWrite
-      .then(() => writeTextAtomic(`${this.#config.dataDirectory}/${clusterPaths.state}`, text))
+      .then(() => writeTransientFile(`${this.#config.dataDirectory}/${clusterPaths.state}`, text))
       .catch((error) => this.#deps.log.error("cannot save the state", { error: String(error) }));
   }
 }

@@ -9,12 +9,13 @@ import {
   type TargetSource,
 } from "../faults/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import { writeTextAtomic } from "../../system/mod.ts";
+import { writeTransientFile } from "../../system/mod.ts";
 import { type Instance, memoryCheckIntervalMs, type RestartMode } from "../../model/mod.ts";
 import { encodeControlMessage } from "./control.ts";
 import { controlHandler } from "./control_server.ts";
 import { type NodeControl, ProcessFaultEnforcer } from "./fault_enforcer.ts";
 import type { InheritedProcess } from "./handover.ts";
+import { resumeAbandonedWriters } from "./paused_writers.ts";
 import { ProcessHost, type ProcessHostConfig } from "./process_host.ts";
 import { heartbeatMs } from "./watchdog.ts";
 
@@ -48,7 +49,7 @@ export interface Supervisor extends Component {
 
 /**
  * Starts every component, restarts those that exit, hang or spin, and reports their status. It holds no cluster state:
- * if it is killed the components keep running, and `cluster start` finds them by `run/state.json`.
+ * if it is killed the components keep running, and `cluster start` hands them to a new one.
  */
 export function startSupervisor(
   config: SupervisorConfig,
@@ -63,7 +64,7 @@ export function startSupervisor(
   const changeMutex = new Mutex();
   const clockSteps = new ClockSteps(deps.clock);
   const saveFaults = (table: FaultTable) =>
-    writeTextAtomic(`${config.dataDirectory}/${clusterPaths.faults}`, encodeTable(table));
+    writeTransientFile(`${config.dataDirectory}/${clusterPaths.faults}`, encodeTable(table));
   const enforcer = new ProcessFaultEnforcer({ pool, directory: config.dataDirectory, nodes: config.nodes }, deps);
   const faults = createFaultPublisher({ save: saveFaults, enforcer, targets: config.faultTargets }, {
     ...deps,
@@ -152,6 +153,11 @@ export function startSupervisor(
     every(heartbeatMs, () => {
       faults.reconcile().then(() => enforcer.refresh())
         .catch((error) => deps.log.error("cannot keep up a fault", { error: String(error) }));
+    });
+    every(heartbeatMs, async () => {
+      if (await resumeAbandonedWriters(config.dataDirectory)) {
+        deps.log.warn("resumed the containers of a killed backup");
+      }
     });
     every(heartbeatMs, () => clockSteps.totalMs());
   }

@@ -8,7 +8,7 @@ import {
   parseObjectOrEmpty,
   readTextIfPresent,
   signalProcess,
-  writeTextAtomic,
+  writeTransientFile,
 } from "../../system/mod.ts";
 import type { VolumeLoss, VolumePowerControl } from "../faults/mod.ts";
 import { listServedVolumes, type ServedVolume, serverFiles } from "./records.ts";
@@ -29,7 +29,7 @@ export function createVolumePowerControl(
     const { writesBack } = parseObjectOrEmpty(await readTextIfPresent(`${directory}/${serverFiles.process}`, disk));
     if (writesBack !== true) return writesBack === undefined ? [name] : [];
     const request = `${directory}/${serverFiles.writeBackRequest}`;
-    await writeTextAtomic(request, "");
+    await writeTransientFile(request, "");
     signalProcess(server.pid, writeBackSignal);
     const isDone = await poll(
       platform,
@@ -53,7 +53,7 @@ export function createVolumePowerControl(
       const volumes = (await listServedVolumes(clusterDirectory, disk)).filter(({ node }) => seedsByNode.has(node));
       for (const { directory, node } of volumes) {
         await disk.remove(`${directory}/${serverFiles.losses}`);
-        await writeTextAtomic(`${directory}/${serverFiles.seed}`, `${seedsByNode.get(node)}`);
+        await writeTransientFile(`${directory}/${serverFiles.seed}`, `${seedsByNode.get(node)}`);
       }
       return () => Promise.all(volumes.map(lossOf));
     },

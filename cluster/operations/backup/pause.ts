@@ -2,13 +2,31 @@
 import { must } from "../../../base/assert.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
-import type { ChildProcess, Platform } from "../../../platform/mod.ts";
-import { hostEnvironment, signalProcess, tryRead } from "../../system/mod.ts";
-import { isStopped } from "../../host/supervisor/mod.ts";
-import { readProcessTable } from "../control/mod.ts";
+import type { ChildProcess, Platform, ProcessId } from "../../../platform/mod.ts";
+import { dataDirectory } from "../../directory/mod.ts";
+import {
+  hostEnvironment,
+  identifyProcess,
+  isAlive,
+  isDiskFull,
+  resolveSymlinks,
+  signalProcess,
+  tryRead,
+} from "../../system/mod.ts";
+import {
+  forgetPausedWriters,
+  isStopped,
+  recordPausedWriters,
+  resumeAbandonedWriters,
+} from "../../host/supervisor/mod.ts";
+import { findContainerProcesses, readProcessTable } from "../control/mod.ts";
 
-/** A script that reads PIDs and resumes them when its stdin closes, even if the command that paused them was killed. */
-const continueAtEnd = 'exec >/dev/null 2>&1; pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
+/**
+ * A script that reads PIDs and resumes them when its stdin closes, even if the command that paused them was killed. If
+ * the script is killed too, the supervisor resumes them, though not one of an earlier release.
+ */
+const continueAtEnd =
+  'trap "" HUP INT QUIT TERM; exec >/dev/null 2>&1; pids=$(cat); [ -z "$pids" ] || kill -CONT $pids';
 /** Matches a mountinfo line for a writable mount of a volume or of an isolated node's root. */
 const savedMount = /^(\S+ ){3}\S*\/(volumes\/[^/ ]+|data\/kubelet-[^/ ]+\/root)(\/\S*)? \S+ rw/;
 const crashTestMount = /^(\S+ ){5}rw.* - fuse\.crash-test /;
@@ -20,6 +38,7 @@ export class WriterPause implements AsyncDisposable {
   readonly #name: string;
   readonly #platform: Platform;
   readonly #guard: ChildProcess;
+  readonly #stopped: ProcessId[] = [];
   readonly #input: WritableStreamDefaultWriter<Uint8Array>;
 
   constructor(name: string, platform: Platform) {
@@ -33,17 +52,26 @@ export class WriterPause implements AsyncDisposable {
 
   /** Stops all running writers. A process may fork before it stops, so this repeats until none is left. */
   async stopWriters(): Promise<void> {
+    const directory = dataDirectory(this.#name);
+    await resumeAbandonedWriters(directory);
     await poll(this.#platform, { timeoutMs: stopMs, intervalMs: 2 }, async () => {
       const running = writersOf(this.#name).filter((pid) => !isStopped(pid) && isLive(pid));
+      if (running.length === 0) return true;
+      this.#stopped.push(...running.flatMap((pid) => identifyProcess(pid) ?? []));
+      // A full disk must not prevent a backup to another one, and the script needs no file.
+      await recordPausedWriters(directory, this.#stopped).catch((error) => isDiskFull(error) || Promise.reject(error));
       await this.#input.write(utf8(running.map((pid) => `${pid}\n`).join("")));
       for (const pid of running) signalProcess(pid, "SIGSTOP");
-      return running.length === 0;
+      return false;
     });
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#input.close();
+    await this.#input.close().catch(() => {});
     await Promise.all([this.#guard.exited, this.#guard.stdout.cancel(), this.#guard.stderr.cancel()]);
+    // The script may have been killed alone.
+    for (const { pid } of this.#stopped.filter(isAlive)) if (isStopped(pid)) signalProcess(pid, "SIGCONT");
+    await forgetPausedWriters(dataDirectory(this.#name));
   }
 }
 
@@ -55,7 +83,10 @@ function isLive(pid: number): boolean {
 function writersOf(name: string): number[] {
   const { parents, marked } = readProcessTable(name);
   const children = Map.groupBy(parents.keys(), (pid) => parents.get(pid));
-  const descendants = new Set(marked);
+  const contained = findContainerProcesses([resolveSymlinks(dataDirectory(name))]);
+  // The kubelet itself starts the processes of `kubectl exec`, probes and hooks, so they descend from no marked one.
+  const entered = [...contained].filter((pid) => !contained.has(parents.get(pid) ?? 0));
+  const descendants = new Set([...marked, ...entered]);
   for (const pid of descendants) for (const child of children.get(pid) ?? []) descendants.add(child);
   return [...descendants].filter((pid) => !marked.has(pid) && hasSavedMount(pid));
 }

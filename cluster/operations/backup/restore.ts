@@ -13,13 +13,14 @@ import {
   dataDirectory,
   directoryState,
   ensureHome,
+  forgetUnfinished,
+  listUnfinished,
   lockLifecycle,
   readCreationProgress,
   readSpec,
   writeCreationProgress,
   writeSpec,
 } from "../../directory/mod.ts";
-import { openImageStore } from "../../host/images/mod.ts";
 import { requireMergeable } from "../../host/kubeconfig/mod.ts";
 import {
   type BringUpOptions,
@@ -27,11 +28,14 @@ import {
   createStagingDirectory,
   discardStaging,
   finishDataSwap,
+  type ImageName,
   removeClusterLocked,
   removeRestoreLeftovers,
+  requestImageNames,
   requireSwappableData,
   resumeClusterLocked,
   revertDataSwap,
+  setImageNames,
 } from "../lifecycle/mod.ts";
 import { type ClusterSpec, isReady, isWorkerOnly } from "../../model/mod.ts";
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
@@ -87,16 +91,20 @@ async function restoreAsNew(backup: Backup, options: RestoreOptions, platform: P
   await requireMergeable(name, null, spec.kindName);
   await ensureHome();
   const cleanUp = () => stopProcesses(name, platform).then(() => removeRoutes(name, platform));
+  const formerNames = await namesToBeTaken(backup.manifest, platform);
   using _lock = await claimDirectory(name, cleanUp, platform);
   try {
-    const readyPods = await stage(backup, spec, options, platform);
+    const { staging, readyPods } = await stage(backup, spec, options, platform);
+    await loadImages(backup.manifest, staging, options, platform);
     await commitStaging(name, platform);
     await writeCreationProgress(name, null, platform.disk);
     const started = await resumeClusterLocked(name, options, platform);
     await removeRestoreLeftovers(name, options, platform);
     return { spec: started, readyPods };
   } catch (error) {
-    await removeClusterLocked(name, platform).catch(() => {}); // The original error is more informative.
+    // The original error is more informative than one of these.
+    await removeClusterLocked(name, platform).catch(() => {});
+    await setImageNames(formerNames, platform).catch(() => {});
     throw error;
   }
 }
@@ -115,7 +123,7 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
   );
   await requireMergeable(name, null, spec.kindName);
   const wasRunning = await queryStatus(name, platform).then((status) => status !== null, () => true);
-  const readyPods = await stage(backup, spec, options, platform).catch(async (error) => {
+  const { staging, readyPods } = await stage(backup, spec, options, platform).catch(async (error) => {
     await discardStaging(name, platform).catch(() => {});
     throw error;
   });
@@ -123,23 +131,37 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
     await stopProcesses(name, platform);
     await removeRoutes(name, platform);
   };
+  const report = loggerOf(options);
+  async function resumeFormer(): Promise<void> {
+    const quietOptions = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
+    if (!wasRunning) return;
+    await resumeClusterLocked(name, quietOptions, platform).catch((other) => report(errorMessage(other)));
+  }
   await stop();
+  // The images come only now, so that no pod of the former cluster starts one of them.
+  await loadImages(backup.manifest, staging, options, platform).catch(async (error) => {
+    await discardStaging(name, platform);
+    await finishDataSwap(name, platform);
+    await resumeFormer();
+    throw error;
+  });
   await commitStaging(name, platform);
+  let started: ClusterSpec;
   try {
-    const started = await resumeClusterLocked(name, options, platform);
-    await removeRestoreLeftovers(name, options, platform);
-    return { spec: started, readyPods };
+    started = await resumeClusterLocked(name, options, platform);
   } catch (error) {
-    const report = loggerOf(options);
     report("The restored cluster did not start: going back to the data from before");
     await stop();
     await revertDataSwap(name, platform);
-    const quietOptions = { waitMs: Math.max(options.waitMs, defaultWaitMs), onProgress: () => {} };
-    if (wasRunning) {
-      await resumeClusterLocked(name, quietOptions, platform).catch((other) => report(errorMessage(other)));
-    }
+    await resumeFormer();
     throw error;
   }
+  await removeRestoreLeftovers(name, options, platform);
+  // The changes of these commands are gone with the former data.
+  for (const { verb } of await listUnfinished(dataDirectory(name), platform.disk)) {
+    await forgetUnfinished(dataDirectory(name), verb, platform.disk);
+  }
+  return { spec: started, readyPods };
 }
 
 async function requireReplaceable(
@@ -174,7 +196,7 @@ async function stage(
   spec: ClusterSpec,
   options: RestoreOptions,
   platform: Platform,
-): Promise<ReadonlySet<string>> {
+): Promise<{ readonly staging: string; readonly readyPods: ReadonlySet<string> }> {
   const { disk } = platform;
   const staging = await createStagingDirectory(spec.name, platform);
   const log = loggerOf(options);
@@ -193,6 +215,18 @@ async function stage(
   await writeSpec(staging, spec, platform.disk);
   // The backup may lack a certificate, or its certificates may lack the machine's new address.
   await issueMissingCertificates(spec, staging);
+  for (const each of [entryNames.manifest, entryNames.store]) await disk.remove(`${staging}/${each}`);
+  return { staging, readyPods: store.objects.readyPods };
+}
+
+/** Loads the staged images. Until the data are swapped, the next start gives the names back to the former images. */
+async function loadImages(
+  manifest: Manifest,
+  staging: string,
+  options: RestoreOptions,
+  platform: Platform,
+): Promise<void> {
+  const log = loggerOf(options);
   const changedImages = async () => {
     const localImages = await findImages(manifest.images.map(({ name }) => name), platform);
     return manifest.images.filter((image) =>
@@ -200,29 +234,28 @@ async function stage(
     );
   };
   if (manifest.withImages && (await changedImages()).length > 0) {
-    await keepOldImages(manifest.images, log, platform);
+    const formerNames = await namesToBeTaken(manifest, platform);
+    await requestImageNames(dataDirectory(options.name), formerNames, platform);
+    await requestImageNames(staging, [], platform);
+    // A former image may have no other name.
+    for (const { name, id } of formerNames) {
+      const replacedName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
+      await setImageNames([{ name: replacedName, id }], platform);
+      log(`The backup's image takes the name ${name}. The image that had it is kept as ${replacedName}`);
+    }
     await options.loadImages(`${staging}/${entryNames.images}`);
   }
   const missing = (await changedImages()).map(({ name }) => name);
   if (missing.length > 0) log(`These images are missing here, or have changed: ${missing.join(", ")}`);
-  for (const each of [entryNames.manifest, entryNames.store, entryNames.images]) {
-    await disk.remove(`${staging}/${each}`);
-  }
-  return store.objects.readyPods;
+  await platform.disk.remove(`${staging}/${entryNames.images}`);
 }
 
-/** Retags the local images whose names the backup will overwrite, because they may have no other name. */
-async function keepOldImages(
-  saved: Manifest["images"],
-  log: (line: string) => void,
-  platform: Platform,
-): Promise<void> {
-  for (const { name, id } of await findImages(saved.map(({ name }) => name), platform)) {
-    if (name.includes("@") || saved.some((image) => image.name === name && image.id === id)) continue;
-    const replacedName = `${name.replace(/:[^:/]*$/, "")}:replaced-${id.replace("sha256:", "").slice(0, 12)}`;
-    await (await openImageStore(platform)).tag(id, replacedName);
-    log(`The backup's image takes the name ${name}. The image that had it is kept as ${replacedName}`);
-  }
+/** Returns the local images whose names the backup's own will take. */
+async function namesToBeTaken({ images, withImages }: Manifest, platform: Platform): Promise<ImageName[]> {
+  const local = withImages ? await findImages(images.map(({ name }) => name), platform) : [];
+  return local.filter(({ name, id }) =>
+    !name.includes("@") && !images.some((image) => image.name === name && image.id === id)
+  );
 }
 
 /** Waits for the previously Ready pods to become Ready or finish. @returns `namespace/name` of those that did not */

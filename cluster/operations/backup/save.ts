@@ -1,10 +1,8 @@
 import { dirname } from "node:path";
-import { errorMessage } from "../../../base/errors.ts";
 import { ImageError } from "../../../containers/mod.ts";
 import type { Disk, Platform } from "../../../platform/mod.ts";
 import { saveBackup, saveBackupFromLog } from "../../../store/mod.ts";
 import {
-  clusterPaths,
   dataDirectory,
   imageDirectory,
   lockLifecycle,
@@ -41,8 +39,8 @@ export interface SaveRequest {
   readonly withImages: boolean;
   /** Called if a volume is missing. Without this callback, or if it would overwrite a backup, such a save fails. */
   readonly onWarning?: (line: string) => void;
-  /** Called with the temporary file's path, so that the caller can remove it when interrupted. */
-  readonly onDraft?: (path: string) => void;
+  /** Called with the temporary files' paths, so that the caller can remove them when interrupted. */
+  readonly onDrafts?: (paths: readonly string[]) => void;
 }
 
 /** Saves a consistent backup of a running or stopped cluster. An existing backup is replaced only on success. */
@@ -62,8 +60,9 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
   await requireIntactPki(name, disk);
   // The name is fixed per cluster, so the next save overwrites a killed one's leftovers. The lock prevents clashes.
   const tempPath = `${path}.${spec.clusterId.slice(0, 8)}.tmp`;
-  const snapshot = `${dataDirectory(name)}/${clusterPaths.run}/backup.snap`;
-  request.onDraft?.(tempPath);
+  // The store's copy lies there too, so that a cluster whose disk is full can be saved to another.
+  const snapshot = `${path}.${spec.clusterId.slice(0, 8)}.store.tmp`;
+  request.onDrafts?.([tempPath, snapshot]);
   try {
     return await replaceBackup(disk, path, tempPath, async () => {
       const { manifest, missingVolumes } = await copyPaused({ name, draft: tempPath, snapshot, withImages }, platform);
@@ -86,8 +85,7 @@ export async function saveCluster(request: SaveRequest, platform: Platform): Pro
     });
   } catch (cause) {
     if (!isDiskFull(cause)) throw cause;
-    const full = errorMessage(cause).includes(snapshot) ? snapshot : path;
-    throw failedError(`Cannot write ${full}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
+    throw failedError(`Cannot write ${path}: the disk is full`, { hint: "an earlier backup is unchanged", cause });
   } finally {
     for (const each of [tempPath, snapshot]) await disk.remove(each).catch(() => {});
   }
@@ -180,7 +178,6 @@ async function copyPaused(
 }
 
 async function saveStore(spec: ClusterSpec, path: string, platform: Platform): Promise<void> {
-  await platform.disk.mkdir(dirname(path));
   await platform.disk.remove(path);
   const target = { path, clusterId: spec.clusterId, note: "" };
   if (await queryStatus(spec.name, platform) === null) {

@@ -96,7 +96,7 @@ export async function pruneBackups(spec: Identity, newest: string, keep: number,
 
 /** Removes the temporary files of killed saves, which later saves would not overwrite. */
 export async function removeTempFiles(spec: Identity, disk: Disk): Promise<void> {
-  for (const path of await ownFiles(spec, disk)) if (/\.backup\.\w{8}\.tmp$/.test(path)) await disk.remove(path);
+  for (const path of await ownFiles(spec, disk)) if (/\.backup\.\w{8}\.(.+\.)?tmp$/.test(path)) await disk.remove(path);
 }
 
 function hangingSince({ name }: Identity): string | null {

@@ -1,7 +1,8 @@
 /** Finds, queries, starts and stops a cluster's processes, and cleans up after them. */
+export { adoptOrphans, findOrphans } from "./adoption.ts";
 export { awaitHangingSave, backupDirectory, backupProblem, scheduledBackups } from "./backup_schedule.ts";
 export { claimDirectory, removeTree } from "./claim.ts";
-export { readProcessTable } from "./cleanup.ts";
+export { findContainerProcesses, readProcessTable } from "./cleanup.ts";
 export * from "./cluster_control.ts";
 export { componentStatuses, withLeaders } from "./component_statuses.ts";
 export { fetchDependencies } from "./dependencies.ts";

@@ -53,7 +53,18 @@ export const clusterChecks: readonly Check<ClusterFacts>[] = [
       }
     },
   },
-  ...(["clock", "address", "disk", "store", "files", "backups", "firewall", "machines", "creation"] as const).map((
+  ...([
+    "clock",
+    "address",
+    "disk",
+    "store",
+    "files",
+    "backups",
+    "firewall",
+    "machines",
+    "creation",
+    "unfinished",
+  ] as const).map((
     name,
   ): Check<ClusterFacts> => ({
     name,

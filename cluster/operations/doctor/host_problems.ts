@@ -8,8 +8,9 @@ import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import { clusterPaths, dataDirectory, listUnfinished } from "../../directory/mod.ts";
 import { backupProblem, runningClustersOf, storeAlarmProblems, type SupervisorStatus } from "../control/mod.ts";
+import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import {
   type ClusterSpec,
@@ -36,7 +37,8 @@ export interface HostProblem {
     | "firewall"
     | "machines"
     | "supervisor"
-    | "creation";
+    | "creation"
+    | "unfinished";
   readonly cause: string;
   readonly cure: string;
 }
@@ -90,7 +92,30 @@ export async function hostProblems(
     const problem = isWorkerOnly(spec) ? null : await backupProblem(spec, platform.disk);
     found.push(problem && { check: "backups", ...problem });
   }
-  return [...found, creationProblem(spec), await rotationProblem(spec, platform)].filter((each) => each !== null);
+  found.push(creationProblem(spec), await rotationProblem(spec, platform), ...await unfinishedProblems(spec, platform));
+  return found.filter((each) => each !== null);
+}
+
+async function unfinishedProblems(spec: ClusterSpec, { disk }: Platform): Promise<HostProblem[]> {
+  const { name, upgradingFrom, kubernetesVersion } = spec;
+  const commands = await listUnfinished(dataDirectory(name), disk);
+  if (await isRestoreUnfinished(name, disk)) {
+    commands.push({ verb: "backup restore", finishedBy: `start --name ${name}` });
+  }
+  const problems = commands.map(({ verb, finishedBy }) => ({
+    cause: `The command "${verb}" has not finished`,
+    finishedBy,
+  }));
+  if (upgradingFrom !== undefined) {
+    problems.push({
+      cause:
+        `The upgrade to Kubernetes ${kubernetesVersion} has not finished: some components may still run ${upgradingFrom}`,
+      finishedBy: `upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`,
+    });
+  }
+  return problems.map(({ cause, finishedBy }) => (
+    { check: "unfinished", cause, cure: `if it was interrupted, deno task cluster ${finishedBy} finishes it` }
+  ));
 }
 
 /** Reports nothing while the API does not respond, which other checks report. */

@@ -9,10 +9,11 @@ import { lostVolumesProblem } from "./volume_problems.ts";
 
 async function problemsOfStopped(space: Partial<DiskSpace>): Promise<string> {
   using _home = new ScratchHome({});
-  const { platform } = createWorld({ seed: 1 }).host("h");
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("h");
   const roomy = { totalBytes: 1e11, freeBytes: 1e10, totalFiles: 1e6, freeFiles: 1e5 };
   const disk = { ...platform.disk, space: () => Promise.resolve({ ...roomy, ...space }) };
-  const problems = await hostProblems(parseSpec(specText("a"), "spec"), null, { ...platform, disk });
+  const problems = await world.complete(hostProblems(parseSpec(specText("a"), "spec"), null, { ...platform, disk }));
   return problems.map(({ cause, cure }) => `${cause}: ${cure}`).join("\n");
 }
 

@@ -6,7 +6,7 @@ import { type StoredCodec, UnreadableValueError } from "../../../apiserver/mod.t
 import { utf8 } from "../../../base/bytes.ts";
 import { type Store, StoreError } from "../../../store/mod.ts";
 import type { KeyValue } from "../../../store/types.ts";
-import { clusterPaths } from "../../directory/mod.ts";
+import { clusterPaths, withUnfinishedRecord } from "../../directory/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import {
   applyConfiguration,
@@ -49,13 +49,20 @@ export async function rotateKey(reshaping: ReconfigureContext, { dropsOldKeys }:
   }
   const name = `key-${random.bytes(4).toHex()}`;
   const secret = crypto.getRandomValues(new Uint8Array(32)).toBase64();
-  await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
-  await distribute(withWriteKey(text, name), "every apiserver writes with it");
-  report(`encrypted ${await rewrite(reshaping)} objects with it`);
-  if (!dropsOldKeys) return;
-  // Compact first, because a starting apiserver replays recent history, which only the old keys can decrypt.
-  await withStore(reshaping, compactAll);
-  await distribute(withoutOldKeys(text), "removed the old keys");
+  const finishedBy = `encryption rotate${dropsOldKeys ? " --drop-old-keys" : ""} --name ${spec.name}`;
+  await withUnfinishedRecord(
+    { directory, disk },
+    { verb: "encryption rotate", finishedBy, isMandatory: true },
+    async () => {
+      await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
+      await distribute(withWriteKey(text, name), "every apiserver writes with it");
+      report(`encrypted ${await rewrite(reshaping)} objects with it`);
+      if (!dropsOldKeys) return;
+      // Compact first, because a starting apiserver replays recent history, which only the old keys can decrypt.
+      await withStore(reshaping, compactAll);
+      await distribute(withoutOldKeys(text), "removed the old keys");
+    },
+  );
 }
 
 async function requireRotatable(reshaping: ReconfigureContext): Promise<void> {

@@ -6,12 +6,14 @@ import { finishDataSwap, removeRestoreLeftovers } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
 import { CliError, failedError, type FileLock, notReadyError, scaleDeadlines } from "../../system/mod.ts";
 import {
+  adoptOrphans,
   applySpec,
   claimDirectory,
   createLiveControl,
   currentDirectoryOf,
   directoryProblemOf,
   fetchDependencies,
+  findOrphans,
   hostWarnings,
   launchPortForwarder,
   launchSupervisor,
@@ -34,8 +36,10 @@ import {
   directoryState,
   ensureHome,
   foreignDirectoryError,
+  forgetUnfinished,
   type HostResourceClaims,
   installProgram,
+  listUnfinished,
   lockLifecycle,
   readCreationProgress,
   readSpec,
@@ -67,7 +71,12 @@ import {
 } from "../../host/network/mod.ts";
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
-import { renewCertificates, requireIntactPki, rollRotationForward } from "../../host/pki/mod.ts";
+import {
+  reissueEmptyCertificates,
+  renewCertificates,
+  requireIntactPki,
+  rollRotationForward,
+} from "../../host/pki/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, type PlatformWithClient, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
@@ -82,6 +91,8 @@ export interface CreateOptions extends BringUpOptions {
 
 /** `stop` and `down` wait this long for another command, and then go ahead: a command that hangs must not block them. */
 const takeOverMs = 10_000;
+/** The grace period between SIGTERM and SIGKILL for the containers that no kubelet has stopped. */
+export const containerGraceMs = 3_000;
 
 /**
  * Creates and starts a cluster, and resolves when every node is Ready. A failed cluster is removed unless `retain` is
@@ -250,7 +261,17 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
   await finishDataSwap(name, platform);
   const spec = await resumeClusterLocked(name, options, platform);
   await removeRestoreLeftovers(name, options, platform);
+  await reportUnfinished(name, options, platform);
   return spec;
+}
+
+/** Names the interrupted commands. The cluster works as they have left it, so only a mandatory one stays on record. */
+async function reportUnfinished(name: string, { onProgress }: BringUpOptions, { disk }: Platform): Promise<void> {
+  for (const { verb, finishedBy, isMandatory } of await listUnfinished(dataDirectory(name), disk)) {
+    const line = `The command "${verb}" has not finished: deno task cluster ${finishedBy} finishes it`;
+    if (!finishedBy.startsWith("start ")) onProgress({ kind: "log", line });
+    if (!isMandatory) await forgetUnfinished(dataDirectory(name), verb, disk);
+  }
 }
 
 /** {@linkcode resumeCluster} for a caller that holds the lifecycle lock. */
@@ -272,11 +293,23 @@ export async function resumeClusterLocked(
   const warn = (line: string) => options.onProgress({ kind: "log", line });
   await rollRotationForward({ root: dataDirectory(name), disk: platform.disk, warn });
   // A moved cluster is restarted too, because its processes still use the old path.
-  if (directoryProblemOf(name) !== null || await queryStatus(name, platform) === null) {
+  const isInPlace = directoryProblemOf(name) === null;
+  const isSupervised = isInPlace && await queryStatus(name, platform) !== null;
+  if (!isSupervised) {
     requireKnownFields(spec);
+    await reissueEmptyCertificates(spec, platform.disk);
     await requireIntactPki(name, platform.disk);
     await requireContainerSupport(spec);
-    await stopProcesses(name, platform);
+  }
+  const orphans = isInPlace && !isSupervised && !spec.isRemoved ? await findOrphans(spec) : null;
+  if (orphans !== null) {
+    warn("The supervisor has ended. A new one takes over the components, and pods keep running");
+    await prepareProgram(name, options, platform);
+    await adoptOrphans(spec, orphans, platform);
+  }
+  if (!isSupervised && orphans === null) {
+    if (runningClustersOf(name).own.length > 0) warn("Stopping what is left of the cluster's processes and containers");
+    await stopProcesses(name, platform, containerGraceMs);
     await requireOwnAddress(spec, options, platform);
     held.use(reserveSlice(spec.slice)); // If the slice is taken, `withFreePort` reports the conflicting address.
     if (isPortable(spec)) spec = await withPortBlock(spec, held.use(reservePortBlock(spec)).firstPort, options);
@@ -295,6 +328,7 @@ export async function resumeClusterLocked(
     if (getsKubeconfigContext(spec)) await requireMergeable(name, spec);
     await prepareProgram(name, options, platform);
     await launchSupervisor(spec, platform);
+    await forgetUnfinished(dataDirectory(name), "upgrade", platform.disk); // Every process is of this version now.
   } else {
     requireMembership(spec);
     if (isRootless(spec)) await launchPortForwarder(spec, platform);
@@ -349,12 +383,12 @@ export function getsKubeconfigContext(spec: ClusterSpec): boolean {
 /** Stops the processes and keeps the data. The times are those of {@linkcode stopProcesses}. */
 export async function stopCluster(
   name: string,
-  containerGraceMs: number,
+  graceMs: number,
   platform: Platform,
   podGraceMs = 0,
 ): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
-  await stopProcesses(name, platform, containerGraceMs, podGraceMs);
+  await stopProcesses(name, platform, graceMs, podGraceMs);
 }
 
 /**

@@ -15,6 +15,7 @@ import { emptyRecord, encodeRecord } from "../../model/mod.ts";
 import { removeTree } from "../control/mod.ts";
 import { failedError, listDirectory, readTextIfPresent } from "../../system/mod.ts";
 import { clusterPaths, dataDirectory, readSpec } from "../../directory/mod.ts";
+import { applyRequestedImageNames } from "./image_names.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 import { registerSubnet } from "../../host/network/mod.ts";
 
@@ -91,8 +92,13 @@ export async function isRestoreUnfinished(name: string, disk: Disk): Promise<boo
   return await exists(disk, incoming) || await exists(disk, outgoing);
 }
 
-/** Finishes a committed exchange; otherwise does nothing. The caller holds the lifecycle lock. */
+/** Finishes a committed exchange, and gives the data in place their images. The caller holds the lifecycle lock. */
 export async function finishDataSwap(name: string, platform: Platform): Promise<void> {
+  await swapIncoming(name, platform);
+  await applyRequestedImageNames(dataDirectory(name), platform);
+}
+
+async function swapIncoming(name: string, platform: Platform): Promise<void> {
   const { disk } = platform;
   const { root, work, incoming, outgoing } = pathsOf(name);
   const entries = await listDirectory(incoming, disk);

@@ -12,3 +12,4 @@ export {
 } from "./provision.ts";
 export { type BringUpOptions, isLastingProblem, type Progress } from "./wait_ready.ts";
 export * from "./portable.ts";
+export { type ImageName, requestImageNames, setImageNames } from "./image_names.ts";

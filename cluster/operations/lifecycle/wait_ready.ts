@@ -38,6 +38,8 @@ export type PlatformWithClient = Platform & { readonly client: RestClient };
 const pollMs = 25;
 /** This exceeds the time in which a store that has room again clears its alarm. */
 const alarmCheckMs = 5_000;
+/** An `upgrade` that runs meanwhile replaces the supervisor in less time. */
+const supervisorGoneMs = 10_000;
 /** A component that restarts this often during startup is considered broken. */
 const restartsMax = 6;
 
@@ -145,9 +147,14 @@ async function waitForComponents(
       definitionOf(each).wave !== "late" && !(options.defersStandbys && isStandby(each))
     ).map(({ name }) => name),
   );
-  for (let whileReady = 0;;) {
-    const components = (await queryStatus(spec.name, platform, { whileReady }))?.components ?? [];
+  for (let whileReady = 0, answeredAt = platform.clock.monotonic();;) {
+    const status = await queryStatus(spec.name, platform, { whileReady });
+    const components = status?.components ?? [];
     options.signal?.throwIfAborted();
+    if (status !== null) answeredAt = platform.clock.monotonic();
+    else if (platform.clock.monotonic() - answeredAt > supervisorGoneMs) {
+      throw notReadyError("The supervisor has ended", { hint: "repeat the command; logs supervisor may say why" });
+    }
     whileReady = components.filter(({ ready }) => ready).length;
     for (const component of components) {
       if (!component.ready || announced.has(component.name)) continue;

@@ -16,7 +16,13 @@ import {
 } from "../control/mod.ts";
 import type { FaultTable } from "../../host/faults/mod.ts";
 import { type ComponentStatus, writeHandover } from "../../host/supervisor/mod.ts";
-import { clusterPaths, dataDirectory, installProgram, requireWritable } from "../../directory/mod.ts";
+import {
+  clusterPaths,
+  dataDirectory,
+  installProgram,
+  requireWritable,
+  withUnfinishedRecord,
+} from "../../directory/mod.ts";
 import { lockRestarts } from "../machines/mod.ts";
 import { waitForCatchUp } from "./members.ts";
 import type { ReconfigureContext } from "./reshaping.ts";
@@ -32,16 +38,21 @@ const holderIdentity = "upgrade";
  * @param options.all also restarts the balancer and port forwarder, which drops all client connections
  */
 export async function upgrade(reshaping: ReconfigureContext, { all }: { readonly all: boolean }): Promise<void> {
-  const { spec, platform, report } = reshaping;
-  const { name } = spec;
+  const { spec: { name }, platform, directory } = reshaping;
   await prepare(reshaping);
   await using _lock = await lockRestarts(reshaping, reshaping.waitMs);
+  const command = { verb: "upgrade", finishedBy: `upgrade${all ? " --all" : ""} --name ${name}`, isMandatory: true };
+  await withUnfinishedRecord({ directory, disk: platform.disk }, command, () => replaceProcesses(reshaping, all));
+}
+
+async function replaceProcesses(reshaping: ReconfigureContext, all: boolean): Promise<void> {
+  const { spec, platform, report } = reshaping;
   const components = await replaceSupervisor(reshaping);
   report("supervisor");
   await replaceComponents(reshaping, components, all);
   if (!isWorkerOnly(spec)) await rollAddOns(reshaping);
   if (all && isRootless(spec)) {
-    await stopRecordedProcesses(name, [clusterPaths.forwarderRespawnPid, clusterPaths.forwarderPid]);
+    await stopRecordedProcesses(spec.name, [clusterPaths.forwarderRespawnPid, clusterPaths.forwarderPid]);
     await launchPortForwarder(spec, platform);
     report("gate");
   }

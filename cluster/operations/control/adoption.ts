@@ -1,0 +1,91 @@
+/** Gives the components of a supervisor that has died to a new one, so that no pod notices. */
+import { asRecord, items, text } from "../../../api/json_value.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import type { Platform, ProcessId } from "../../../platform/mod.ts";
+import { clusterPaths, dataDirectory, ownVersion } from "../../directory/mod.ts";
+import { decodeTable } from "../../host/faults/mod.ts";
+import { type InheritedProcess, writeHandoverFile } from "../../host/supervisor/mod.ts";
+import {
+  type ClusterSpec,
+  entryModuleName,
+  type Instance,
+  isRootless,
+  processesOf,
+  stopGraceMs,
+} from "../../model/mod.ts";
+import {
+  asProcessId,
+  findOnPath,
+  parseObjectOrEmpty,
+  readRunningProcess,
+  terminateProcesses,
+  tryRead,
+} from "../../system/mod.ts";
+import { runningClustersOf } from "./displaced.ts";
+import { createLiveControl, launchSupervisor } from "./processes.ts";
+
+/** A component dials a new supervisor within a second, and then repeats its last report. Older releases' never do. */
+const reportMs = 4_000;
+
+export interface Orphans {
+  readonly components: readonly InheritedProcess[];
+  /** The processes that the spec no longer has. They are left from an interrupted change. */
+  readonly surplus: readonly ProcessId[];
+  readonly areOfThisVersion: boolean;
+}
+
+/** Returns the components that run without a supervisor, or null if there are none or they cannot be adopted. */
+export async function findOrphans(spec: ClusterSpec): Promise<Orphans | null> {
+  const directory = dataDirectory(spec.name);
+  const marked = runningClustersOf(spec.name).own.flatMap(({ processes }) => processes);
+  // A supervisor that still runs has lost its socket. A new one knows no faults, and so would never undo them.
+  if (await readRunningProcess(`${directory}/${clusterPaths.supervisorPid}`) !== null) return null;
+  if (decodeTable(tryRead(`${directory}/${clusterPaths.faults}`)).faults.length > 0) return null;
+  if (isRootless(spec) && await findOnPath("nsenter") === null) return null;
+  const state = parseObjectOrEmpty(tryRead(`${directory}/${clusterPaths.state}`));
+  const recorded = new Map(
+    items(state["components"]).map((each) => [asProcessId(each)?.pid, text(asRecord(each)["name"])]),
+  );
+  const wanted = processesOf(spec);
+  // The supervisor may have died between starting a process and recording it.
+  const nameOf = ({ pid }: ProcessId) => wanted.find((each) => isProcessOf(each, pid))?.name ?? recorded.get(pid);
+  const byName = new Map(marked.map((process) => [nameOf(process), process]));
+  byName.delete(undefined);
+  const components = wanted.flatMap((instance) => {
+    const process = byName.get(instance.name);
+    return process === undefined ? [] : [{ process, status: unknownStatus(instance, process) }];
+  });
+  const surplus = [...byName].filter(([name]) => !wanted.some((each) => each.name === name));
+  if (components.length === 0) return null;
+  return {
+    components,
+    surplus: surplus.map(([, process]) => process),
+    areOfThisVersion: state["version"] === ownVersion(),
+  };
+}
+
+function isProcessOf({ kind, name }: Instance, pid: number): boolean {
+  const [entry = "", argument] = (tryRead(`/proc/${pid}/cmdline`) ?? "").split("\0").filter(Boolean).slice(-2);
+  return argument === name && entry.replace(/\.[jt]s$/, "").endsWith(`/${entryModuleName(kind)}`);
+}
+
+function unknownStatus({ name, kind, worker, address }: Instance, { pid }: ProcessId): InheritedProcess["status"] {
+  const unknown = { role: "", detail: "", ready: false, state: "starting", restarts: 0, readyAfterMs: null } as const;
+  return { name, kind, node: worker?.node ?? null, pid, address, ...unknown };
+}
+
+/** Starts a supervisor for the orphans, and restarts those that are of another version or do not report to it. */
+export async function adoptOrphans(spec: ClusterSpec, orphans: Orphans, platform: Platform): Promise<void> {
+  const { components, surplus, areOfThisVersion } = orphans;
+  await terminateProcesses(surplus, stopGraceMs);
+  await writeHandoverFile(dataDirectory(spec.name), components);
+  await launchSupervisor(spec, platform, { beside: components[0]?.process });
+  const control = createLiveControl(spec.name, platform);
+  let stale: string[] = [];
+  await poll(platform, { timeoutMs: areOfThisVersion ? reportMs : 0, intervalMs: 50 }, async () => {
+    const inherited = (await control.status()).components.filter((each) => each.inherited);
+    stale = inherited.filter(({ ready }) => !(ready && areOfThisVersion)).map(({ name }) => name);
+    return stale.length === 0;
+  });
+  for (const name of stale) await control.replace(name);
+}
