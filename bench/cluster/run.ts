@@ -1,17 +1,18 @@
 import { basename } from "node:path";
+import { must } from "../../base/assert.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { ownProgram } from "../../cluster/directory/program.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { type ClusterStep, clusterSteps } from "../step_names.ts";
 import { steps } from "./steps.ts";
-import { kubeconfigSubject, kubernetesSubject, sauropodCheckoutSubject, type Subject } from "./subject.ts";
+import { cliIn, kubeconfigSubject, kubernetesSubject, sauropodSubject, type Subject } from "./subject.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { upstreamPrograms } from "../../tests/long/upstream.ts";
 
 export interface ClusterOptions {
   readonly only: readonly ClusterStep[] | undefined;
-  /** The peers to compare with: `kubernetes` or directories of other checkouts. */
+  /** The peers to compare with: `kubernetes` or directories of other checkouts and of installed packages. */
   readonly against: readonly string[] | undefined;
   readonly kubeconfig: string | undefined;
   readonly runs: number;
@@ -32,8 +33,8 @@ export interface ClusterResult {
 export async function benchCluster(input: ClusterOptions, log: (line: string) => void): Promise<ClusterResult> {
   const { only = clusterSteps, against = [], kubeconfig, runs, percent, controlPlanes } = input;
   const subjects = [
-    sauropodCheckoutSubject("Sauropod", ownProgram.file(""), controlPlanes),
-    ...await Promise.all(against.map((peer) => peerOf(peer, controlPlanes))),
+    sauropodSubject("Sauropod", must(cliIn(ownProgram.file("")), "benchmarks run in a checkout"), controlPlanes),
+    ...against.map((peer) => peerOf(peer, controlPlanes)),
     ...kubeconfig === undefined ? [] : [kubeconfigSubject(kubeconfig)],
   ];
   const machine = await describeMachine();
@@ -43,6 +44,9 @@ export async function benchCluster(input: ClusterOptions, log: (line: string) =>
     const supportedSubjects = subjects.filter(({ isSauropod }) => isSauropod || !needsSauropod);
     // Warm up, because the first start of a checkout downloads and compiles code.
     if (step === "up") { for (const subject of supportedSubjects) await measure(subject, () => 0); }
+    if (step === "idle" && !only.includes("up")) {
+      for (const subject of supportedSubjects) await (await subject.start([]))[Symbol.asyncDispose]();
+    }
     for (let run = 0; run < runs; run++) {
       for (const subject of run % 2 === 0 ? supportedSubjects : supportedSubjects.toReversed()) {
         const found = Object.entries(await measure(subject, (usual) => Math.ceil(usual * percent / 100)))
@@ -57,16 +61,15 @@ export async function benchCluster(input: ClusterOptions, log: (line: string) =>
   return { benchmark: "cluster", input, machine, subjects: subjects.map(({ name }) => name), figures };
 }
 
-async function peerOf(peer: string, controlPlanes: number): Promise<Subject> {
+function peerOf(peer: string, controlPlanes: number): Subject {
   if (peer === "kubernetes") {
     const missing = requires(...upstreamPrograms());
     if (missing === null) return kubernetesSubject(controlPlanes);
     throw new CliError(exitCode.usage, `Cannot measure against Kubernetes: ${missing}`);
   }
-  await Deno.stat(`${peer}/cluster/main.ts`).catch((cause) => {
-    throw new CliError(exitCode.usage, `--against ${peer}: neither kubernetes nor a checkout of Sauropod`, { cause });
-  });
-  return sauropodCheckoutSubject(basename(peer), peer, controlPlanes);
+  const cli = cliIn(peer);
+  if (cli !== null) return sauropodSubject(cli.program === "node" ? "package" : basename(peer), cli, controlPlanes);
+  throw new CliError(exitCode.usage, `--against ${peer}: neither kubernetes nor a checkout or package of Sauropod`);
 }
 
 /** Formats each mean with its range, and the ratio of Sauropod's mean to each peer's. */

@@ -4,6 +4,7 @@ import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import type { ClusterStatus } from "../../cli/status.ts";
 import { onInterrupt } from "../../cli/up.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
+import { exists } from "../../cluster/system/files.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import { startUpstream } from "../../tests/long/upstream.ts";
@@ -31,16 +32,37 @@ export interface Subject {
 /** A long timeout, so that a peer that is slow under load is still measured. */
 const requestTimeoutMs = 120_000;
 
-/** Returns a subject that starts the Sauropod checkout in `directory` through that checkout's own CLI. */
-export function sauropodCheckoutSubject(name: string, directory: string, controlPlanes: number): Subject {
+/** The file that the command `sauropod` runs, in the directory of an installed package. */
+const packageLauncher = "dist/cluster/npm/launcher.js";
+
+/** The command line of a checkout or of an installed package, and the directory to run it in. */
+export interface Cli {
+  readonly program: string;
+  readonly args: readonly string[];
+  readonly directory: string;
+}
+
+/** Returns null if the directory is neither a checkout nor an installed package. */
+export function cliIn(directory: string): Cli | null {
+  if (exists(`${directory}/cluster/main.ts`)) {
+    return { program: Deno.execPath(), args: ["task", "--quiet", "cluster"], directory };
+  }
+  return exists(`${directory}/${packageLauncher}`) ? { program: "node", args: [packageLauncher], directory } : null;
+}
+
+/** Returns a subject that starts a checkout or an installed package through its own CLI. */
+export function sauropodSubject(name: string, command: Cli, controlPlanes: number): Subject {
+  // All runs have one home, as a user's do. A package runs from a copy in it, and Deno caches compiled code by its path.
+  let home: string | undefined;
   return {
     name,
     isSauropod: true,
     async start(flags) {
       await using stack = new AsyncDisposableStack();
-      const home = await Deno.makeTempDir({ prefix: "sauropod-bench-" });
-      const cli = (...args: string[]) => runCli(directory, home, args);
-      const remove = () => cli("down").then(() => Deno.remove(home, { recursive: true }));
+      const directory = home ??= await Deno.makeTempDir({ prefix: "sauropod-bench-" });
+      await Deno.mkdir(directory, { recursive: true, mode: 0o700 });
+      const cli = (...args: string[]) => runCli(command, directory, args);
+      const remove = () => cli("down").then(() => Deno.remove(directory, { recursive: true }));
       stack.defer(onInterrupt(remove));
       stack.defer(remove);
       const startedAt = performance.now();
@@ -51,7 +73,9 @@ export function sauropodCheckoutSubject(name: string, directory: string, control
       // This output is the same in every release.
       const { components, kubeconfig } = JSON.parse(statusOutput) as ClusterStatus;
       const access = await connect(kubeconfig, stack, components.find(({ kind }) => kind === "apiserver")?.address);
-      const supervisor: { pid: number } = JSON.parse(await Deno.readTextFile(`${home}/default/run/supervisor.pid`));
+      const supervisor: { pid: number } = JSON.parse(
+        await Deno.readTextFile(`${directory}/default/run/supervisor.pid`),
+      );
       const pids = [...new Set([supervisor.pid, ...components.flatMap(({ pid }) => pid ?? [])])];
       return { ...access, pids, upMs, allReadyMs, ...moveOwnership(stack) };
     },
@@ -111,9 +135,9 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
   }
 }
 
-async function runCli(directory: string, home: string, args: readonly string[]): Promise<string> {
-  const { success, stdout, stderr } = await new Deno.Command(Deno.execPath(), {
-    args: ["task", "--quiet", "cluster", ...args],
+async function runCli({ program, directory, ...cli }: Cli, home: string, args: readonly string[]): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command(program, {
+    args: [...cli.args, ...args],
     cwd: directory,
     env: { SAUROPOD_HOME: home, KUBECONFIG: `${home}/kubeconfig` },
     stdin: "null",

@@ -14,7 +14,7 @@ export const cluster = defineVerb({
     only: { value: "<steps>", help: `some of ${clusterSteps.join(",")}`, parse: steps },
     against: {
       value: "<peers>",
-      help: "by commas: kubernetes (from the PATH), directories of other checkouts",
+      help: "by commas: kubernetes (from the PATH), directories of other checkouts or of installed packages",
       parse: (text: string) => text.split(",").map((peer) => peer === "kubernetes" ? peer : path(peer)),
     },
     kubeconfig: { value: "<file>", help: "create and fanout on that cluster too, in a new namespace", parse: path },
