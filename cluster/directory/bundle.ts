@@ -1,25 +1,24 @@
 /**
- * Bundles a checkout's components. Loading hundreds of separate modules doubles a process's startup time and keeps
- * their sources in memory (docs/adr/0053). A bundle's name is a fingerprint of the sources, so a stale one is never
- * run. Without a bundle, the sources run directly.
+ * Finds the bundle that components run from, and keeps a checkout's up to date. Loading hundreds of separate modules
+ * doubles a process's startup time and keeps their sources in memory (docs/adr/0053). In a checkout, a bundle's name is
+ * a fingerprint of the sources, so a stale one is never run. Without a bundle, the sources run directly.
  */
-import { basename } from "node:path";
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { isCompiled, packagedEnvtestBundle } from "../../platform/program/mod.ts";
-import { downloadTimeoutMs, exists, runWithTimeout } from "../system/mod.ts";
+import { isCompiled, packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
+import { exists } from "../system/mod.ts";
+import { bundleAddOn, bundleComponents, bundleEntries, entryFile, minify } from "./bundler.ts";
 import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
 import { scanSources, sourceVersion, versionFile } from "./sources.ts";
-import { componentKinds, components, entryModuleName } from "../model/mod.ts";
 
-/** Writes one part of a bundle into its directory. Resolves to false if the bundler fails. */
-type Part = (program: Program, into: string) => Promise<boolean>;
+/** Writes one part of a bundle into its directory. */
+type Part = (program: Program, into: string) => Promise<void>;
 
 const parts: readonly Part[] = [
   bundleComponents,
   // Prebundle DNS, which nearly every cluster runs. Otherwise each kubelet would bundle it after every `up`.
-  (program, into) => runBundler(program, [`--output=${into}/dns.bundle.js`], [entryFile("dns")]),
+  (program, into) => bundleAddOn(program, "dns", into),
 ];
 const cache = ".cache";
 /** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
@@ -28,50 +27,21 @@ const minAgeMs = 600_000;
 const freshMs = 5_000;
 
 /**
- * Bundles the CLI, the supervisor and the components in one run of the bundler. An entry file that `all_in_one.ts`
- * imports ends up in a shared chunk, where `import.meta.main` is false. So each component gets a generated main module,
- * which runs the export that is named after its kind.
- */
-async function bundleComponents(program: Program, into: string): Promise<boolean> {
-  const mains = componentKinds.filter((kind) => !components[kind].isUnbundled).map((kind) => {
-    const exported = kind.replace(/-(.)/g, (_, letter: string) => letter.toUpperCase());
-    const name = entryModuleName(kind);
-    const imports = `import { ${exported} } from "../../${entryFile(name)}";
-      import { runEntry } from "../../${entryFile("_entry")}";`;
-    return { name, text: `${imports} await runEntry(${exported});` };
-  });
-  // The bundler mirrors the directories of its inputs, so all of them must lie in one.
-  mains.push(
-    ...["supervisor", "up", "volume_server"].map((name) => ({
-      name,
-      text: `export * from "../../${entryFile(name)}";`,
-    })),
-  );
-  for (const { name, text } of mains) await Deno.writeTextFile(`${into}/${name}.ts`, text);
-  return await bundleFiles(program, mains.map(({ name }) => `${cache}/${basename(into)}/${name}.ts`), into);
-}
-
-function entryFile(name: string): string {
-  return `cluster/entry/${name}.ts`;
-}
-
-/**
- * Builds the bundle for the current sources unless it exists. Returns whether a bundle is available.
+ * Builds the bundle for the current sources unless it exists. Returns false if bundling is turned off.
  * @param report receives a line for each part that has been built
+ * @throws the reason why the bundle cannot be made
  */
 export function makeBundle(program: Program, report: (line: string) => void = () => {}): Promise<boolean> {
   let built = 0;
   const reporting = parts.map((make): Part => async (program, into) => {
-    const isBuilt = await make(program, into);
-    if (isBuilt) report(`Bundled the components: part ${++built} of ${parts.length}`);
-    return isBuilt;
+    await make(program, into);
+    report(`Bundled the components: part ${++built} of ${parts.length}`);
   });
   return makeNamed(program, "", [...reporting, writeVersion]);
 }
 
-async function writeVersion(program: Program, into: string): Promise<boolean> {
+async function writeVersion(program: Program, into: string): Promise<void> {
   await Deno.writeTextFile(`${into}/${versionFile}`, sourceVersion(program));
-  return true;
 }
 
 /** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
@@ -87,7 +57,7 @@ export async function lockEnvtestBundle(program: Program): Promise<Disposable & 
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
   const isBuilt = await makeNamed(program, "-envtest", [
     (program, into) => bundleEntries(program, envtestEntries, into),
-  ]);
+  ]).catch(() => false);
   const directory = isBuilt ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
   const handle = lockBundle(directory);
@@ -99,37 +69,26 @@ async function makeNamed(program: Program, suffix: string, wanted: readonly Part
   if (target === null) return false;
   if (exists(target)) return true;
   // Skip bundling under sudo, because root-owned files would block the checkout's owner.
-  if (Deno.statSync(program.file("")).uid !== Deno.uid()) return false;
+  if (Deno.statSync(program.file("")).uid !== Deno.uid()) {
+    throw new Error(`${program.file("")} belongs to another user, whose own \`up\` makes the bundle`);
+  }
   const tempDirectory = program.file(`${cache}/${crypto.randomUUID()}.entry`);
   try {
     await Deno.mkdir(tempDirectory, { recursive: true });
     removeUnused(program.file(cache));
-    const buildResults = await Promise.all(wanted.map((make) => make(program, tempDirectory)));
-    if (buildResults.every(Boolean) && bundleOf(program, suffix) === target) await Deno.rename(tempDirectory, target);
-  } catch {
-    // The checkout is read-only, or a concurrent `up` finished first.
+    // All parts must have ended before their directory is removed.
+    const results = await Promise.allSettled(wanted.map((make) => make(program, tempDirectory)));
+    for (const result of results) if (result.status === "rejected") throw result.reason;
+    await minify(program, tempDirectory);
+    if (bundleOf(program, suffix) !== target) throw new Error("the sources changed meanwhile");
+    await Deno.rename(tempDirectory, target);
+  } catch (error) {
+    // A concurrent `up` may have finished first.
+    if (!exists(target)) throw error;
+  } finally {
+    await Deno.remove(tempDirectory, { recursive: true }).catch(() => {});
   }
-  await Deno.remove(tempDirectory, { recursive: true }).catch(() => {});
-  return exists(target);
-}
-
-/** Bundles `cluster/entry/NAME.ts` for each name into an existing directory. Returns whether it succeeded. */
-export function bundleEntries(program: Program, entries: readonly string[], into: string): Promise<boolean> {
-  return bundleFiles(program, entries.map(entryFile), into);
-}
-
-async function bundleFiles(program: Program, files: readonly string[], into: string): Promise<boolean> {
-  return await runBundler(program, ["--code-splitting", `--outdir=${into}`], files);
-}
-
-async function runBundler(program: Program, flags: readonly string[], files: readonly string[]): Promise<boolean> {
-  const args = ["bundle", "--quiet", ...flags, ...files];
-  return (await runWithTimeout("the bundler", downloadTimeoutMs, program.deno, {
-    args,
-    cwd: program.file(""),
-    stdin: "null",
-  }))
-    .success;
+  return true;
 }
 
 /** Resolves an entry name to its bundled or source file, and locks every bundle it returns until disposal. */
@@ -150,7 +109,8 @@ export class EntryFileResolver implements Disposable {
     }
     const bundle = this.#bundle;
     if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(entryFile(name));
-    this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
+    // Nothing prunes the package's bundle.
+    if (!isCompiled()) this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
     return `${bundle}/${name}.js`;
   }
 
@@ -162,7 +122,8 @@ export class EntryFileResolver implements Disposable {
 /** Returns the bundle directory for the current sources, which may not exist yet, or null if bundling is off. */
 function bundleOf(program: Program, suffix = ""): string | null {
   // Profiling needs the sources, because profiles identify functions by file.
-  if (isCompiled() || Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
+  if (Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
+  if (isCompiled()) return program.file(packagedBundle);
   // Skip the scan in a process just started from a bundle, because its parent has just done it.
   if (suffix === "" && ownBundle !== null && performance.now() < freshMs) return ownBundle;
   const lines = [Deno.version.deno];

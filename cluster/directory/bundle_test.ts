@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { dirname } from "node:path";
 import { EntryFileResolver, findBundledEntry, makeBundle } from "./bundle.ts";
 import { denoRunCommand, ownProgram, type Program } from "./program.ts";
 import { sourceVersion } from "./sources.ts";
@@ -60,15 +61,40 @@ Deno.test("the cached JavaScript bundle is reused while the sources are unchange
 
   for (const each of bundles()) Deno.utimeSync(each, 0, 0);
   program.say("no TypeScript");
-  assert.equal(await makeBundle(program), false);
+  await assert.rejects(makeBundle(program), /the bundler exited with 1\n.*word\.ts/s);
   assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
 });
 
+Deno.test("a bundle is minified and ASCII only, and a stack trace still names its functions", async () => {
+  using program = smallCheckout();
+  program.say(`describeStack();
+    // This comment is dropped.
+    function describeStack() {
+      const innerArrow = () => new Error("5 µs 🦕".replace(/[µ🦕]/gu, (found) => found.codePointAt(0))).stack;
+      class Outer {
+        method() {
+          return innerArrow();
+        }
+      }
+      return new Outer().method();
+    }`);
+  await makeBundle(program);
+  assert.match(
+    started(program),
+    /^Error: 5 181s 129429\n +at innerArrow .*\n +at Outer\.method .*\n +at describeStack .* from a bundle$/s,
+  );
+  const directory = dirname(findBundledEntry(program, "store") ?? "");
+  for (const { name } of Deno.readDirSync(directory)) {
+    assert.doesNotMatch(Deno.readTextFileSync(`${directory}/${name}`), /[^\n -~]|\n {2}|comment/, name);
+  }
+});
+
 Deno.test("Deno's lazy dynamic imports are enabled only for bundled entry points, not for source files", () => {
-  const isLazy = (entry: string) =>
-    denoRunCommand(ownProgram, [], entry).args.includes("--unstable-lazy-dynamic-imports");
+  const program = { ...ownProgram, file: (name: string) => `/a/program/1/${name}` };
+  const isLazy = (entry: string) => denoRunCommand(program, [], entry).args.includes("--unstable-lazy-dynamic-imports");
   const entries = ["/a/.cache/1f.entry/store.js", "/a/cluster/entry/store.ts", "/a/program/1/cluster/entry/store.js"];
   assert.deepEqual(entries.map(isLazy), [true, false, false]);
+  assert.ok(isLazy("/a/program/1/cluster/bundle/store.js"));
 });
 
 Deno.test("sourceVersion() is the same for two clones, and changes with the code but not with tests or docs", () => {

@@ -1,5 +1,6 @@
 /** The layout and state of a cluster's directory, its spec file, and the program that its processes run. */
 export { EntryFileResolver, lockEnvtestBundle, makeBundle } from "./bundle.ts";
+export { esbuildArgs } from "./bundler.ts";
 export * from "./federation_names.ts";
 export { dataDirectory, ensureHome, homeDirectory, imageDirectory, requireWritable } from "./home.ts";
 export { ownBundle } from "./own_bundle.ts";

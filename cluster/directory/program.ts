@@ -1,4 +1,4 @@
-import { isCompiled, programFile } from "../../platform/program/mod.ts";
+import { isCompiled, packagedBundle, programFile } from "../../platform/program/mod.ts";
 import { dataDirectory } from "./home.ts";
 import { clusterPaths } from "./paths.ts";
 import { type Command, exists, readTextIfPresent } from "../system/mod.ts";
@@ -20,7 +20,8 @@ export function denoRunCommand(
 ): Command {
   const common = ["--allow-all", "--no-prompt", "--no-check", "--quiet", `--config=${file("deno.json")}`];
   // Only bundles load modules lazily. Sources are preloaded, because they may be edited while the process runs.
-  if (bundleDirectoryOf(entry) !== null) common.push("--unstable-lazy-dynamic-imports");
+  const isBundled = bundleDirectoryOf(entry) !== null || entry.startsWith(`${file(packagedBundle)}/`);
+  if (isBundled) common.push("--unstable-lazy-dynamic-imports");
   return { program: deno, args: ["run", ...common, ...flags, entry, ...args] };
 }
 
@@ -59,9 +60,10 @@ export async function removeProgram(name: string): Promise<void> {
 /** Copies a directory without preserving modes, because an installed package's files may be read-only. */
 export async function copyDirectory(from: string, to: string): Promise<void> {
   await Deno.mkdir(to, { recursive: true, mode: 0o755 });
-  for await (const { name, isDirectory } of Deno.readDir(from)) {
+  // The package has thousands of small files, and an asynchronous call costs more than copying one.
+  for (const { name, isDirectory } of Deno.readDirSync(from)) {
     if (isDirectory) await copyDirectory(`${from}/${name}`, `${to}/${name}`);
-    else await Deno.writeFile(`${to}/${name}`, await Deno.readFile(`${from}/${name}`));
+    else Deno.writeFileSync(`${to}/${name}`, Deno.readFileSync(`${from}/${name}`));
   }
 }
 

@@ -3,7 +3,7 @@ import { spawn } from "node:child_process";
 import { delimiter, dirname, join } from "node:path";
 import process from "node:process";
 import { fileURLToPath } from "node:url";
-import { engineFlags } from "../model/mod.ts";
+import { cliEngineFlags } from "../model/mod.ts";
 import { existsSync, readFileSync, realpathSync } from "node:fs";
 import { findDeno } from "./find_deno.ts";
 import { forwardInterrupts } from "./interrupts.ts";
@@ -21,7 +21,7 @@ function denoOrExit(): string {
 
 const file = (name: string) => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const flags = ["run", "--allow-all", "--no-prompt", "--quiet", "--no-check", `--config=${file("deno.json")}`];
-const child = spawn(denoOrExit(), [...flags, engineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
+const child = spawn(denoOrExit(), [...flags, ...cliEngineFlags, file("cluster/main.js"), ...process.argv.slice(2)], {
   stdio: stdioFor(process.argv.slice(2)),
   env: {
     DENO_NO_UPDATE_CHECK: "1",

@@ -14,5 +14,8 @@ export function isCompiled(module: string = import.meta.url): boolean {
   return module.endsWith(".js") && !/\.entry\/[^/]+$/.test(module);
 }
 
+/** The directory of the npm package that has the components' bundle. It is as deep as this module. */
+export const packagedBundle = "cluster/bundle";
+
 /** The directory of the npm package that has the bundle of `cluster/entry/envtest.ts`. */
 export const packagedEnvtestBundle = "envtest";

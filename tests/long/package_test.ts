@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { ClusterStatus } from "../../cli/status.ts";
 import { EnvtestDriver } from "../../cluster/compat/envtest/testing.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { skipIf } from "../../platform/deno/test_tools.ts";
@@ -70,6 +71,14 @@ Deno.test(skipIf(whyCannotPack, "the npm package runs pods outside the checkout"
     );
     await sauropod(project, "config", "scheduler", profiles); // a verb that loads the scheduler's WebAssembly
     assert.match(await test.ok("explain", "pod.spec.nodeName"), /NodeName indicates/);
+  });
+
+  await t.step("the package's components run from the bundle in the cluster's own copy of it", async () => {
+    const { components }: ClusterStatus = JSON.parse(await sauropod(project, "status", "--output=json"));
+    for (const { name, pid } of components) {
+      const command = await Deno.readTextFile(`/proc/${pid}/cmdline`);
+      assert.match(command, /lazy-dynamic-imports.*\/default\/program\/[^/]+\/cluster\/bundle\/\w+\.js/, name);
+    }
   });
 
   await t.step("the package's help and errors name pages of the manual that it has", async () => {

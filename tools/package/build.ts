@@ -15,8 +15,9 @@ import {
   builtSiteDirectory,
   pageDirectory,
 } from "../../cluster/host/addons/dashboard_page.ts";
-import { bundleEntries, envtestEntries } from "../../cluster/directory/bundle.ts";
-import { packagedEnvtestBundle } from "../../platform/program/mod.ts";
+import { envtestEntries } from "../../cluster/directory/bundle.ts";
+import { bundleAddOn, bundleComponents, bundleEntries, minify } from "../../cluster/directory/bundler.ts";
+import { packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
 import { sourceVersion } from "../../cluster/directory/sources.ts";
 import { exists, readTextIfPresent } from "../../cluster/system/mod.ts";
@@ -102,23 +103,27 @@ async function build(root: string): Promise<string> {
     "--config=deno.json",
     ...entryPoints.map((path) => path.replace(/ts$/, "js")),
   );
-  await bundleAddOns(root, target);
-  await Deno.mkdir(`${target}/${packagedEnvtestBundle}`);
-  if (!await bundleEntries(ownProgram, envtestEntries, `${target}/${packagedEnvtestBundle}`)) {
-    throw new Error("Cannot bundle envtest");
-  }
+  await writeBundles(target);
   await write("sauropod.1", manualPage(verbs, { ...manualText, version: settings.version }));
   await write(buildIdFile, `${settings.version}-${await digestOf(target)}`);
   return `dist: ${files.length} modules, version ${vendored.version}`;
 }
 
-/** Bundles the add-ons' built-in images, so that an installed package needs no bundler and no network. */
-async function bundleAddOns(root: string, target: string): Promise<void> {
+/** Bundles the components, envtest and the add-ons' images, so that an installed package needs no bundler or network. */
+async function writeBundles(target: string): Promise<void> {
+  const components = `${target}/${packagedBundle}`;
+  const envtest = `${target}/${packagedEnvtestBundle}`;
+  const addOns = `${target}/cluster/entry`;
+  await Deno.mkdir(components);
+  await bundleComponents(ownProgram, components);
+  await minify(ownProgram, components);
+  await Deno.mkdir(envtest);
+  await bundleEntries(ownProgram, envtestEntries, envtest);
+  await minify(ownProgram, envtest);
   for (const [name, { program }] of Object.entries(addOnDefinitions)) {
-    if (program === undefined) continue;
-    const entry = `cluster/entry/${name}`;
-    await deno(root, "bundle", "--quiet", `--output=${target}/${entry}.bundle.js`, `${entry}.ts`);
+    if (program !== undefined) await bundleAddOn(ownProgram, name, addOns);
   }
+  await minify(ownProgram, addOns, ".bundle.js");
 }
 
 /** Returns a short hash of the paths and contents of all files in a directory. */

@@ -1,7 +1,7 @@
 import type { PageFiles } from "../../../addons/dashboard/mod.ts";
 import { isCompiled } from "../../../platform/program/mod.ts";
 import { downloadTimeoutMs, failedError, runWithTimeout } from "../../system/mod.ts";
-import { ownProgram } from "../../directory/mod.ts";
+import { esbuildArgs, ownProgram } from "../../directory/mod.ts";
 import { must } from "../../../base/assert.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { baseName } from "../../../base/paths.ts";
@@ -20,7 +20,7 @@ export const workerEntry = "experiments/demo/browser/worker.ts";
 
 /** Safari cannot parse `using`, and `deno bundle` takes no target, so esbuild rewrites the bundles in place. */
 const lowerSyntaxArgs = [
-  ...["run", "--allow-all", "--quiet", "--no-config", "npm:esbuild@0.28.2"],
+  ...esbuildArgs,
   ...["--supported:using=false", "--minify", "--log-level=error", "--outdir=.", "--allow-overwrite"],
 ];
 

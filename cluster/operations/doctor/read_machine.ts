@@ -78,7 +78,7 @@ function findOrphanProcesses(): number[] {
   );
   return runningPids().filter((pid) =>
     !own.some((each) => each.pid === pid) && readProcLink(`${pid}/cwd`).endsWith(" (deleted)") &&
-    /\/(cluster\/|\.cache\/\w+\.)entry\//.test(tryRead(`/proc/${pid}/cmdline`) ?? "")
+    /\/(cluster\/(entry|bundle)|\.cache\/\w+\.entry)\//.test(tryRead(`/proc/${pid}/cmdline`) ?? "")
   );
 }
 
