@@ -9,12 +9,16 @@ import { scenarios } from "../commands/scenarios.ts";
 const slice = [
   ["up", "kill:3"],
   ["down", "kill:9"],
-  ["scale hollow-nodes from 1 to 3", "kill:3"],
+  ["node add", "power-loss-after-commit:99"],
+  ["start after the supervisor's death", "kill:2"],
+  ["encryption rotate", "kill:6"],
+  ["backup save", "kill-tree:6"],
+  ["backup restore that fails, then start", "power-loss:999"],
 ] as const;
 
 testWith(["busybox"], "cluster: an interrupted command is finished by repeating it or by start", async (t) => {
   await using site = await Site.make();
-  await site.populate();
+  await site.populate({ fixture: { flags: ["--encrypt-secrets"] } });
   for (const [title, text] of slice) {
     const interruption = parseInterruption(text);
     const isOutOfReach = disturbances[interruption.kind].needsOwnDisk && !site.hasContainers;

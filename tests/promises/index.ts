@@ -95,6 +95,8 @@ export const promises: Readonly<Record<string, string>> = {
     No removal descends into a mounted file system => platform/deno/disk_test.ts => does not descend into a mounted volume
     mean the cluster default => cli/chosen_cluster_test.ts => instead of picking the only existing cluster
     one of them finishes it => tests/long/interruptions_test.ts => is finished by repeating it or by start
+    and no container restarts => tests/long/interruptions_test.ts => start after the supervisor's death
+    are reported until you finish them => cluster/directory/unfinished_test.ts => a mandatory one outlasts
     go ahead after 10 s => tests/long/promises_test.ts => down goes ahead beside a command that hangs
     the next command removes it after 3 s => cluster/host/kubeconfig/lock_test.ts => withKubeconfigLock
     a command reserves its addresses for the whole machine => cluster/host/network/slices_test.ts => a cluster in another SAUROPOD_HOME has reserved
@@ -121,6 +123,7 @@ export const promises: Readonly<Record<string, string>> = {
     is kept as NAME:replaced-ID => tests/long/backup_test.ts => keeps an image whose name it takes
     such a cluster is refused => cluster/operations/backup/save_test.ts => an external etcd
     as of one moment => tests/long/backup_test.ts => copies a busy volume as of one moment
+    the tags go back to the former images => tests/long/interruptions_test.ts => backup restore that fails
     also if the command is killed => tests/long/backup_test.ts => leaves no pod paused
     even through mmap => cluster/operations/backup/archive_test.ts => as through mmap
     the third such copy fails => tests/long/promises_test.ts => a save fails while a file keeps changing

@@ -130,6 +130,7 @@ const clusterCases: readonly Case<ClusterFacts>[] = [
     "firewall",
     "machines",
     "creation",
+    "unfinished",
   ] as const).map(
     (check) => {
       const problems = [{ check, cause: "the cause", cure: "the cure" }];

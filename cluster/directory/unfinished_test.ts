@@ -1,0 +1,37 @@
+import assert from "node:assert/strict";
+import { DiskError } from "../../platform/mod.ts";
+import { failedError, hostPlatform } from "../system/mod.ts";
+import { ScratchHome } from "../testing.ts";
+import { listUnfinished, withUnfinishedRecord } from "./unfinished.ts";
+
+const { disk } = hostPlatform;
+const scale = { verb: "scale", finishedBy: "scale workers 3" };
+const upgrade = { verb: "upgrade", finishedBy: "upgrade", isMandatory: true };
+const refuse = () => Promise.reject(failedError("refused"));
+
+Deno.test("the record of a killed command outlasts a refused run of its verb, and ends with one that succeeds", async () => {
+  const process = { pid: Deno.pid, startTime: "of another process" };
+  using home = new ScratchHome({ "unfinished/scale.json": JSON.stringify({ ...scale, process }) });
+  const site = { directory: home.path, disk };
+  const other = { ...scale, finishedBy: "scale workers 99" };
+  await assert.rejects(withUnfinishedRecord(site, other, refuse), /refused/);
+  assert.deepEqual(await listUnfinished(home.path, disk), [scale]);
+  assert.deepEqual(await withUnfinishedRecord(site, other, () => listUnfinished(home.path, disk)), []);
+  assert.deepEqual(home.files(), {});
+});
+
+Deno.test("a command's own failure leaves no record, but a mandatory one outlasts it", async () => {
+  using home = new ScratchHome({});
+  for (const command of [scale, upgrade]) {
+    await assert.rejects(withUnfinishedRecord({ directory: home.path, disk }, command, refuse), /refused/);
+  }
+  assert.deepEqual(await listUnfinished(home.path, disk), [upgrade]);
+});
+
+Deno.test("a full disk stops a mandatory command before it begins, and no other", async () => {
+  using home = new ScratchHome({});
+  const full = { ...disk, writeFileAtomic: () => Promise.reject(new DiskError("noSpace", "No space left on device")) };
+  const site = { directory: home.path, disk: full };
+  assert.equal(await withUnfinishedRecord(site, scale, async () => "ran"), "ran");
+  await assert.rejects(withUnfinishedRecord(site, upgrade, () => assert.fail("it has begun")), /No space/);
+});
