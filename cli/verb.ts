@@ -110,7 +110,7 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
      * The whole name of a verb that changes a running cluster in several steps, by which `status` reports it after an
      * interruption. Repeating it finishes it, unless it adds something each time.
      */
-    readonly recordedAs?: string;
+    readonly recordedAs?: string | ((given: ParsedInput<F, A>) => string);
     readonly addsEachTime?: true;
     run(cluster: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
@@ -134,9 +134,10 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
       }
       const change = () => run(cluster, given as ParsedInput<F, A>);
       if (recordedAs === undefined) return await change();
-      const finishedBy = addsEachTime ? `start --name ${cluster.name}` : Deno.args.map(shellWord).join(" ");
+      const repetition = addsEachTime ? null : Deno.args.map(shellWord).join(" ");
+      const verb = typeof recordedAs === "string" ? recordedAs : recordedAs(given as ParsedInput<F, A>);
       const site = { directory: dataDirectory(cluster.name), disk: hostPlatform.disk };
-      return await withUnfinishedRecord(site, { verb: recordedAs, finishedBy }, change);
+      return await withUnfinishedRecord(site, { verb, repetition }, change);
     },
   };
 }

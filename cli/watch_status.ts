@@ -4,7 +4,8 @@ import { type ClusterSpec, instancesOfKind, isReady } from "../cluster/model/mod
 import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
 import { adminClient } from "../cluster/host/access/mod.ts";
-import { dataDirectory } from "../cluster/directory/mod.ts";
+import { dataDirectory, readSpec } from "../cluster/directory/mod.ts";
+import { unfinishedProblems } from "../cluster/operations/doctor/mod.ts";
 import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
 
@@ -43,7 +44,8 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
       ? null
       : { nodes: readyOf(nodes.items), pods: readyOf(pods.items) };
     const lines = [...headerLines(spec.name, counts, members, memory, names), "", ...text.split("\n")];
-    redraw(lines);
+    const unfinished = await unfinishedProblems(await readSpec(spec.name) ?? spec, platform);
+    redraw([...lines, ...unfinished.flatMap(({ cause, cure }) => ["", cause, `  ${cure}`])]);
     await platform.timers.sleep(periodMs);
   }
 }

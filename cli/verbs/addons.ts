@@ -12,19 +12,19 @@ const addonsList = defineClusterVerb({
 const addonsEnable = defineClusterVerb({
   name: "enable",
   summary: "enable an add-on in the running cluster, or recreate its missing objects",
-  recordedAs: "addons enable",
   takes: { addon: { help: "the add-on's name", choices: addOns } },
   flags: { wait: waitFlag },
   examples: ["deno task cluster addons enable metrics && kubectl top nodes"],
+  recordedAs: ({ addon }) => `addons enable ${addon}`,
   run: async (cluster, { addon, wait }) => (await import("../addons.ts")).enableAddOn(cluster, addon, wait),
 });
 
 const addonsDisable = defineClusterVerb({
   name: "disable",
   summary: "disable an add-on and delete its objects; your own objects and its CRDs are kept",
-  recordedAs: "addons disable",
   destroys: true,
   takes: { addon: { help: "the add-on's name", choices: addOns } },
+  recordedAs: ({ addon }) => `addons disable ${addon}`,
   run: async (cluster, { addon }) => (await import("../addons.ts")).disableAddOn(cluster, addon),
 });
 

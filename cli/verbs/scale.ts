@@ -6,7 +6,6 @@ import { defineClusterVerb } from "../verb.ts";
 export const scale = defineClusterVerb({
   name: "scale",
   summary: "change the number of control planes or nodes of a running cluster",
-  recordedAs: "scale",
   destroys: true,
   takes: {
     what: { help: "what to scale", choices: ["control-planes", "workers", "hollow-nodes"] },
@@ -16,6 +15,7 @@ export const scale = defineClusterVerb({
       parse: parseWholeNumber,
     },
   },
+  recordedAs: ({ what }) => `scale ${what}`,
   flags: { force: forceFlag, wait: waitFlag },
   examples: ["deno task cluster scale control-planes 5", "deno task cluster scale hollow-nodes 1000"],
   async run({ name }, { what, count, force, wait }) {

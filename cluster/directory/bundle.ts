@@ -6,7 +6,7 @@
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { isCompiled, packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
-import { exists } from "../system/mod.ts";
+import { exists, syncTree } from "../system/mod.ts";
 import { bundleAddOn, bundleComponents, bundleEntries, entryFile, minify } from "./bundler.ts";
 import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
@@ -81,6 +81,7 @@ async function makeNamed(program: Program, suffix: string, wanted: readonly Part
     for (const result of results) if (result.status === "rejected") throw result.reason;
     await minify(program, tempDirectory);
     if (bundleOf(program, suffix) !== target) throw new Error("the sources changed meanwhile");
+    await syncTree(tempDirectory);
     await Deno.rename(tempDirectory, target);
   } catch (error) {
     // A concurrent `up` may have finished first.

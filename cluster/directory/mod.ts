@@ -34,6 +34,12 @@ export {
   requireUnusedName,
   writeCreationProgress,
 } from "./state.ts";
-export { forgetUnfinished, listUnfinished, type UnfinishedCommand, withUnfinishedRecord } from "./unfinished.ts";
+export {
+  describeUnfinished,
+  forgetUnfinished,
+  listUnfinished,
+  type UnfinishedCommand,
+  withUnfinishedRecord,
+} from "./unfinished.ts";
 export { fetchApiTypings, fetchApiTypingsInBackground, packagedTypings } from "./api_typings.ts";
 export * from "./portable.ts";

@@ -7,6 +7,7 @@ import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
   asProcessId,
   CliError,
+  exitCode,
   identifyProcess,
   isAlive,
   isDiskFull,
@@ -19,8 +20,8 @@ import { clusterPaths } from "./paths.ts";
 export interface UnfinishedCommand {
   /** The verb, such as `node remove`. A run of it that succeeds ends the record, whatever its arguments. */
   readonly verb: string;
-  /** The arguments of the command that finishes it, quoted for a shell. */
-  readonly finishedBy: string;
+  /** The arguments that repeat it, quoted for a shell, or null if it must not be repeated, and `start` finishes it. */
+  readonly repetition: string | null;
   /** Whether the change must be completed. Its record then outlasts a failure of the command, and `start`. */
   readonly isMandatory?: boolean;
 }
@@ -36,7 +37,7 @@ export async function withUnfinishedRecord<T>(
   change: () => Promise<T>,
 ): Promise<T> {
   const path = pathOf(directory, command.verb);
-  const earlier = await readTextIfPresent(path, disk);
+  const earlier = (await listUnfinished(directory, disk)).find(({ verb }) => verb === command.verb);
   try {
     await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
     await writeText(disk, path, JSON.stringify({ ...command, process: identifyProcess(Deno.pid) }) + "\n");
@@ -46,7 +47,10 @@ export async function withUnfinishedRecord<T>(
   }
   const result = await change().catch(async (error) => {
     if (error instanceof CliError && !command.isMandatory) {
-      await (earlier === null ? disk.remove(path) : writeText(disk, path, earlier)).catch(() => {});
+      // The repetition of a command that had nearly finished is refused, as is the removal of a node that is gone.
+      const isMoot = earlier?.repetition === command.repetition && error.code !== exitCode.notReady;
+      await (earlier === undefined || isMoot ? disk.remove(path) : writeText(disk, path, JSON.stringify(earlier)))
+        .catch(() => {});
     }
     throw error;
   });
@@ -59,14 +63,27 @@ export async function listUnfinished(directory: string, disk: Disk): Promise<Unf
   const records = `${directory}/${clusterPaths.unfinished}`;
   const found: UnfinishedCommand[] = [];
   for (const file of (await listDirectory(records, disk) ?? []).filter((each) => each.endsWith(".json"))) {
-    const { verb, finishedBy, isMandatory, process } = parseObjectOrEmpty(
+    const { verb, repetition, isMandatory, process } = parseObjectOrEmpty(
       await readTextIfPresent(`${records}/${file}`, disk),
     );
-    if (typeof verb !== "string" || typeof finishedBy !== "string") continue;
-    if (isMandatory === true) found.push({ verb, finishedBy, isMandatory });
-    else if (!isRunning(asProcessId(process))) found.push({ verb, finishedBy });
+    if (typeof verb !== "string" || (repetition !== null && typeof repetition !== "string")) continue;
+    if (isMandatory === true) found.push({ verb, repetition, isMandatory });
+    else if (!isRunning(asProcessId(process))) found.push({ verb, repetition });
   }
   return found;
+}
+
+/** Says that a command has not finished, and what to do. */
+export function describeUnfinished(
+  cluster: string,
+  { verb, repetition, isMandatory }: UnfinishedCommand,
+): { readonly cause: string; readonly cure: string } {
+  const start = `start --name ${cluster}`;
+  const otherwise = isMandatory || repetition === null ? "" : `, and ${start} leaves the cluster as it is`;
+  return {
+    cause: `The command "${verb}" has not finished`,
+    cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${otherwise}`,
+  };
 }
 
 function isRunning(process: ProcessId | null): boolean {

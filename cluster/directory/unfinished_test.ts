@@ -1,23 +1,32 @@
 import assert from "node:assert/strict";
 import { DiskError } from "../../platform/mod.ts";
-import { failedError, hostPlatform } from "../system/mod.ts";
+import { failedError, hostPlatform, notReadyError } from "../system/mod.ts";
 import { ScratchHome } from "../testing.ts";
 import { listUnfinished, withUnfinishedRecord } from "./unfinished.ts";
 
 const { disk } = hostPlatform;
-const scale = { verb: "scale", finishedBy: "scale workers 3" };
-const upgrade = { verb: "upgrade", finishedBy: "upgrade", isMandatory: true };
+const scale = { verb: "scale", repetition: "scale workers 3" };
+const upgrade = { verb: "upgrade", repetition: "upgrade", isMandatory: true };
 const refuse = () => Promise.reject(failedError("refused"));
 
 Deno.test("the record of a killed command outlasts a refused run of its verb, and ends with one that succeeds", async () => {
   const process = { pid: Deno.pid, startTime: "of another process" };
   using home = new ScratchHome({ "unfinished/scale.json": JSON.stringify({ ...scale, process }) });
   const site = { directory: home.path, disk };
-  const other = { ...scale, finishedBy: "scale workers 99" };
+  const other = { ...scale, repetition: "scale workers 99" };
   await assert.rejects(withUnfinishedRecord(site, other, refuse), /refused/);
   assert.deepEqual(await listUnfinished(home.path, disk), [scale]);
   assert.deepEqual(await withUnfinishedRecord(site, other, () => listUnfinished(home.path, disk)), []);
   assert.deepEqual(home.files(), {});
+});
+
+Deno.test("the record of a killed command ends if its repetition is refused, unless the cluster is not ready", async () => {
+  using home = new ScratchHome({ "unfinished/scale.json": JSON.stringify(scale) });
+  const site = { directory: home.path, disk };
+  await assert.rejects(withUnfinishedRecord(site, scale, () => Promise.reject(notReadyError("stopped"))), /stopped/);
+  assert.deepEqual(await listUnfinished(home.path, disk), [scale]);
+  await assert.rejects(withUnfinishedRecord(site, scale, refuse), /refused/);
+  assert.deepEqual(await listUnfinished(home.path, disk), []);
 });
 
 Deno.test("a command's own failure leaves no record, but a mandatory one outlasts it", async () => {

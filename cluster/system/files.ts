@@ -1,7 +1,10 @@
 import { basename, dirname, join } from "node:path";
-import { readText, writeText } from "../../platform/files.ts";
+import { mapLimit } from "../../platform/async/mod.ts";
+import { readText, withFile, writeText } from "../../platform/files.ts";
 import { type Disk, DiskError } from "../../platform/mod.ts";
 import { hostPlatform } from "./host.ts";
+
+const syncsAtOnce = 16;
 
 function orNull<T>(read: () => T): T | null {
   try {
@@ -57,6 +60,16 @@ export function writeAll(file: Pick<Deno.FsFile, "writeSync">, bytes: Uint8Array
 /** Replaces a file of the host by `Disk.writeFileAtomic`, through which goes every file that a cluster needs to start. */
 export function writeDurableFile(path: string, text: string): Promise<void> {
   return writeText(hostPlatform.disk, path, text);
+}
+
+/** Syncs a directory with all below it. Before it is renamed into place, that keeps a loss of power from emptying its files. */
+export async function syncTree(path: string): Promise<void> {
+  const entries = await Array.fromAsync(Deno.readDir(path));
+  await mapLimit(entries, syncsAtOnce, async ({ name, isDirectory, isFile }) => {
+    if (isDirectory) await syncTree(`${path}/${name}`);
+    else if (isFile) await withFile(hostPlatform.disk, `${path}/${name}`, { readOnly: true }, (file) => file.sync());
+  });
+  await hostPlatform.disk.syncDirectory(path);
 }
 
 /**

@@ -48,7 +48,7 @@ spec:
 `;
 
 /** The user's kubeconfig has an entry of their own, which no command may lose. */
-const ownKubeconfig = `apiVersion: v1
+export const ownKubeconfig = `apiVersion: v1
 kind: Config
 clusters:
   - name: precious

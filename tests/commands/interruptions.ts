@@ -33,6 +33,8 @@ export interface Scenario {
   readonly fails?: true;
   /** The command restores an earlier state, which kills the containers and drops the latest writes. */
   readonly goesBack?: true;
+  /** No container restarts, unless the interruption itself ends containers. */
+  readonly keepsContainers?: true;
   /** Returns what the command changes, beyond the spec, the keys, the Nodes and the StorageClasses. */
   readonly progress?: () => Promise<unknown>;
   /** Asserts what must hold right after an interruption. */
@@ -45,6 +47,9 @@ export interface Scenario {
 
 /** The supervisor resumes the containers of a killed backup within two of its periods. */
 const resumeMs = 8_000;
+/** Only these problems and errors of `status` explain an interruption. Any other has to pass by itself. */
+const explainingChecks: readonly string[] = ["unfinished", "creation", "certificates", "supervisor", "address"];
+const explainingError = /No (cluster|federation) named|has not finished|no longer belongs|does not run|is not running/;
 
 /** The fixture's cluster `default`, on a machine of its own. */
 export class Site implements AsyncDisposable {
@@ -114,7 +119,7 @@ export class Site implements AsyncDisposable {
     else if (scenario.fails) await this.#start(machine, cluster);
 
     if (!isFinishedByItself) await scenario.check();
-    if (!tryRead(test.kubeconfig)?.match(/^current-context: sauropod-default$/m)) {
+    if (cluster !== "default" && !tryRead(test.kubeconfig)?.match(/^current-context: sauropod-default$/m)) {
       await test.clusterOk("kubeconfig", "--merge", "--name", "default");
     }
     await this.#assertWorks();
@@ -122,6 +127,7 @@ export class Site implements AsyncDisposable {
     assert.equal(await test.ok("get", "configmap/precious", "-o", "jsonpath={.metadata.annotations.write}"), write);
     if (!disturbance?.endsContainers) {
       const life = this.#life().slice(Math.max(0, lifeBefore - 1)).join(", ");
+      if (scenario.keepsContainers) assert.equal(this.#life().length, lifeBefore, `a container has restarted: ${life}`);
       assert.doesNotMatch(life, /start v., start/, "a container was killed without SIGTERM");
     }
     return first;
@@ -137,8 +143,8 @@ export class Site implements AsyncDisposable {
       const unready = components?.filter(({ ready }) => !ready).map(({ name }) => name);
       this.#note(args, code, `${stderr}${problems.map(({ cause }) => cause).join("\n")} ${unready ?? ""}`);
       isFine = code === 0;
-      const isStopped = components?.every(({ pid }) => pid === null) ?? true;
-      return isFine || isStopped || problems.some(({ check }) => check !== "disk");
+      const isStopped = components?.every(({ pid }) => pid === null) ?? explainingError.test(stderr);
+      return isFine || isStopped || problems.some(({ check }) => explainingChecks.includes(check));
     }, 120_000);
     if (!isFine || await this.#observe(scenario, machine) === stateBefore) return false;
     await scenario.check().catch((cause) => {
@@ -147,7 +153,7 @@ export class Site implements AsyncDisposable {
     return true;
   }
 
-  /** Does what the manual says: repeats the command, and runs `start` if that is refused or the cluster has stopped. */
+  /** Does what the manual says: repeats the command, and runs `start` if that asks for it or no supervisor runs. */
   async #recover(
     { command, cluster = "default", isCumulative }: Scenario,
     machine: TestMachine,
@@ -160,7 +166,9 @@ export class Site implements AsyncDisposable {
     const hasSpec = (name: string) => exists(`${machine.test.home}/clusters/${name}/cluster.json`);
     const clusters = restartsMachine ? [...Deno.readDirSync(`${machine.test.home}/clusters`)].map((it) => it.name) : [];
     const isLeftStopped = command[0] === "stop" || command.includes("--replace");
-    for (const name of new Set([...clusters, ...again?.code === 0 ? [] : [cluster]].filter(hasSpec))) {
+    const needsStart = again === null || (again.code !== 0 && /cluster start\b/.test(again.stderr));
+    const needsSupervisor = machine.supervisorOf(cluster) === null && !isLeftStopped;
+    for (const name of new Set([...clusters, ...needsStart || needsSupervisor ? [cluster] : []].filter(hasSpec))) {
       if (!(isLeftStopped && name === cluster && (again ?? first).code === 0)) await this.#start(machine, name);
     }
     // The second repetition may be refused because nothing is left to do, which the scenario's check decides.

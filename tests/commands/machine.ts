@@ -69,10 +69,16 @@ export class TestMachine implements AsyncDisposable {
     await shell('rm -f "$1"/disk/filler-*; sync -f "$1/disk"', this.#own);
   }
 
+  /** Returns the pid of a cluster's supervisor, or null if it does not run. */
+  supervisorOf(cluster: string): number | null {
+    const { pid } = JSON.parse(tryRead(`${this.test.home}/clusters/${cluster}/run/supervisor.pid`) || "{}");
+    return processesOfHome(this.test.home).includes(pid) ? pid : null;
+  }
+
   /** Kills the supervisor of a cluster, if it runs, and nothing else. */
   async killSupervisor(cluster: string): Promise<void> {
-    const { pid } = JSON.parse(tryRead(`${this.test.home}/clusters/${cluster}/run/supervisor.pid`) || "{}");
-    if (!processesOfHome(this.test.home).includes(pid)) return;
+    const pid = this.supervisorOf(cluster);
+    if (pid === null) return;
     signalAll([pid], "SIGKILL");
     await until(() => stateOfProcess(pid) === null);
   }

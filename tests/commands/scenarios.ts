@@ -5,7 +5,7 @@ import { exists, tryRead } from "../../cluster/system/files.ts";
 import { createDisk } from "../../platform/deno/mod.ts";
 import { writeText } from "../../platform/files.ts";
 import { releasedCli } from "../long/released.ts";
-import { inputs, shape } from "./fixture.ts";
+import { inputs, ownKubeconfig, shape } from "./fixture.ts";
 import type { Scenario, Site } from "./interruptions.ts";
 
 const previousRelease = "acf87eb6";
@@ -85,6 +85,15 @@ export function scenarios(site: Site): Scenario[] {
     (await test.status()).components
       .filter(({ kind, pid }) => kind !== "balancer" && tryRead(`/proc/${pid}/cmdline`)?.includes(previousRelease))
       .map(({ name }) => name);
+  async function runPrevious(): Promise<void> {
+    await test.clusterOk("stop");
+    await previous("start", "--wait", "3m");
+    await site.assertRunsVersion("v1");
+  }
+  async function assertUpgraded(): Promise<void> {
+    await assertWhole();
+    assert.deepEqual(await formerComponents(), []);
+  }
   let formerKeys: string[] = [];
   const pkiFile = (name: string) => Deno.readTextFileSync(`${test.home}/clusters/default/pki/${name}`);
   const signingKeys = () => ["ca.key", "sa.key"].map(pkiFile);
@@ -165,21 +174,28 @@ export function scenarios(site: Site): Scenario[] {
       title: "start after the supervisor's death",
       before: () => site.machine.killSupervisor("default"),
       command: ["start"],
+      keepsContainers: true,
       check: assertWhole,
+    },
+    {
+      title: "start after the death of the previous release's supervisor",
+      fixture: { cli: previous },
+      async before() {
+        await runPrevious();
+        await site.machine.killSupervisor("default");
+      },
+      command: ["start"],
+      keepsContainers: true,
+      check: assertUpgraded,
     },
     {
       title: "upgrade",
       fixture: { cli: previous },
-      async before() {
-        await test.clusterOk("stop");
-        await previous("start", "--wait", "3m");
-      },
+      before: runPrevious,
       command: ["upgrade"],
       progress: formerComponents,
-      async check() {
-        await assertWhole();
-        assert.deepEqual(await formerComponents(), []);
-      },
+      keepsContainers: true,
+      check: assertUpgraded,
     },
     {
       title: "certificates rotate",
@@ -187,6 +203,7 @@ export function scenarios(site: Site): Scenario[] {
         formerKeys = signingKeys();
       },
       command: ["certificates", "rotate", "--drop-old-keys"],
+      keepsContainers: true,
       async check() {
         await assertWhole();
         assert.deepEqual(signingKeys().filter((key) => formerKeys.includes(key)), []);
@@ -200,6 +217,7 @@ export function scenarios(site: Site): Scenario[] {
         formerKeys = encryptionKeys();
       },
       command: ["encryption", "rotate", "--drop-old-keys"],
+      keepsContainers: true,
       async check() {
         await assertWhole();
         assert.equal(encryptionKeys().length, 1);
@@ -242,12 +260,23 @@ export function scenarios(site: Site): Scenario[] {
     },
     {
       title: "config scheduler",
+      async before() {
+        const oneProfile = `${test.home}/inputs/one-profile.yaml`;
+        await writeText(
+          disk,
+          oneProfile,
+          (await Deno.readTextFile(files.scheduler)).replace(", {schedulerName: second}", ""),
+        );
+        await test.clusterOk("config", "scheduler", oneProfile);
+      },
       command: ["config", "scheduler", files.scheduler],
       check: async () => assert.equal((await spec()).schedulerProfiles.length, 2),
     },
     {
       title: "kubeconfig --merge",
+      before: () => writeText(disk, test.kubeconfig, ownKubeconfig),
       command: ["kubeconfig", "--merge"],
+      progress: async () => tryRead(test.kubeconfig),
       check: () => test.ok("get", "nodes"),
     },
     {
@@ -277,6 +306,7 @@ export function scenarios(site: Site): Scenario[] {
         execWriter = test.kubectl(["exec", "deployment/precious", "--", "sh", "-c", script]);
       },
       command: ["backup", "save", `${test.home}/saved`, "--with-images"],
+      keepsContainers: true,
       meanwhile: () => verifyBackup(disk, `${test.home}/saved`),
       async check() {
         await execWriter;

@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { isIpv4 } from "../../../api/names.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { hostPlatform, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
+import { listDirectory, mayExist, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
 import { withFirstBlock } from "./pem_blocks.ts";
@@ -48,13 +48,24 @@ export async function issueMissingCertificates(
   }
 }
 
-/** Repairs the empty keys and certificates that a loss of power may have left. Only their CA has to be intact. */
+/**
+ * Repairs the empty keys and certificates that a loss of power may have left, as far as their CA can issue them again.
+ * Those of a node or member that was not yet in the spec are removed.
+ */
 export async function reissueEmptyCertificates(spec: ClusterSpec, disk: Disk): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
-  const files = certificatesOf(spec).flatMap(({ file }) => [`${file}.crt`, `${file}.key`]);
-  const sizes = await Promise.all(files.map(async (file) => (await disk.stat(`${directory}/${file}`))?.size));
+  const empty: string[] = [];
+  for (const file of await listDirectory(directory, disk).catch(() => null) ?? []) {
+    if ((await disk.stat(`${directory}/${file}`))?.size === 0) empty.push(file);
+  }
+  if (empty.length === 0) return;
   // If this fails too, the check of the files that follows names them.
-  if (sizes.includes(0)) await issueMissingCertificates(spec).catch(() => {});
+  await issueMissingCertificates(spec).catch(() => {});
+  if (spec.joined !== undefined) return; // It needs certificates that the spec does not list.
+  const needed = new Set([...certificatesOf(spec).map(({ file }) => file), ...certificateAuthorities, "sa"]);
+  for (const file of empty.filter((each) => !needed.has(each.replace(/\.\w+$/, "")) && !each.startsWith("external-"))) {
+    await disk.remove(`${directory}/${file}`);
+  }
 }
 
 type Issue = CertificateAuthority["issue"];
@@ -77,8 +88,8 @@ async function readPair(path: string): Promise<KeyPair | null> {
 }
 
 async function writePair(path: string, { cert, key }: KeyPair): Promise<void> {
-  // Without its certificate, a pair that is interrupted half-way is issued again.
-  await hostPlatform.disk.remove(`${path}.crt`);
+  // An empty certificate makes a pair that is interrupted half-way be issued again.
+  if (await mayExist(`${path}.crt`)) await writeDurableFile(`${path}.crt`, "");
   await writeDurableFile(`${path}.key`, key);
   await writeDurableFile(`${path}.crt`, cert);
 }

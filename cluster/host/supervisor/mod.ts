@@ -3,7 +3,12 @@ export { hasAbsoluteSocketPath, queryComponent, withSocketPath, withWorkingDirec
 export { type ComponentStatus, type ControlRequest, type ControlResponse, sendControlRequest } from "./control.ts";
 export type { NodeControl } from "./fault_enforcer.ts";
 export { type InheritedProcess, writeHandover, writeHandoverFile } from "./handover.ts";
-export { forgetPausedWriters, recordPausedWriters, resumeAbandonedWriters } from "./paused_writers.ts";
+export {
+  forgetPausedWriters,
+  hasAbandonedWriters,
+  recordPausedWriters,
+  resumeAbandonedWriters,
+} from "./paused_writers.ts";
 export { isPaused, isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
 export { ownVersions, type Versions } from "./versions.ts";
 export * from "./portable.ts";

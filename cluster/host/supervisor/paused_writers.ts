@@ -12,6 +12,7 @@ import {
   tryRead,
   writeTransientFile,
 } from "../../system/mod.ts";
+import { isStopped } from "./process_state.ts";
 
 function pathOf(directory: string): string {
   return `${directory}/${clusterPaths.pausedWriters}`;
@@ -26,14 +27,24 @@ export function forgetPausedWriters(directory: string): Promise<void> {
   return Deno.remove(pathOf(directory)).catch(() => {});
 }
 
-/** Resumes the recorded processes if the backup that stopped them has ended. @returns whether there was such a record */
-export async function resumeAbandonedWriters(directory: string): Promise<boolean> {
-  if (!exists(pathOf(directory))) return false;
+/** Returns the recorded processes that still exist, or null unless the backup that stopped them has ended. */
+function abandonedWriters(directory: string): ProcessId[] | null {
+  if (!exists(pathOf(directory))) return null;
   const record = parseObjectOrEmpty(tryRead(pathOf(directory)));
   const backup = asProcessId(record["backup"]);
-  if (backup !== null && isAlive(backup)) return false;
-  const writers = items(record["writers"]).flatMap((each) => asProcessId(each) ?? []);
-  for (const { pid } of writers.filter(isAlive)) signalProcess(pid, "SIGCONT");
+  if (backup !== null && isAlive(backup)) return null;
+  return items(record["writers"]).flatMap((each) => asProcessId(each) ?? []).filter(isAlive);
+}
+
+export function hasAbandonedWriters(directory: string): boolean {
+  return abandonedWriters(directory)?.some(({ pid }) => isStopped(pid)) ?? false;
+}
+
+/** Resumes the processes of a backup that has ended. @returns whether there was one */
+export async function resumeAbandonedWriters(directory: string): Promise<boolean> {
+  const writers = abandonedWriters(directory);
+  if (writers === null) return false;
+  for (const { pid } of writers) signalProcess(pid, "SIGCONT");
   await forgetPausedWriters(directory);
   return true;
 }

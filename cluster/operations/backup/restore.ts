@@ -13,8 +13,6 @@ import {
   dataDirectory,
   directoryState,
   ensureHome,
-  forgetUnfinished,
-  listUnfinished,
   lockLifecycle,
   readCreationProgress,
   readSpec,
@@ -157,10 +155,6 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
     throw error;
   }
   await removeRestoreLeftovers(name, options, platform);
-  // The changes of these commands are gone with the former data.
-  for (const { verb } of await listUnfinished(dataDirectory(name), platform.disk)) {
-    await forgetUnfinished(dataDirectory(name), verb, platform.disk);
-  }
   return { spec: started, readyPods };
 }
 

@@ -21,6 +21,7 @@ import {
   terminateProcesses,
   tryRead,
 } from "../../system/mod.ts";
+import { markForRestart, readOperationProgress } from "./cluster_control.ts";
 import { runningClustersOf } from "./displaced.ts";
 import { createLiveControl, launchSupervisor } from "./processes.ts";
 
@@ -74,18 +75,26 @@ function unknownStatus({ name, kind, worker, address }: Instance, { pid }: Proce
   return { name, kind, node: worker?.node ?? null, pid, address, ...unknown };
 }
 
-/** Starts a supervisor for the orphans, and restarts those that are of another version or do not report to it. */
+/**
+ * Starts a supervisor for the orphans. Those that are of another version, or do not report to it, are marked for the
+ * restart that {@linkcode applySpec} carries out. All are marked at first, in case this is interrupted.
+ */
 export async function adoptOrphans(spec: ClusterSpec, orphans: Orphans, platform: Platform): Promise<void> {
   const { components, surplus, areOfThisVersion } = orphans;
+  const control = createLiveControl(spec.name, platform);
+  const pending = await readOperationProgress<string[]>(control, clusterPaths.staleComponents) ?? [];
+  const mark = (names: readonly string[]) => markForRestart(control, [...new Set([...pending, ...names])]);
+  await mark(components.map(({ status }) => status.name));
   await terminateProcesses(surplus, stopGraceMs);
   await writeHandoverFile(dataDirectory(spec.name), components);
   await launchSupervisor(spec, platform, { beside: components[0]?.process });
-  const control = createLiveControl(spec.name, platform);
-  let stale: string[] = [];
-  await poll(platform, { timeoutMs: areOfThisVersion ? reportMs : 0, intervalMs: 50 }, async () => {
-    const inherited = (await control.status()).components.filter((each) => each.inherited);
-    stale = inherited.filter(({ ready }) => !(ready && areOfThisVersion)).map(({ name }) => name);
-    return stale.length === 0;
+  if (!areOfThisVersion) return;
+  let silent: string[] = [];
+  await poll(platform, { timeoutMs: reportMs, intervalMs: 50 }, async () => {
+    silent = (await control.status()).components.filter((each) => each.inherited && !each.ready).map(({ name }) =>
+      name
+    );
+    return silent.length === 0;
   });
-  for (const name of stale) await control.replace(name);
+  await mark(silent);
 }

@@ -8,7 +8,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
-import { clusterPaths, dataDirectory, listUnfinished } from "../../directory/mod.ts";
+import { clusterPaths, dataDirectory, describeUnfinished, listUnfinished } from "../../directory/mod.ts";
 import { backupProblem, runningClustersOf, storeAlarmProblems, type SupervisorStatus } from "../control/mod.ts";
 import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
@@ -21,6 +21,7 @@ import {
   workersOf,
 } from "../../model/mod.ts";
 import { findDamagedPkiFiles, findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
+import { hasAbandonedWriters } from "../../host/supervisor/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 import { lostVolumesProblem } from "./volume_problems.ts";
 import { exists } from "../../system/mod.ts";
@@ -96,26 +97,21 @@ export async function hostProblems(
   return found.filter((each) => each !== null);
 }
 
-async function unfinishedProblems(spec: ClusterSpec, { disk }: Platform): Promise<HostProblem[]> {
+export async function unfinishedProblems(spec: ClusterSpec, { disk }: Platform): Promise<HostProblem[]> {
   const { name, upgradingFrom, kubernetesVersion } = spec;
   const commands = await listUnfinished(dataDirectory(name), disk);
-  if (await isRestoreUnfinished(name, disk)) {
-    commands.push({ verb: "backup restore", finishedBy: `start --name ${name}` });
-  }
-  const problems = commands.map(({ verb, finishedBy }) => ({
-    cause: `The command "${verb}" has not finished`,
-    finishedBy,
-  }));
+  if (await isRestoreUnfinished(name, disk)) commands.push({ verb: "backup restore", repetition: null });
+  if (hasAbandonedWriters(dataDirectory(name))) commands.push({ verb: "backup save", repetition: null });
+  const problems = commands.map((command) => describeUnfinished(name, command));
   if (upgradingFrom !== undefined) {
+    const command = `deno task cluster upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`;
     problems.push({
       cause:
         `The upgrade to Kubernetes ${kubernetesVersion} has not finished: some components may still run ${upgradingFrom}`,
-      finishedBy: `upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`,
+      cure: `if it was interrupted, ${command} finishes it`,
     });
   }
-  return problems.map(({ cause, finishedBy }) => (
-    { check: "unfinished", cause, cure: `if it was interrupted, deno task cluster ${finishedBy} finishes it` }
-  ));
+  return problems.map((problem) => ({ check: "unfinished", ...problem }));
 }
 
 /** Reports nothing while the API does not respond, which other checks report. */

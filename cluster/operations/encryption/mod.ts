@@ -49,10 +49,10 @@ export async function rotateKey(reshaping: ReconfigureContext, { dropsOldKeys }:
   }
   const name = `key-${random.bytes(4).toHex()}`;
   const secret = crypto.getRandomValues(new Uint8Array(32)).toBase64();
-  const finishedBy = `encryption rotate${dropsOldKeys ? " --drop-old-keys" : ""} --name ${spec.name}`;
+  const repetition = `encryption rotate${dropsOldKeys ? " --drop-old-keys" : ""} --name ${spec.name}`;
   await withUnfinishedRecord(
     { directory, disk },
-    { verb: "encryption rotate", finishedBy, isMandatory: true },
+    { verb: "encryption rotate", repetition, isMandatory: true },
     async () => {
       await distribute(withReadKey(text, { name, secret }), `every apiserver can read with the new key ${name}`);
       await distribute(withWriteKey(text, name), "every apiserver writes with it");

@@ -33,6 +33,7 @@ import {
   checkClusterName,
   clusterPaths,
   dataDirectory,
+  describeUnfinished,
   directoryState,
   ensureHome,
   foreignDirectoryError,
@@ -77,6 +78,7 @@ import {
   requireIntactPki,
   rollRotationForward,
 } from "../../host/pki/mod.ts";
+import { resumeAbandonedWriters } from "../../host/supervisor/mod.ts";
 import type { JoinRequest } from "../machines/mod.ts";
 import { type BringUpOptions, type PlatformWithClient, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
@@ -259,6 +261,7 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
   await requireSpec(name, platform.disk);
   using _lock = await lockLifecycle(name, platform);
   await finishDataSwap(name, platform);
+  await resumeAbandonedWriters(dataDirectory(name)); // A supervisor of an earlier release does not.
   const spec = await resumeClusterLocked(name, options, platform);
   await removeRestoreLeftovers(name, options, platform);
   await reportUnfinished(name, options, platform);
@@ -267,9 +270,10 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
 
 /** Names the interrupted commands. The cluster works as they have left it, so only a mandatory one stays on record. */
 async function reportUnfinished(name: string, { onProgress }: BringUpOptions, { disk }: Platform): Promise<void> {
-  for (const { verb, finishedBy, isMandatory } of await listUnfinished(dataDirectory(name), disk)) {
-    const line = `The command "${verb}" has not finished: deno task cluster ${finishedBy} finishes it`;
-    if (!finishedBy.startsWith("start ")) onProgress({ kind: "log", line });
+  for (const command of await listUnfinished(dataDirectory(name), disk)) {
+    const { verb, repetition, isMandatory } = command;
+    const { cause } = describeUnfinished(name, command);
+    if (repetition !== null) onProgress({ kind: "log", line: `${cause}: deno task cluster ${repetition} finishes it` });
     if (!isMandatory) await forgetUnfinished(dataDirectory(name), verb, disk);
   }
 }

@@ -19,7 +19,14 @@ import { applyRequestedImageNames } from "./image_names.ts";
 import type { BringUpOptions } from "./wait_ready.ts";
 import { registerSubnet } from "../../host/network/mod.ts";
 
-const directories = [clusterPaths.pki, clusterPaths.config, clusterPaths.volumes, "data", "members"] as const;
+const directories = [
+  clusterPaths.pki,
+  clusterPaths.config,
+  clusterPaths.volumes,
+  "data",
+  "members",
+  clusterPaths.unfinished,
+] as const;
 
 function pathsOf(name: string) {
   const root = dataDirectory(name);
@@ -86,10 +93,11 @@ export async function revertDataSwap(name: string, platform: Platform): Promise<
   await discardStaging(name, platform);
 }
 
-/** Whether a restore has committed, and its cluster has not started since. */
+/** Whether a restore has committed or has taken the names of images, and the cluster has not started since. */
 export async function isRestoreUnfinished(name: string, disk: Disk): Promise<boolean> {
-  const { incoming, outgoing } = pathsOf(name);
-  return await exists(disk, incoming) || await exists(disk, outgoing);
+  const { root, incoming, outgoing } = pathsOf(name);
+  const paths = [incoming, outgoing, `${root}/${clusterPaths.imageNames}`];
+  return (await Promise.all(paths.map((path) => exists(disk, path)))).includes(true);
 }
 
 /** Finishes a committed exchange, and gives the data in place their images. The caller holds the lifecycle lock. */

@@ -2,14 +2,18 @@ import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { notReadyError, scaleDeadlines, usageError } from "../../system/mod.ts";
 import { changeSpec, dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
-import { type BringUpOptions, requireMembership, resumeClusterLocked } from "../lifecycle/mod.ts";
+import {
+  type BringUpOptions,
+  containerGraceMs,
+  finishDataSwap,
+  requireMembership,
+  resumeClusterLocked,
+} from "../lifecycle/mod.ts";
 import { stopProcesses } from "../control/mod.ts";
 import { hasUnpublishedAddress, ownAddressOf, withAddresses } from "../machines/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 import { addressesForOthers } from "../../host/network/mod.ts";
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
-
-const containerGraceMs = 3_000;
 
 /**
  * Records new addresses and restarts this machine with them. If interrupted after writing the spec, `start` finishes
@@ -25,6 +29,7 @@ export async function changeAddresses(
 ): Promise<ClusterSpec> {
   scaleDeadlines(options.waitMs);
   using _lock = await lockLifecycle(name, platform);
+  await finishDataSwap(name, platform);
   const before = await requireSpec(name, platform.disk);
   requireMembership(before);
   const after = withAddresses(before, moves);

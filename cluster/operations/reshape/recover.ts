@@ -1,7 +1,7 @@
 import { DiskError, type Platform } from "../../../platform/mod.ts";
 import { inspectMember, type MemberHealth, readStateFromLog, StoreError } from "../../../store/mod.ts";
 import { reserveRevision } from "./revision.ts";
-import { finishDataSwap } from "../lifecycle/mod.ts";
+import { containerGraceMs, finishDataSwap } from "../lifecycle/mod.ts";
 import { dataDirectory, lockLifecycle, requireSpec } from "../../directory/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { createLiveControl, queryStatus, stopProcesses } from "../control/mod.ts";
@@ -21,9 +21,6 @@ export interface RecoveryResult {
 }
 
 type Member = MemberHealth & { readonly name: string };
-
-/** The containers' grace period when a cluster is stopped for recovery. */
-const containerGraceMs = 2_000;
 
 /**
  * Rebuilds the store from one member and leaves the cluster stopped. A refused or unneeded recovery changes nothing.

@@ -41,7 +41,7 @@ export async function upgrade(reshaping: ReconfigureContext, { all }: { readonly
   const { spec: { name }, platform, directory } = reshaping;
   await prepare(reshaping);
   await using _lock = await lockRestarts(reshaping, reshaping.waitMs);
-  const command = { verb: "upgrade", finishedBy: `upgrade${all ? " --all" : ""} --name ${name}`, isMandatory: true };
+  const command = { verb: "upgrade", repetition: `upgrade${all ? " --all" : ""} --name ${name}`, isMandatory: true };
   await withUnfinishedRecord({ directory, disk: platform.disk }, command, () => replaceProcesses(reshaping, all));
 }
 
