@@ -7,11 +7,13 @@ import { omitUndefined } from "../base/objects.ts";
 import type { RestClient } from "../client/mod.ts";
 import { placesNothing, templateKeyOf } from "./core/binding.ts";
 import { affinityTermsOf } from "./core/choose.ts";
+import { replicasIn } from "./core/claim_order.ts";
 import { builtInKinds, customKind, keyOfKind } from "./core/kinds.ts";
 import { kindKey, templateKey } from "./core/names.ts";
 import { overridersFor } from "./core/override.ts";
 import { destinationsOf } from "./core/render.ts";
 import { canPropagate, isPropagatedKind, matchesAffinity, overridesOf, selectPolicy } from "./core/select.ts";
+import { effectiveReplicas } from "./core/situation.ts";
 import { whyNotApplied } from "./core/work_status.ts";
 import * as resources from "./resources.ts";
 import type {
@@ -85,6 +87,11 @@ function roleOf(
 ): string {
   const name = cluster.metadata?.name ?? "";
   const readiness = findCondition(cluster, "Ready")?.status === "True" ? [] : ["the member is not Ready"];
+  const count = (replicas = 0) => `${replicas} replica${replicas === 1 ? "" : "s"}`;
+  const claimed = replicasIn(spec.claims?.order?.flat() ?? [], name);
+  const idleClaims = claimed > effectiveReplicas(spec, name)
+    ? [`has run ${count(claimed)}, whose claims may remain`]
+    : [];
   if (!destinationsOf(spec).includes(name)) {
     if (policy === undefined) return "nothing";
     const isNamed = affinityTermsOf(policy.spec.placement ?? {}).some((term) => matchesAffinity(term, cluster));
@@ -92,9 +99,8 @@ function roleOf(
     const reason = !isNamed
       ? "the policy does not name it"
       : readiness[0] ?? taints[0] ?? "the placement does not need it";
-    return `nothing, because ${reason}`;
+    return [`nothing, because ${reason}`, ...idleClaims].join("; ");
   }
-  const count = (replicas = 0) => `${replicas} replica${replicas === 1 ? "" : "s"}`;
   const share = spec.clusters?.find((each) => each.name === name);
   const task = spec.gracefulEvictionTasks?.find(({ fromCluster }) => fromCluster === name);
   const report = status?.aggregatedStatus?.find(({ clusterName }) => clusterName === name);
@@ -104,6 +110,7 @@ function roleOf(
     ...(task === undefined
       ? []
       : [`keeps ${task.replicas === undefined ? "it" : count(task.replicas)} for the move (${task.reason})`]),
+    ...idleClaims,
     report?.applied ? `applied, health ${report.health}` : whyNotApplied(report),
     ...readiness,
     ...overrides.filter((each) => overridersFor(each, cluster).length > 0).map((each) =>

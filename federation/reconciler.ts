@@ -8,7 +8,7 @@ import { desiredBinding, pickPropagationSettings, placesNothing, recoverBindingS
 import { affinityTermsOf } from "./core/choose.ts";
 import { indivisibleReason } from "./core/counts.ts";
 import { decideJobPlacement } from "./core/job_shares.ts";
-import { mobilityOf, replicasOf } from "./core/kinds.ts";
+import { claimUseOf, isStorage, mobilityOf, replicasOf } from "./core/kinds.ts";
 import { isNamespaceOrCrd, kindKey, splitTemplateKey } from "./core/names.ts";
 import { currentAffinityIndex, decidePlacement, type PlacementDecision } from "./core/place.ts";
 import { destinationsOf, manifestOf, memberOf, templateUidOf } from "./core/render.ts";
@@ -172,6 +172,8 @@ export class TemplateReconciler {
       settings,
       replicas: replicasOf(kind, template),
       mobility: mobilityOf(kind, template),
+      claims: claimUseOf(kind, template, [...works.values()].map(manifestOf)),
+      isStorage: isStorage(template),
       indivisible: indivisibleReason(template),
       salt: crc32c(utf8(key)),
       previous,

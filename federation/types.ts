@@ -195,16 +195,31 @@ export interface EvictionTask {
   suppressDeletion?: boolean;
 }
 
+/** The claims of a workload's replicas, oldest first. Each group says how many the members created at one time. */
+export type ClaimOrder = readonly (readonly TargetCluster[])[];
+
+/** The hub's record of a workload's PersistentVolumeClaims. */
+export interface ClaimRecord {
+  /** The order includes idle claims and those of former members. It is absent in an earlier release's failover. */
+  order?: ClaimOrder;
+  /** These members are carrying out the user's scale-down, so `whenScaled: Delete` applies in them. */
+  scaledDown?: string[];
+  /** The StatefulSet has had `whenDeleted: Delete`. An idle claim keeps its owner even if that policy changes. */
+  areOwned?: boolean;
+}
+
 /** A template's assignment to members, including moves in progress. */
 export interface Assignment {
   clusters?: TargetCluster[];
   gracefulEvictionTasks?: EvictionTask[];
-  /** Extension: members that still match the policy and keep the object at zero replicas. */
+  /** Extension: members that keep the object at zero replicas, because they match the policy or for its data. */
   retainedClusters?: string[];
   /** Extension: the members that would be chosen if all were healthy. Set while a failback is pending. */
   homeClusters?: string[];
   /** Extension: how a Job's completions are divided. */
   jobShares?: JobShare[];
+  /** Extension: present for a workload with replicas and claims. */
+  claims?: ClaimRecord;
 }
 
 export interface DefinitionReference {

@@ -58,7 +58,7 @@ export class WorkWriter {
     if (spec instanceof Error) return { ...pending, appliedMessage: spec.message };
     const awaited = work && this.#awaitedMember(subject, { work, spec });
     if (work !== undefined && awaited !== undefined) spec = withoutRollout({ work, spec });
-    const annotations = workAnnotations(work, !assignedMembers(binding.spec).includes(name));
+    const annotations = workAnnotations(work, !assignedMembers(binding.spec).includes(name), binding.spec);
     const isManaged = work !== undefined && isWorkOf(work, cluster);
     if (isManaged && equalJson([work.spec, work.metadata?.annotations ?? {}], [spec, annotations])) {
       return awaited === undefined ? memberStatus(work) : { ...pending, waitsFor: awaited };

@@ -1,10 +1,11 @@
 /** Computes a template's ResourceBinding: its policy's settings, its placement and the workloads that require it. */
 import { type NewCondition, setConditions } from "../../api/conditions.ts";
-import { asStrings } from "../../api/json_value.ts";
+import { asRecord, asStrings, items, numberOrZero, text } from "../../api/json_value.ts";
 import { tryParseJson } from "../../base/json.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { maxRequiredBy } from "../limits.ts";
 import type {
+  Assignment,
   BindingSpec,
   DefinitionReference,
   Kind,
@@ -18,6 +19,7 @@ import type {
 import { dependenciesOf, dependencyKinds } from "./kinds.ts";
 import {
   bindingFinalizer,
+  claimsAnnotation,
   clusterPolicyAnnotation,
   crdKind,
   dependenciesAnnotation,
@@ -79,10 +81,36 @@ export function isDependency({ metadata }: Readonly<Work>): boolean {
   return metadata?.annotations?.[dependencyAnnotation] !== undefined;
 }
 
-/** Returns a Work's annotations, marking dependencies so that a lost binding can be reconstructed. */
-export function workAnnotations(existing: Readonly<Work> | undefined, isRequiredOnly: boolean): Record<string, string> {
-  const { [dependencyAnnotation]: _, ...others } = existing?.metadata?.annotations ?? {};
-  return isRequiredOnly ? { ...others, [dependencyAnnotation]: "true" } : others;
+/** Returns a Work's annotations, which mark dependencies and record claims so that a lost binding can be reconstructed. */
+export function workAnnotations(
+  existing: Readonly<Work> | undefined,
+  isRequiredOnly: boolean,
+  { claims, homeClusters }: Assignment = {},
+): Record<string, string> {
+  const { [dependencyAnnotation]: _, [claimsAnnotation]: _claims, ...others } = existing?.metadata?.annotations ?? {};
+  // The annotation omits `scaledDown`, because a copy of that intent to delete might outlive it.
+  const record = claims?.order && { order: claims.order, areOwned: claims.areOwned, homeClusters };
+  return {
+    ...others,
+    ...(isRequiredOnly && { [dependencyAnnotation]: "true" }),
+    ...(record && { [claimsAnnotation]: JSON.stringify(record) }),
+  };
+}
+
+/** Reads what {@linkcode workAnnotations} has recorded about claims, and skips whatever is malformed. */
+function recordedClaims(works: readonly Readonly<Work>[]): Pick<Assignment, "claims" | "homeClusters"> {
+  const [json] = works.flatMap(({ metadata }) => metadata?.annotations?.[claimsAnnotation] ?? []);
+  if (json === undefined) return {};
+  const record = asRecord(tryParseJson(json));
+  const order = items(record["order"]).map((group) =>
+    items(group).map(asRecord).map(({ name, replicas }) => ({ name: text(name), replicas: numberOrZero(replicas) }))
+      .filter(({ replicas }) => Number.isSafeInteger(replicas))
+  );
+  const homeClusters = asStrings(record["homeClusters"]);
+  return {
+    claims: { order, ...(record["areOwned"] === true && { areOwned: true }) },
+    ...(homeClusters.length > 0 && { homeClusters }),
+  };
 }
 
 export function pickPropagationSettings(spec: Readonly<PropagationSettings>): PropagationSettings {
@@ -115,6 +143,7 @@ export function recoverBindingSpec(
   const { clusters = [], retainedClusters = [], requiredBy = [] } = existing ?? {};
   const preserves = existing === undefined && works.some(({ spec }) => spec.preserveResourcesOnDeletion);
   return {
+    ...(existing?.claims === undefined && recordedClaims(works)),
     ...existing,
     ...(preserves && { preserveResourcesOnDeletion: true }),
     ...(required.length > 0 && { requiredBy: [...requiredBy, { name: "", clusters: required }] }),

@@ -1,5 +1,6 @@
 /** Chooses the members for a placement and divides the replicas. The caller handles health and taints. */
-import type { Cluster, ClusterAffinity, Placement, SpreadConstraint, TargetCluster } from "../types.ts";
+import type { ClaimOrder, Cluster, ClusterAffinity, Placement, SpreadConstraint, TargetCluster } from "../types.ts";
+import { claimsWithin, membersWithClaims, oldestClaims, replicasIn } from "./claim_order.ts";
 import { apportion, fillByCapacity, scaleWithoutMoving, sum } from "./divide.ts";
 import { clusterFieldValues, matchesAffinity } from "./select.ts";
 
@@ -29,6 +30,10 @@ export interface PlacementRequest {
   readonly ignoresMinimums?: boolean;
   /** Why the object cannot be divided among several members, if it cannot. */
   readonly indivisible?: string | undefined;
+  /** The claims to run on, if they are in eligible members. Their group of `clusterAffinities` overrides `firstTerm`. */
+  readonly claims?: ClaimOrder | undefined;
+  /** Tries no group but that of the claims. */
+  readonly staysWithClaims?: boolean;
 }
 
 export interface PlacementFailure {
@@ -59,8 +64,12 @@ export function isDividedByCapacity({ replicaScheduling }: Placement): boolean {
 export function chooseClusters(request: PlacementRequest, members: readonly Candidate[]): ClusterChoice {
   if (members.length === 0) return { refusal: { reason: "NoClusterFit", message: "The federation has no members" } };
   const terms = affinityTermsOf(request.placement);
+  const available = members.filter(({ objection }) => objection === undefined);
+  const claimsTerm = affinityIndexOfClaims(request.placement, request.claims ?? [], available);
+  const first = claimsTerm < 0 ? request.firstTerm : claimsTerm;
+  const inOrder = [...terms.slice(first), ...terms.slice(0, first)];
   const refusals: PlacementFailure[] = [];
-  for (const term of [...terms.slice(request.firstTerm), ...terms.slice(0, request.firstTerm)]) {
+  for (const term of claimsTerm >= 0 && request.staysWithClaims ? inOrder.slice(0, 1) : inOrder) {
     const choice = chooseWithin(term, request, members);
     if ("clusters" in choice) return choice;
     const { reason, message } = choice.refusal;
@@ -72,6 +81,22 @@ export function chooseClusters(request: PlacementRequest, members: readonly Cand
       message: refusals.map(({ message }) => message).join(". "),
     },
   };
+}
+
+/** Returns the index of the first affinity term that covers the most of the oldest claims, or -1 if none covers any. */
+export function affinityIndexOfClaims(
+  placement: Placement,
+  claims: ClaimOrder,
+  members: readonly Pick<Candidate, "name" | "cluster">[],
+): number {
+  const terms = affinityTermsOf(placement);
+  let best: typeof terms | undefined;
+  for (const name of membersWithClaims(claims)) {
+    const cluster = members.find((member) => member.name === name)?.cluster;
+    const covering = (best ?? terms).filter((term) => cluster !== undefined && matchesAffinity(term, cluster));
+    if (covering.length > 0) best = covering;
+  }
+  return terms.findIndex((term) => term === best?.[0]);
 }
 
 function chooseWithin(term: ClusterAffinity, request: PlacementRequest, members: readonly Candidate[]): ClusterChoice {
@@ -105,7 +130,7 @@ function chooseWithin(term: ClusterAffinity, request: PlacementRequest, members:
     );
   }
 
-  const shares = replicas === undefined || !divides ? undefined : divide(replicas, request, chosen);
+  const shares = replicas === undefined || !divides ? undefined : divide(replicas, request, onClaims(request, chosen));
   if (shares === null) {
     return refuse("Unschedulable", `The members have room for ${sum(chosen.map(capacity))} of ${replicas} replicas`);
   }
@@ -149,6 +174,22 @@ function spread(eligible: readonly Candidate[], constraints: readonly SpreadCons
   return eligible.filter((member) => chosen.includes(member));
 }
 
+export function staticWeightOf({ replicaScheduling }: Placement, cluster: Readonly<Cluster>): number {
+  const rules = replicaScheduling?.weightPreference?.staticWeightList ?? [];
+  return Math.max(0, ...rules.map(({ targetCluster, weight }) => matchesAffinity(targetCluster, cluster) ? weight : 0));
+}
+
+/** Returns the members as if the replicas ran on the oldest claims, so that only further replicas are divided. */
+function onClaims({ claims, replicas = 0 }: PlacementRequest, members: readonly Candidate[]): readonly Candidate[] {
+  if (claims === undefined) return members;
+  const usable = claimsWithin(claims, (member) => members.some(({ name }) => name === member));
+  const used = oldestClaims(usable, replicas).flat();
+  return members.map((member) => {
+    const current = replicasIn(used, member.name);
+    return { ...member, current, room: Math.max(0, member.room + member.current - current) };
+  });
+}
+
 /** Returns each member's share of `total`, or null if the members lack the capacity. */
 function divide(
   total: number,
@@ -156,16 +197,14 @@ function divide(
   members: readonly Candidate[],
 ): number[] | null {
   const current = members.map((member) => member.current);
-  const { replicaDivisionPreference, weightPreference } = placement.replicaScheduling ?? {};
+  const { replicaDivisionPreference } = placement.replicaScheduling ?? {};
   if (isDividedByCapacity(placement)) {
     const aggregates = replicaDivisionPreference === "Aggregated";
     return mode === "fresh"
       ? fillByCapacity(total, members.map(() => 0), members.map((member) => member.room + member.current), aggregates)
       : fillByCapacity(total, current, members.map((member) => member.room), aggregates);
   }
-  const rules = weightPreference?.staticWeightList ?? [];
-  const weightOf = ({ cluster }: Candidate) =>
-    Math.max(0, ...rules.map(({ targetCluster, weight }) => matchesAffinity(targetCluster, cluster) ? weight : 0));
+  const weightOf = ({ cluster }: Candidate) => staticWeightOf(placement, cluster);
   const rotationIndex = (member: Candidate) => (members.indexOf(member) + salt) % members.length;
   const tieOrder = members.toSorted((a, b) =>
     b.rank - a.rank || (mode === "fresh" ? 0 : b.current - a.current) || rotationIndex(a) - rotationIndex(b)

@@ -114,7 +114,8 @@ export type Mobility = "free" | "stateful" | "fixed";
 
 /** Groups whose custom kinds only describe routes to Services. */
 const routingGroups = ["multicluster.x-k8s.io", "gateway.networking.k8s.io"];
-const statefulKinds = ["apps/StatefulSet", "/PersistentVolumeClaim", "/PersistentVolume"];
+const storageKinds = ["/PersistentVolumeClaim", "/PersistentVolume"];
+const statefulKinds = ["apps/StatefulSet", ...storageKinds];
 
 export function mobilityOf(kind: Kind, object: Readonly<Template>): Mobility {
   const key = keyOfKind(kind.info);
@@ -124,4 +125,34 @@ export function mobilityOf(kind: Kind, object: Readonly<Template>): Mobility {
   if (statefulKinds.includes(key) || claimsOf(podSpec).length > 0) return "stateful";
   // Assume that a custom resource is stateful, since the hub cannot know what its operator stores.
   return kind.isCustom && !isScalable && !routingGroups.includes(kind.info.group) ? "stateful" : "free";
+}
+
+/** Returns whether the object is a claim or a volume, whose deletion deletes data. */
+export function isStorage(object: Readonly<Template>): boolean {
+  return storageKinds.includes(kindKey(object));
+}
+
+export interface ClaimUse {
+  /** Whether deleting the workload in a member deletes its claims there. */
+  readonly areOwned: boolean;
+}
+
+export const retentionPolicyPath = ["spec", "persistentVolumeClaimRetentionPolicy"] as const;
+
+/**
+ * Describes the claims of a workload that can be scaled and moved. Returns undefined if it has none.
+ * @param copies the members' manifests, to which an override may have added claims or a retention policy
+ */
+export function claimUseOf(
+  kind: Kind,
+  template: Readonly<Template>,
+  copies: readonly Readonly<Template>[],
+): ClaimUse | undefined {
+  if (replicasOf(kind, template) === undefined || mobilityOf(kind, template) !== "stateful") return undefined;
+  const all = [template, ...copies];
+  const sets = all.filter((each) => items(getPath(each, "spec", "volumeClaimTemplates")).length > 0);
+  if (sets.length === 0 && all.every((each) => claimsOf(podSpecOf(each)).length === 0)) return undefined;
+  return {
+    areOwned: sets.some((set) => getPath(set, ...retentionPolicyPath, "whenDeleted") === "Delete"),
+  };
 }

@@ -114,9 +114,12 @@ function assignment(situation: PlacementContext, clusters: TargetCluster[], task
   const retains = replicas !== undefined || mobility === "stateful" ||
     (mobility === "free" && settings.failover?.cluster !== undefined);
   const holders = assignedMembers(previous);
+  // An object whose deletion would delete data stays even in a member that the policy no longer names.
+  const holdsData = (situation.isStorage || situation.claims?.areOwned || previous.claims?.areOwned) &&
+    settings.preserveResourcesOnDeletion !== true;
   const retained = members.filter(({ name, cluster }) =>
     retains && holders.includes(name) && !active.includes(name) &&
-    affinityTermsOf(settings.placement ?? {}).some((term) => matchesAffinity(term, cluster))
+    (holdsData || affinityTermsOf(settings.placement ?? {}).some((term) => matchesAffinity(term, cluster)))
   ).map(({ name }) => name);
   return {
     clusters,

@@ -30,6 +30,8 @@ export const keptForAnnotation = "sauropod.dev/kept-for";
 export const bindingFinalizer = "sauropod.dev/federation";
 /** Set on a Work whose object is propagated only as a dependency of workloads. */
 export const dependencyAnnotation = "sauropod.dev/dependency";
+/** Set on the Works of a workload with claims: the binding's `claims` and `homeClusters`, in case the binding is lost. */
+export const claimsAnnotation = "sauropod.dev/claims";
 /** Set on a hub ReplicaSet that only summarizes the members' ReplicaSets. */
 export const summaryLabel = "sauropod.dev/summary-of-members";
 

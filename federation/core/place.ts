@@ -3,7 +3,7 @@ import type { NewCondition } from "../../api/conditions.ts";
 import { equalJson } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { maxWaitMs, movePollMs } from "../limits.ts";
-import type { Assignment, BindingSpec, TargetCluster } from "../types.ts";
+import type { Assignment, BindingSpec, ClaimOrder, TargetCluster } from "../types.ts";
 import {
   affinityTermsOf,
   type Candidate,
@@ -13,6 +13,8 @@ import {
   type PlacementFailure,
   type PlacementRequest,
 } from "./choose.ts";
+import { membersWithClaims } from "./claim_order.ts";
+import { hasNewFirstGroup, hasNewWeights, knownClaims, nextClaimRecord } from "./claims.ts";
 import { sum } from "./divide.ts";
 import { deadlineOf, isPurging, type MoveReason, nextAssignment } from "./moves.ts";
 import { matchesAffinity } from "./select.ts";
@@ -41,7 +43,9 @@ export interface PlacementDecision {
 
 export function decidePlacement(situation: PlacementContext): PlacementDecision {
   const { previous, settings: { placement = {} }, replicas, members } = situation;
-  if (isPurging(situation)) return { assignment: keep(situation, pickAssignment(previous)) };
+  if (isPurging(situation)) {
+    return { assignment: keep(situation, withClaims(situation, pickAssignment(previous), false)) };
+  }
 
   const current = (previous.clusters ?? []).filter(({ name }) => members.some((member) => member.name === name));
   const holds = (member: MemberView) => current.some(({ name }) => name === member.name);
@@ -50,15 +54,23 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     return verdict === undefined ? [] : [{ name: member.name, ...verdict }];
   });
   const evictions = verdicts.filter((verdict) => "evicts" in verdict);
+  const divides = isDivided(placement, replicas);
+  const claims = knownClaims(situation);
+  const claimHolders = membersWithClaims(claims ?? []);
+  const hasClaims = (member: MemberView) => claimHolders.includes(member.name);
+  const forClaims = claims && requestForClaims(situation, claims);
+  // A replica waits for the member that has its claim, whatever that member's health and taints.
+  const isAwaited = (member: MemberView) => divides && forClaims?.staysWithClaims === true && hasClaims(member);
   const rejectionReason = (member: MemberView) =>
-    holds(member) ? undefined : permanentRejection(member, situation) ?? healthRejection(member, situation);
+    holds(member) || isAwaited(member)
+      ? undefined
+      : permanentRejection(member, situation) ?? healthRejection(member, situation);
 
   const isEdited = !equalJson(previous.placement ?? {}, placement) || previous.rescheduleTriggeredAt !== undefined;
-  const home = failsBack(situation) && !isEdited ? previous.homeClusters ?? [] : [];
+  const home = failsBack(situation) && (!isEdited || forClaims?.claims) ? previous.homeClusters ?? [] : [];
   const awaited = members.filter((member) => home.includes(member.name) && !holds(member));
   const returning = awaited.filter((member) => rejectionReason(member) === undefined);
   const isFresh = isEdited || returning.length > 0;
-  const divides = isDivided(placement, replicas);
   const term = currentAffinityIndex(situation, current);
   const request: PlacementRequest = {
     placement,
@@ -67,13 +79,18 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     indivisible: situation.indivisible,
     firstTerm: isFresh ? 0 : Math.max(0, term),
     mode: isFresh ? "fresh" : mayMove(situation) ? "usual" : "steady",
+    ...forClaims,
   };
   const ranksHolders = previous.rescheduleTriggeredAt === undefined;
+  const rankOf = (member: MemberView) =>
+    ranksHolders && hasClaims(member)
+      ? 4 + claimHolders.toReversed().indexOf(member.name)
+      : 2 * Number(home.includes(member.name)) + Number(ranksHolders && holds(member));
   const candidates = (objection: (member: MemberView) => string | undefined): Candidate[] =>
     members.map((member) => ({
       ...member,
       current: current.find(({ name }) => name === member.name)?.replicas ?? 0,
-      rank: 2 * Number(home.includes(member.name)) + Number(ranksHolders && holds(member)),
+      rank: rankOf(member),
       objection: objection(member),
     }));
 
@@ -110,11 +127,19 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     : homeOf(
       request,
       candidates((member) =>
-        holds(member) || home.includes(member.name) ? undefined : permanentRejection(member, situation)
+        holds(member) || hasClaims(member) || home.includes(member.name)
+          ? undefined
+          : permanentRejection(member, situation)
       ),
-      members.filter(isUnavailable).map(({ name }) => name),
+      // A workload with claims fails back only to them, and never onto empty ones.
+      members.filter((member) => isUnavailable(member) && (claims === undefined || hasClaims(member)))
+        .map(({ name }) => name),
     );
-  const next = { ...moved, ...(homeClusters.length > 0 && { homeClusters }) };
+  const next = withClaims(
+    situation,
+    { ...moved, ...(homeClusters.length > 0 && { homeClusters }) },
+    isComplete && homeClusters.length === 0,
+  );
 
   const blockedEviction = hasEvictionTarget ? undefined : evictions[0];
   const staying = verdicts.find((verdict) => "stays" in verdict);
@@ -144,6 +169,25 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
   });
 }
 
+/** Returns how a workload's claims bind its placement. Only a failover or the user's request takes it from them. */
+function requestForClaims(
+  situation: PlacementContext,
+  claims: ClaimOrder,
+): Partial<Pick<PlacementRequest, "claims" | "mode" | "staysWithClaims">> {
+  const { previous, members } = situation;
+  if (previous.rescheduleTriggeredAt !== undefined || hasNewFirstGroup(situation, claims)) return {};
+  if (hasNewWeights(situation)) return { claims, mode: "fresh" };
+  const holders = members.filter(({ name }) => membersWithClaims(claims).includes(name));
+  const isFailingOver = mayMove(situation) &&
+    (previous.homeClusters !== undefined || previous.gracefulEvictionTasks !== undefined ||
+      holders.some((member) => "evicts" in (evictionDecisionFor(member, situation) ?? {})));
+  return { claims, mode: "steady", staysWithClaims: !isFailingOver };
+}
+
+function withClaims(situation: PlacementContext, next: Assignment, isLasting: boolean): Assignment {
+  return omitUndefined({ ...next, claims: nextClaimRecord(situation, next, isLasting) });
+}
+
 /** Returns the index of the first affinity term that matches all members with replicas, or -1 if none does. */
 export function currentAffinityIndex(
   { settings, members }: {
@@ -161,7 +205,8 @@ export function currentAffinityIndex(
 /** Returns the members that would be chosen if all were healthy, or [] if none of those is `unavailable`. */
 function homeOf(request: PlacementRequest, allHealthy: readonly Candidate[], unavailable: readonly string[]): string[] {
   if (unavailable.length === 0) return [];
-  const ideal = chooseClusters({ ...request, firstTerm: 0, mode: "fresh" }, allHealthy);
+  const mode = request.claims === undefined ? "fresh" : "steady";
+  const ideal = chooseClusters({ ...request, firstTerm: 0, mode }, allHealthy);
   const names = ("clusters" in ideal ? ideal.clusters : allHealthy.filter(({ rank }) => rank > 0)).map(({ name }) =>
     name
   );

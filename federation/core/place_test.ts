@@ -167,3 +167,62 @@ Deno.test("decidePlacement() converges to the exact replica total under random m
     { seed: 1, numRuns: 1_000 },
   );
 });
+
+const withClaims = { mobility: "stateful", claims: { areOwned: false } } as const;
+
+function dividedOn(...clusterNames: string[]): Partial<PlacementContext> {
+  return { settings: { placement: { ...divided, clusterAffinity: { clusterNames } } } };
+}
+
+Deno.test("a workload with claims that is taken out of a member returns to them, but does not leave its newer ones", () => {
+  const first = { ...withClaims, ...dividedOn("a"), replicas: 1 };
+  deepEqual(shares(story(first, dividedOn("b"), dividedOn("a", "b", "c"), dividedOn("a", "c"))), [
+    "a (1)",
+    "b (1)",
+    "b (1)",
+    "a (1)",
+  ]);
+});
+
+Deno.test("a workload with claims moves for new static weights, a new first group or a rebalancer", () => {
+  const weighted = (name: string) => {
+    const staticWeightList = [{ targetCluster: { clusterNames: [name] }, weight: 1 }];
+    return { settings: { placement: { replicaScheduling: { weightPreference: { staticWeightList } } } } };
+  };
+  const grouped = (...names: string[]) => {
+    const clusterAffinities = names.map((name) => ({ affinityName: name, clusterNames: [name] }));
+    return { settings: { placement: { clusterAffinities } } };
+  };
+  const first = { ...withClaims, replicas: 1 };
+  deepEqual(shares(story({ ...first, ...weighted("a") }, weighted("b"), { replicas: 2 })), ["a (1)", "b (1)", "b (2)"]);
+  deepEqual(shares(story({ ...first, ...grouped("a", "b") }, grouped("b", "a"), {})), ["a (1)", "b (1)", "b (1)"]);
+
+  const grown = { ...withClaims, ...dividedOn("a", "b"), replicas: 2 };
+  const stayed = story({ ...grown, ...dividedOn("a") }, grown).slice(1);
+  const previous = { ...stayed[0]?.assignment, rescheduleTriggeredAt: "now" };
+  deepEqual(shares([...stayed, ...story({ ...grown, previous })]), ["a (2)", "a (1), b (1)"]);
+});
+
+Deno.test("a failover that an earlier release began, without a record of claims, still fails back", () => {
+  const settings = { placement: divided, failover: { cluster: { moveStateful: true } } };
+  const previous = {
+    ...settings,
+    replicas: 2,
+    clusters: [{ name: "b", replicas: 2 }],
+    retainedClusters: ["a"],
+    homeClusters: ["a", "b"],
+  };
+  const decisions = story(
+    { ...withClaims, settings, previous, replicas: 2, ...members({ a: silent, b: {} }) },
+    members({ a: {}, b: {} }),
+    {},
+  );
+  deepEqual(shares(decisions), ["b (2)", "a (1), b (1)", "a (1), b (1)"]);
+  deepEqual(decisions.at(-1)?.assignment.claims?.order, [[{ name: "a", replicas: 1 }, { name: "b", replicas: 1 }]]);
+});
+
+Deno.test("a propagated claim stays in a member that is taken out of its policy", () => {
+  const first = { ...dividedOn("a"), mobility: "stateful", isStorage: true, replicas: undefined } as const;
+  const moved = story(first, dividedOn("b"), members({ a: {}, b: { healthyAt: 0 } })).at(-1);
+  deepEqual([moved?.assignment.clusters, moved?.assignment.retainedClusters], [[{ name: "b" }], ["a"]]);
+});

@@ -1,13 +1,20 @@
 /** Turns a template and its binding into the Work for one member. */
-import { asRecord, setPath } from "../../api/json_value.ts";
+import { asRecord, getPath, setPath } from "../../api/json_value.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import type { BindingSpec, Cluster, Kind, OverridePolicy, TargetCluster, Template, Work } from "../types.ts";
 import { isDivided } from "./choose.ts";
 import { divideLikeWorkloads, dividePartition, DivisionError } from "./counts.ts";
 import { isConditionTrue } from "./health.ts";
 import { completionsOf } from "./job_shares.ts";
-import { replicasOf } from "./kinds.ts";
-import { conflictAnnotation, kindKey, managedLabel, memberOfNamespace, templateUidAnnotation } from "./names.ts";
+import { replicasOf, retentionPolicyPath } from "./kinds.ts";
+import {
+  conflictAnnotation,
+  kindKey,
+  managedLabel,
+  memberOfNamespace,
+  retainReplicasLabel,
+  templateUidAnnotation,
+} from "./names.ts";
 import { applyOverrides } from "./override.ts";
 import { pruneTemplate } from "./prune.ts";
 import { assignedMembers, effectiveReplicas } from "./situation.ts";
@@ -66,6 +73,7 @@ export function renderWorkSpec(
   }
   // Overrides must not restore replicas on a member that was evacuated.
   if (kind.scale !== undefined && replicas === 0 && binding.replicas !== 0) setPath(manifest, kind.scale.spec, 0);
+  if (binding.claims !== undefined) protectClaims(input, manifest, member);
 
   // As in Karmada, the template's annotation wins over its policy.
   const resolution = template.metadata?.annotations?.[conflictAnnotation] ??
@@ -81,6 +89,19 @@ export function renderWorkSpec(
     suspendDispatching: dispatching || dispatchingOnClusters?.clusterNames?.includes(member) || undefined,
     preserveResourcesOnDeletion: binding.preserveResourcesOnDeletion || undefined,
   });
+}
+
+/**
+ * Lets `whenScaled: Delete` reach a member only during the user's scale-down. The hub lowers a member's replicas for
+ * other reasons too, and after a restore or a member's return it does so without knowing.
+ */
+function protectClaims({ kind, binding }: RenderInput, set: Template, member: string): void {
+  const whenScaled = [...retentionPolicyPath, "whenScaled"];
+  if (getPath(set, ...whenScaled) !== "Delete" || binding.claims?.scaledDown?.includes(member)) return;
+  // If an override or the member's own autoscaler sets the replicas, the hub can only scale them to zero.
+  const share = effectiveReplicas(binding, member);
+  const hasOwnCount = replicasOf(kind, set) !== share || set.metadata?.labels?.[retainReplicasLabel] === "true";
+  if (share === 0 || !hasOwnCount) setPath(set, whenScaled, "Retain");
 }
 
 /** Gives a Job its share of the completions, and stops it if the whole has failed. */

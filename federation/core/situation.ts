@@ -4,7 +4,7 @@ import { findUntoleratedTaint, tolerates } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
 import { applicationTolerationSeconds, failbackAfterSeconds, failoverMs } from "../limits.ts";
 import type { Assignment, BindingSpec, Cluster, EvictionTask, PropagationSettings } from "../types.ts";
-import type { Mobility } from "./kinds.ts";
+import type { ClaimUse, Mobility } from "./kinds.ts";
 import { isHealthTaint, notReadyTaint, unreachableTaint } from "./names.ts";
 
 export interface MemberView {
@@ -27,6 +27,10 @@ export interface PlacementContext {
   /** Undefined for an object without replicas. */
   readonly replicas: number | undefined;
   readonly mobility: Mobility;
+  /** Undefined unless the template is a workload with claims. */
+  readonly claims?: ClaimUse | undefined;
+  /** Whether the template is itself a claim or a volume. */
+  readonly isStorage?: boolean;
   /** Why the object cannot be divided among several members, if it cannot. */
   readonly indivisible?: string | undefined;
   readonly salt: number;

@@ -11,6 +11,10 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "federation.md": `
+    Scaling up returns to their members => federation/core/claims_test.ts => a StatefulSet returns to its claims
+    No move deletes a claim => tests/soak/sim/federation/claims_test.ts => claims outlast every move
+  `,
   "timers.md": `
     a fault of the control plane makes no healthy node NotReady => tests/sim/bystanders/run_test.ts => harm no healthy node or pod
     spares the pod if the node has returned unseen => tests/sim/bystanders/run_test.ts => harms neither that node's pods
