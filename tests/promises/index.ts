@@ -150,7 +150,7 @@ export const promises: Readonly<Record<string, string>> = {
     even one served by an earlier restore of the same file => tests/long/snapshot_test.ts => a second restore reuses no resourceVersion
     never in the saved one's => tests/long/snapshot_test.ts => gets its own empty volumes
     So is a PersistentVolume of your own => cluster/operations/backup/objects_test.ts => rewrites PersistentVolume paths
-    Every version opens what any released version stored => tests/long/recovery_test.ts => an old (45ffbc4) cluster
+    Every version opens what any released version stored => tests/soak/released_clusters_test.ts => still open
     the leader of each kind last => cluster/operations/reshape/upgrade_test.ts => leaders last
     Pods keep running => tests/long/ordinary_user_test.ts => an upgrade leaves containers running
     no write fails for HTTP/2 clients => tests/long/long_life_test.ts => upgrade from

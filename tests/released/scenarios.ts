@@ -3,7 +3,15 @@ import { run, succeeded } from "../e2e/harness.ts";
 import { sauropodCalls } from "../manual/calls.ts";
 
 /** The commits that count as released, oldest first. */
-export const releases: readonly string[] = ["45ffbc4", "9da5d0b", "ac49c45b", "7c1ec835", "da20a67c", "6a6b0cdc"];
+export const releases: readonly string[] = [
+  "45ffbc4",
+  "9da5d0b",
+  "ac49c45b",
+  "7c1ec835",
+  "da20a67c",
+  "6a6b0cdc",
+  "acf87eb6",
+];
 
 /** Commands that run one after another, in an empty home and a directory with the release's examples. */
 export interface Scenario {
@@ -20,7 +28,7 @@ const virtualCommand =
 const standaloneCommand =
   /^(up (?!.*(--listen|--port|--cloud))|chaos run ([a-z-]+ |examples\/experiments)|federation up)/;
 const readersFile =
-  /(?<![\w/.-])(app|cluster|dump|kind|a|pods|NASA[\w.-]*|short-first|sauropod-survey\/[\w-]+)\.(yaml|csv|gz|ts)/;
+  /(?<![\w/.-])(app|cluster|dump|kind|a|pods|prod|NASA[\w.-]*|short-first|sauropod-survey\/[\w-]+)\.(yaml|csv|gz|ts)/;
 
 /** The commands that match these patterns run in this order on one default cluster. The others are only parsed. */
 const session: readonly RegExp[] = [

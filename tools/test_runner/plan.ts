@@ -21,6 +21,8 @@ const needsRegistry: readonly string[] = [
   "tests/soak/package_test.ts",
   "tests/long/readme_test.ts",
   "tests/long/recovery_test.ts",
+  "tests/soak/released_clusters_test.ts",
+  "tests/soak/released_package_test.ts",
   "tests/long/rewriting_tasks_test.ts",
   "tests/long/site_test.ts",
   "tests/soak/site_test.ts",
