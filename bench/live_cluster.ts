@@ -117,7 +117,10 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     const pids = async () => {
       const status = await queryStatus(name, platform);
       const found = new Map<string, number>();
-      for (const { name, pid } of status?.components ?? []) if (pid !== null) found.set(name, pid);
+      // A shared process is listed once, under the name of its first component.
+      for (const { name, pid } of status?.components ?? []) {
+        if (pid !== null && ![...found.values()].includes(pid)) found.set(name, pid);
+      }
       if (status !== null) found.set("supervisor", status.supervisorPid);
       return found;
     };

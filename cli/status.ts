@@ -157,7 +157,9 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
     ...await withLeaders(spec, supervisor, platform),
     { ...supervisorRow, pid: supervisor?.supervisorPid ?? null, state: supervisor === null ? "stopped" : "ready" },
   ];
-  const resident = components.map((each) => each.pid === null ? 0 : residentBytes(each.pid));
+  // The components of a shared process each get an equal part of its memory.
+  const byPid = Map.groupBy(components, ({ pid }) => pid);
+  const resident = components.map(({ pid }) => pid === null ? 0 : residentBytes(pid) / (byPid.get(pid)?.length ?? 1));
   const rows = components.map((each, i) => [
     each.name,
     each.state === "ready" ? "Ready" : each.state,

@@ -6,7 +6,7 @@ export const linuxOnlyPathPattern =
 
 /** These must start on any system: the library, the CLI, and the processes of clusters without real containers. */
 const portableEntries =
-  /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
+  /^(mod|client\/mod|platform\/node\/mod|cli\/(frame|verbs\/mod)|cluster\/(main|entry\/(up|supervisor|shared|envtest|envtest_etcd|all_in_one|store|etcd|apiserver|balancer|controller_manager|scheduler|kubelet|proxy|hollow_nodes)))\.ts$/;
 
 /** Returns each portable entry's shortest static chain to Linux-only code. Dynamic imports load only when needed. */
 export function linuxOnlyImportChains(edges: readonly Edge[]): string[][] {

@@ -226,13 +226,13 @@ function raftOf({ detail }: ComponentStatus): ControlPlaneComponent["raft"] {
 }
 
 function stateOf(
-  { name, kind, pid, ready }: ComponentStatus,
+  { name, kind, pid, ready, isFrozen }: ComponentStatus,
   all: readonly ComponentStatus[],
   table: FaultTable,
   directory: string,
 ): ControlPlaneComponent["state"] {
   if (pid === null || namesIn(table, "component", "off").has(name)) return "down";
-  if (isPaused({ directory, name, pid })) return "paused";
+  if (isFrozen || isPaused({ directory, name, pid })) return "paused";
   const peers = all.filter((each) => each.kind === kind && each.name !== name);
   const isPartitioned = (peer: ComponentStatus) =>
     table.links.some(({ from, to, cut }) => cut && from === name && to === peer.name);

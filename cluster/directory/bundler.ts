@@ -36,7 +36,7 @@ export async function bundleComponents(program: Program, into: string): Promise<
     return { file: `${into}/${name}.ts`, text: `${imports} await runEntry(${exported});` };
   });
   // The bundler mirrors the directories of its inputs, so all of them must lie in one.
-  for (const name of ["supervisor", "up", "volume_server"]) {
+  for (const name of ["supervisor", "shared", "up", "volume_server"]) {
     mains.push({ file: `${into}/${name}.ts`, text: `export * from ${specifierOf(name)};` });
   }
   for (const { file, text } of mains) await Deno.writeTextFile(file, text);

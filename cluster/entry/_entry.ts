@@ -25,7 +25,7 @@ import { profileDirectory, profileOnSignal } from "./_profile.ts";
 import { hostSystem } from "../system/host.ts";
 import { components } from "../model/components.ts";
 import { estimateClientStartupMs } from "../model/supervision.ts";
-import type { DiskFaults } from "../../platform/faults/mod.ts";
+import type { DiskFaults, Freezer } from "../../platform/faults/mod.ts";
 
 /** The CPU usage, as a fraction of a core, below which an all-in-one process counts as idle. */
 const hostBusyShare = 0.15;
@@ -36,41 +36,88 @@ export interface EntryContext extends InstanceContext {
   readonly diskFaults: DiskFaults;
   /** The streams that the faults of this component's links do not reach. */
   readonly directStreams: Streams;
+  /** In a shared process, it freezes `platform`, and must be told of connections that bypass it. */
+  readonly freezer?: Freezer | undefined;
 }
 
-/** Runs the component named in argv: reads the spec, starts, reports status, and stops on SIGTERM or SIGINT. */
-export async function runEntry(start: (entry: EntryContext) => Promise<Component> | Component): Promise<void> {
+export type StartComponent = (entry: EntryContext) => Promise<Component> | Component;
+
+/** Stands in for what a process of its own gives a component: signals, a standard error and an exit. */
+interface Sharing {
+  readonly freezer: Freezer;
+  readonly logSink: (line: string) => void;
+  /** Aborts when the component has ended. */
+  readonly signal: AbortSignal;
+}
+
+/** Runs the component named in argv as this process, and stops it on SIGTERM or SIGINT. */
+export async function runEntry(start: StartComponent): Promise<void> {
+  enterProcess();
+  const { ready, stop, entry: { spec, instance, platform } } = await startInstance(
+    Deno.args[0] ?? "",
+    async (entry) => {
+      await maintainProcess(entry.instance.name, entry.platform);
+      return await start(entry);
+    },
+  );
+  let stopping: Promise<void> | undefined;
+  onSignals(() => stopping ??= stop().finally(() => Deno.exit(0)));
+  await ready;
+  const definition = components[instance.kind];
+  const othersStartMs = definition.wave === "servers" ? estimateClientStartupMs(processesOf(spec)) : 0;
+  releaseStartupMemory(platform.timers, {
+    othersStartMs,
+    // The pause of a garbage collection could trigger an election.
+    skipsCollection: definition.isRaftMember === true,
+    ...definition.per === "host" && { busyShare: hostBusyShare },
+  });
+}
+
+/** Must be called first in a process that the supervisor starts. */
+export function enterProcess(): void {
   registerProcess();
   // `stop` or a new supervisor could not see this process, and has gone on without it.
   if (hostSystem.processes.wasOrphaned()) Deno.exit(1);
   lockCurrentBundle();
-  const name = Deno.args[0] ?? "";
+}
+
+/** Starts what a process needs once, however many components it runs. */
+export async function maintainProcess(name: string, { timers }: Pick<Platform, "timers">): Promise<void> {
+  startIdleGc(timers);
+  if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
+}
+
+/** Reads the spec, starts the named component on a platform of its own, and reports its status to the supervisor. */
+export async function startInstance(
+  name: string,
+  start: StartComponent,
+  sharing?: Sharing,
+): Promise<Component & { readonly entry: EntryContext }> {
   const spec = readOwnSpec();
   const instance = processesOf(spec).find((each) => each.name === name);
   if (instance === undefined) throw new Error(`No component "${name}" in ${clusterPaths.spec}`);
-  const definition = components[instance.kind];
   const lookups = new WeakMap<ClusterSpec, ReturnType<typeof createListenerLookup>>();
   const faultPlatform = createFaultInjectablePlatform({
     component: name,
     // The faults of links also apply to the nodes that are added while this process runs.
     nameOf: (address): string | null => lookups.getOrInsertComputed(currentSpec(), createListenerLookup)(address),
-    isDiskDirect: definition.isDiskDirect === true,
+    isDiskDirect: components[instance.kind].isDiskDirect === true,
+    ...sharing && { logSink: sharing.logSink },
   });
   const currentSpec = createSpecReader(spec, faultPlatform.platform);
-  const platform = await withPauseFile(name, faultPlatform.platform);
+  const freezer = sharing?.freezer;
+  const platform = await withPauseFile(name, freezer?.wrap(faultPlatform.platform) ?? faultPlatform.platform);
   registerProcessMetrics(platform.metrics, spec);
   startRepeatCountFlusher(platform);
-  startIdleGc(platform.timers);
   // Apply faults before dialing, so that a component restarted during a partition stays partitioned.
   const faults = createFaultFeed(name, faultPlatform);
   await faults.publish(decodeTable(tryRead(clusterPaths.faults)));
-  const sendReport = listenForFaults(name, faults, faultPlatform);
-  if (profileDirectory !== undefined) await profileOnSignal(profileDirectory, name);
+  const sendReport = listenForFaults(name, faults, { ...faultPlatform, ...sharing });
   await reportLiveMemoryOnSignal(name);
   const report = { ready: false, role: "", detail: "" };
   const send = () => sendReport({ op: "report", name, pid: Deno.pid, ...report });
 
-  const component = await start({
+  const entry: EntryContext = {
     spec,
     currentSpec,
     instance,
@@ -78,7 +125,8 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
     platform,
     faults,
     diskFaults: faultPlatform.disk,
-    directStreams: faultPlatform.directStreams,
+    directStreams: freezer?.wrapStreams(faultPlatform.directStreams) ?? faultPlatform.directStreams,
+    freezer,
     dataDirectory: Deno.cwd(),
     identity: readIdentity,
     reportRole(role, detail = "") {
@@ -87,26 +135,22 @@ export async function runEntry(start: (entry: EntryContext) => Promise<Component
       report.detail = detail;
       if (report.ready) send();
     },
-  });
-
-  let stopping: Promise<void> | undefined;
-  const stop = async () => await component.stop();
-  function exit(): void {
-    platform.log.writeCounts?.("all");
-    Deno.exit(0);
-  }
-  onSignals(() => stopping ??= stop().finally(exit));
-  await component.ready;
-  report.ready = true;
-  send();
-  // Raft members skip the post-start garbage collection, whose pause could trigger an election.
-  if (!definition.isRaftMember) {
-    const othersStartMs = definition.wave === "servers" ? estimateClientStartupMs(processesOf(spec)) : 0;
-    releaseStartupMemory(platform.timers, {
-      othersStartMs,
-      ...definition.per === "host" && { busyShare: hostBusyShare },
-    });
-  }
+  };
+  const component = await start(entry);
+  return {
+    entry,
+    ready: component.ready.then(() => {
+      report.ready = true;
+      send();
+    }),
+    async stop() {
+      try {
+        await component.stop();
+      } finally {
+        platform.log.writeCounts?.("all");
+      }
+    },
+  };
 }
 
 export function registerProcessMetrics(metrics: Metrics, spec: ClusterSpec): void {

@@ -2,7 +2,7 @@ import type { Pod } from "../../api/gen/types.ts";
 import { alignedDelayMs } from "../../base/aligned_delay.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { raceTimeout } from "../../platform/async/mod.ts";
-import type { ClockFaults, DiskFaults, LinkFaults } from "../../platform/faults/mod.ts";
+import type { ClockFaults, DiskFaults, Freezer, LinkFaults } from "../../platform/faults/mod.ts";
 import type { FrameConnection, Platform, Timer } from "../../platform/mod.ts";
 import { parseObjectOrEmpty } from "../system/json.ts";
 import { type ControlRequest, encodeControlMessage, sendControlRequest } from "../host/supervisor/control.ts";
@@ -42,18 +42,22 @@ export function createFaultFeed(name: string, { links, disk, clock }: FaultTarge
 export function listenForFaults(
   name: string,
   feed: FaultFeed,
-  { platform, clock, onLost }: {
+  { platform, clock, onLost, freezer, signal }: {
     readonly platform: Pick<Platform, "network" | "log">;
     readonly clock: ClockFaults;
     /** Called when the connection to the supervisor closes. */
     readonly onLost?: () => void;
+    /** A frozen component applies no table. It still sends heartbeats, because those vouch for the process. */
+    readonly freezer?: Freezer;
+    /** Ends the connection and the reports, for a component that ends before its process. */
+    readonly signal?: AbortSignal;
   },
 ): (report: Extract<ControlRequest, { op: "report" }>) => void {
   let pinged: FrameConnection | null = null;
   let lastReport: ControlRequest | null = null;
   // With a slow clock the heartbeats would be late, and the watchdog would restart the component.
   const deps = { ...platform, ...clock.real };
-  const scheduleRedial = () => void deps.timers.schedule(redialMs, () => void dial());
+  const scheduleRedial = () => void deps.timers.schedule(redialMs, () => signal?.aborted || void dial());
 
   async function dial(): Promise<void> {
     let connection: FrameConnection;
@@ -62,6 +66,9 @@ export function listenForFaults(
     } catch {
       return scheduleRedial();
     }
+    const close = () => connection.close();
+    if (signal?.aborted) return close();
+    signal?.addEventListener("abort", close);
     const send = (message: { readonly op: string; readonly version?: number }) =>
       connection.send(utf8(JSON.stringify({ ...message, shutDownNodes: [...feed.shutDownNodes] })));
     feed.onShutDown = () => send({ op: "shutDown" });
@@ -74,13 +81,15 @@ export function listenForFaults(
       }
       const table = asFaultTable(message.table);
       if (table === null) return connection.close();
-      feed.publish(table).then(
+      const applied = freezer?.thawed().then(() => feed.publish(table)) ?? feed.publish(table);
+      applied.then(
         () => send({ op: "applied", version: table.version }),
         (error) => deps.log.error("cannot apply the injected faults", { error: String(error) }),
       );
     };
     let timer: Timer | undefined;
     connection.onClose = () => {
+      signal?.removeEventListener("abort", close);
       timer?.cancel();
       pinged = null;
       feed.onShutDown = () => {};
@@ -99,6 +108,7 @@ export function listenForFaults(
   }
   void dial();
   return (report) => {
+    if (signal?.aborted) return;
     lastReport = report;
     if (pinged !== null) pinged.send(encodeControlMessage(report));
     else void sendControlRequest(deps.network, `unix:${clusterPaths.control}`, report);

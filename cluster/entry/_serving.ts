@@ -29,7 +29,11 @@ export async function withMetrics(
     },
   };
   const url = must(instance.metricsUrl, "its definition has a metricsOrigin");
-  const server = await serveComponent({ url, isReady: () => ready, ...auth }, platform);
+  const server = await serveComponent({ url, isReady: () => ready, ...auth }, platform).catch(async (error) => {
+    // In a shared process, no exit would release what the component holds.
+    await component.stop();
+    throw error;
+  });
   return {
     ready: component.ready,
     async stop() {

@@ -46,6 +46,7 @@ async function serve(entry: EntryContext, admit: AdmitClient): Promise<{ close()
     address: tcpEndpoint(instance).address,
     tls: readIdentity(etcdServerIdentity(spec, instance.number), "etcd-ca"),
     admit,
+    freezer: entry.freezer,
     onStream: gateway.handler,
     onRequest: gateway.answer,
   });

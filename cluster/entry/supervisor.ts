@@ -14,6 +14,9 @@ import { instancesOf, instancesOfKind, processesOf } from "../model/topology.ts"
 import { ClusterLinks } from "../host/network/cluster_links.ts";
 import { clusterNetworkOf } from "../host/network/pod_network.ts";
 import { listServedVolumes } from "../host/volumes/records.ts";
+import { sharedProcessName } from "../host/supervisor/shared_protocol.ts";
+import { hostSystem } from "../system/host.ts";
+import type { Command } from "../system/mod.ts";
 import { identifyProcess, onSignals, recordProcess, registerProcess } from "../system/processes.ts";
 import { lockCurrentBundle } from "../directory/own_bundle.ts";
 import { denoRunCommand, ownProgram } from "../directory/program.ts";
@@ -101,14 +104,20 @@ const supervisor = startSupervisor({
   },
   command({ kind, name }) {
     const { needsLargeHeap, isRaftMember } = components[kind];
-    // `--unstable-net` enables SO_REUSEPORT, which the service proxies need.
-    const flags = ["--unstable-net", needsLargeHeap ? largeHeapV8Flags : engineFlags];
-    return {
-      ...denoRunCommand(ownProgram, flags, entries.of(entryModuleName(kind)), name),
-      env: isRaftMember ? storeEnvironment() : {},
-    };
+    const command = commandOf(entryModuleName(kind), name, needsLargeHeap ? largeHeapV8Flags : engineFlags);
+    return { ...command, env: isRaftMember ? storeEnvironment() : {} };
   },
+  // A later supervisor recognises a shared process by its command line in /proc.
+  sharesProcess: ({ kind }) =>
+    hostSystem.hasProcfs && Deno.env.get("SAUROPOD_SHARE_PROCESSES") !== "0" &&
+    components[kind].sharesProcess?.(spec) === true,
+  sharedCommand: () => commandOf(sharedProcessName, sharedProcessName, engineFlags),
 }, platform);
+
+function commandOf(entry: string, name: string, v8Flags: string): Command {
+  // `--unstable-net` enables SO_REUSEPORT, which the service proxies need.
+  return denoRunCommand(ownProgram, ["--unstable-net", v8Flags], entries.of(entry), name);
+}
 
 await supervisor.ready;
 await reportLiveMemoryOnSignal("supervisor");

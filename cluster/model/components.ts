@@ -26,6 +26,7 @@ import {
 import { maxControlPlanes } from "./limits.ts";
 import { type PortName, portOf } from "./port_block.ts";
 import { ownMachine } from "./roster.ts";
+import { hasOwnPodNetwork } from "./runtimes.ts";
 import { type ClusterSpec, isHub, isPortable } from "./spec.ts";
 
 /** The component kinds, in start and listing order. */
@@ -96,6 +97,8 @@ export interface ComponentDefinition {
   readonly renewsNodeLease?: true;
   /** `status` exits with 0 even when this component is not ready. */
   readonly isOptional?: true;
+  /** Whether its instances start in a process that they share. `entry/shared.ts` must know the kind. Default: never. */
+  readonly sharesProcess?: (spec: ClusterSpec) => boolean;
   /** It runs from the sources, and not from the bundle, because few clusters have it. */
   readonly isUnbundled?: true;
   /** Whether the process gets a larger young generation (`engine_flags.ts`). */
@@ -275,6 +278,8 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     metricsOrigin: (spec, number) => `http://${nodeAddress(spec, number - 1)}:${proxyMetricsPort}`,
     ports: [proxyMetricsPort],
     certificates: () => [client("proxy", "system:kube-proxy")],
+    // A proxy that copies the Services' bytes itself needs a thread of its own.
+    sharesProcess: (spec) => spec.proxyMode === "nft" && hasOwnPodNetwork(spec),
     wave: "clients",
   },
   "hollow-nodes": {
@@ -315,6 +320,7 @@ export const components: Readonly<Record<ComponentKind, ComponentDefinition>> = 
     certificates: etcdCertificates,
     wave: "late",
     isOptional: true,
+    sharesProcess: () => true,
   },
   // All-in-one components talk to each other inside one process, so there is no link to break.
   "all-in-one": { per: "host", dials: [], address: balancerUrl, wave: "clients", needsLargeHeap: true },

@@ -1,6 +1,7 @@
 import { errorMessage } from "../../base/errors.ts";
 import { parseAddress, tcpAddress } from "../address.ts";
 import { abortAfter } from "../async/timeout.ts";
+import type { Freezer } from "../faults/mod.ts";
 import { type Field, Http2Connection, type Http2Stream } from "../http2/mod.ts";
 import { closeFlushMs, drainMs, grpcHeldBytes, handshakeTimeoutMs, maxHttp2Connections } from "../limits.ts";
 import { type Address, type Listener, NetworkError, type PeerIdentity, type TlsIdentity } from "../mod.ts";
@@ -27,6 +28,8 @@ export interface Http2ServeOptions {
    * @param closed resolves when the connection has ended
    */
   readonly admit?: (closed: Promise<void>) => Promise<void>;
+  /** Freezes the TLS connections together with the component that serves them. */
+  readonly freezer?: Pick<Freezer, "track"> | undefined;
 }
 
 /** Runs an HTTP/2 connection over `wire`. After a close, the wire is destroyed if it does not flush in time. */
@@ -110,6 +113,12 @@ export async function serveHttp2(options: Http2ServeOptions): Promise<Listener> 
         function serve(): void {
           if (answer === undefined || socket.alpnProtocol === "h2") serveAsHttp2(wire);
           else serveSingleRequest(wire, answer, serveAsHttp2);
+          const untrack = options.freezer?.track({
+            stopReading: flow.stop,
+            startReading: flow.start,
+            destroy: () => wire.destroy(),
+          });
+          if (untrack !== undefined) socket.once("close", untrack);
         }
         if (admit === undefined) return serve();
         flow.stop();

@@ -13,6 +13,8 @@ export interface ReleaseMemoryOptions {
    * saturated machine gets only a tenth of a core, as does an apiserver that serves 30 requests a second.
    */
   readonly busyShare?: number;
+  /** Only returns the allocator's free memory, for a process that must not pause for a collection. */
+  readonly skipsCollection?: boolean;
   readonly cpuMs?: () => number;
   readonly idleMs?: () => number;
 }
@@ -67,9 +69,28 @@ export function releaseStartupMemory(timers: Timers, options: ReleaseMemoryOptio
   const attempt = (delayMs: number, waitedMs: number): void =>
     observeAfter(delayMs, { timers, cpuMs, idleMs }, (ownShare, isMachineBusy) => {
       if (ownShare > busyShare || isMachineBusy && waitedMs < postponeMaxMs) attempt(settledMs, waitedMs + settledMs);
-      else collect({ type: "major", flavor: "last-resort" });
+      else {
+        collect({ type: "major", flavor: "last-resort" });
+        trimAllocator();
+      }
     });
-  attempt(othersStartMs + settledMs, 0);
+  if (options.skipsCollection) timers.schedule(othersStartMs + settledMs, trimAllocator);
+  else attempt(othersStartMs + settledMs, 0);
+}
+
+/**
+ * Returns malloc's free pages to the system. Deno parses each module that is not in its cache yet, and so leaves 20 to
+ * 35 MB of them in every process of a cluster's first start.
+ */
+function trimAllocator(): void {
+  if (Deno.build.os !== "linux" || Deno.permissions.querySync({ name: "ffi" }).state !== "granted") return;
+  try {
+    const libc = Deno.dlopen("libc.so.6", { malloc_trim: { parameters: ["usize"], result: "i32" } });
+    libc.symbols.malloc_trim(0n);
+    libc.close();
+  } catch {
+    // Only glibc has this function.
+  }
 }
 
 const idleGcPeriodMs = 120_000;

@@ -4,6 +4,7 @@
  */
 export { type ClockCondition, ClockFaults } from "./clock.ts";
 export { type DiskCondition, DiskFaults, faultyDisk } from "./disk.ts";
+export { type FreezableConnection, Freezer } from "./freezer.ts";
 export { faultyHttpClient } from "./http.ts";
 export {
   combineConditions,

@@ -177,7 +177,7 @@ Deno.test("a cluster of 3 control planes and 3 workers runs basic kubectl workfl
       pid: number;
     };
     Deno.kill(supervisor.pid, "SIGKILL");
-    for (const { pid } of status.components) if (pid !== null) Deno.kill(pid, "SIGKILL");
+    for (const pid of new Set(status.components.map(({ pid }) => pid))) if (pid !== null) Deno.kill(pid, "SIGKILL");
     const started = await test.cluster(["start", "--wait", "90s"], { timeoutMs: 120_000 });
     assert.equal(started.code, 0, started.stderr);
     const after = new Map((await list()).items.map((item) => [item.metadata.uid, item.metadata.resourceVersion]));

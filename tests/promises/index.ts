@@ -61,6 +61,9 @@ export const promises: Readonly<Record<string, string>> = {
     the volume keeps every write => platform/deno/crash_test/file_system_test.ts => a server that is killed loses no write
     A volume cannot be => controllers/core/storage/local_disks_test.ts => refuses a shared crash-test volume
   `,
+  "chaos.md": `
+    still reaches only its target => tests/long/shared_process_test.ts => leaves the others serving
+  `,
   "macos.md": `
     signal only processes that hold => tests/e2e/portable_test.ts => stop ends a killed supervisor's components, but no process that reuses a pid
   `,

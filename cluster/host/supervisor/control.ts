@@ -27,6 +27,8 @@ export interface ComponentStatus {
   readonly readyAfterMs: number | null;
   /** Whether the process dates from before the last upgrade. */
   readonly inherited?: true;
+  /** Marks a component that is paused inside a shared process, which the kernel shows as running. */
+  readonly isFrozen?: true;
   /** Marks a deferred standby that is expected to become ready shortly after the cluster. */
   readonly imminent?: true;
   /** This is set when the component's memory has grown far beyond what the cluster's data explains. */

@@ -18,6 +18,7 @@ import {
 import { identifyProcess, isAlive, signalProcess } from "../../system/mod.ts";
 import type { InstancePool } from "./pool.ts";
 import { pauseProcess, resumeProcess } from "./process_state.ts";
+import type { ComponentSignal } from "./shared_protocol.ts";
 
 /** The operations on the machine that the faults of nodes and pods need. */
 export interface NodeControl {
@@ -36,9 +37,23 @@ const refreshesPerRewrite = 5;
 
 type ComponentPool = Pick<InstancePool, "statuses" | "hold">;
 
+export interface FaultEnforcerConfig {
+  readonly pool: ComponentPool;
+  readonly directory: string;
+  readonly nodes: () => Promise<NodeControl>;
+  /** Returns the function that stands in for signals to a component of a shared process, and null for any other. */
+  readonly sharedSignaller?: (component: string) => ((signal: ComponentSignal) => void) | null;
+}
+
+/** A process, or one component of a shared process, which a real signal would hit together with the others. */
+interface Target extends ProcessId {
+  readonly component?: string;
+  readonly signal?: (signal: ComponentSignal) => void;
+}
+
 interface Suspension {
   readonly outage: Outage;
-  processes: readonly ProcessId[];
+  processes: readonly Target[];
   /** The next signal to a starved process. */
   timer?: Timer;
 }
@@ -48,6 +63,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   readonly #pool: ComponentPool;
   readonly #directory: string;
   readonly #loadNodeControl: () => Promise<NodeControl>;
+  readonly #sharedSignaller: FaultEnforcerConfig["sharedSignaller"];
   readonly #deps: Pick<Platform, "timers">;
   readonly #suspensions = new Map<string, Suspension>();
   /** The processes of each node that has lost power. They are stopped until they are killed. */
@@ -62,12 +78,13 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   #isClosed = false;
 
   constructor(
-    config: { readonly pool: ComponentPool; readonly directory: string; readonly nodes: () => Promise<NodeControl> },
+    config: FaultEnforcerConfig,
     deps: Pick<Platform, "timers">,
   ) {
     this.#pool = config.pool;
     this.#directory = config.directory;
     this.#loadNodeControl = config.nodes;
+    this.#sharedSignaller = config.sharedSignaller;
     this.#deps = deps;
   }
 
@@ -136,7 +153,9 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
       if (this.#suspensions.get(key) !== suspension) continue;
       const known = new Set(suspension.processes.map(({ pid }) => pid));
       suspension.processes = processes;
-      if (suspension.outage.state === "paused" && processes.some(({ pid }) => !known.has(pid))) this.#stop(suspension);
+      // A component that is replaced inside a shared process keeps its pid.
+      const mayBeNew = processes.some(({ pid, component }) => component !== undefined || !known.has(pid));
+      if (suspension.outage.state === "paused" && mayBeNew) this.#stop(suspension);
     }
   }
 
@@ -201,7 +220,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
   #stop(suspension: Suspension): void {
     const { outage: { scope, name, state, share = 0 }, processes } = suspension;
     if (scope === "component" && state === "paused") {
-      for (const { pid } of processes) pauseProcess({ directory: this.#directory, name, pid });
+      for (const target of processes) pauseProcess({ directory: this.#directory, name, ...target });
       return;
     }
     signalAll(processes, "SIGSTOP");
@@ -218,28 +237,31 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     timer?.cancel();
     const resumed = this.#withoutPaused(processes);
     if (scope !== "component" || state !== "paused") signalAll(resumed, "SIGCONT");
-    else for (const { pid } of resumed) resumeProcess({ directory: this.#directory, name, pid });
+    else for (const target of resumed) resumeProcess({ directory: this.#directory, name, ...target });
   }
 
   /** Leaves out the processes that another fault keeps paused, such as a paused pod's on a starved node. */
-  #withoutPaused(processes: readonly ProcessId[]): ProcessId[] {
+  #withoutPaused(processes: readonly Target[]): Target[] {
     const paused = [...this.#suspensions.values()].flatMap((each) =>
       each.outage.state === "paused" ? each.processes : []
     );
-    const pids = new Set([paused, ...this.#frozen.values()].flat().map(({ pid }) => pid));
-    return processes.filter(({ pid }) => !pids.has(pid));
+    const keyOf = ({ pid, component }: Target) => component ?? pid;
+    const keys = new Set([paused, ...this.#frozen.values()].flat().map(keyOf));
+    return processes.filter((each) => !keys.has(keyOf(each)));
   }
 
-  async #processesOf({ scope, name, node = "" }: Outage): Promise<readonly ProcessId[]> {
+  async #processesOf({ scope, name, node = "" }: Outage): Promise<readonly Target[]> {
     if (scope === "component") return this.#processOf(name);
     const control = await this.#loadNodeControl();
     return await (scope === "node" ? control.containerProcesses(name) : control.containerProcesses(node, name));
   }
 
-  #processOf(component: string): ProcessId[] {
+  #processOf(component: string): Target[] {
     const pid = this.#pool.statuses().find(({ name }) => name === component)?.pid ?? null;
     const process = pid === null ? null : identifyProcess(pid);
-    return process === null ? [] : [process];
+    if (process === null) return [];
+    const signal = this.#sharedSignaller?.(component) ?? null;
+    return [signal === null ? process : { ...process, component, signal }];
   }
 }
 
@@ -248,6 +270,9 @@ function suspensionsOf(table: FaultTable): Map<string, Outage> {
   return new Map(all.map((outage) => [`${outage.scope} ${outage.name} ${outage.state} ${outage.share}`, outage]));
 }
 
-function signalAll(processes: readonly ProcessId[], signal: Deno.Signal): void {
-  for (const process of processes.filter(isAlive)) signalProcess(process.pid, signal);
+function signalAll(targets: readonly Target[], signal: ComponentSignal): void {
+  for (const target of targets.filter(isAlive)) {
+    if (target.signal === undefined) signalProcess(target.pid, signal);
+    else target.signal(signal);
+  }
 }

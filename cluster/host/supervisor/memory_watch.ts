@@ -36,10 +36,16 @@ export class MemoryMonitor {
 
   /** Call this every `memoryCheckIntervalMs`. */
   async check(components: readonly Pick<ComponentStatus, "name" | "kind" | "pid">[]): Promise<void> {
-    const running = components.flatMap(({ name, kind, pid }) => {
-      if (pid === null) return [];
-      const history = this.#byPid.get(pid)?.history ?? new MemoryHistory(kind);
-      return { name, pid, history, bytes: anonymousBytes(pid) };
+    const running = [...Map.groupBy(components, ({ pid }) => pid)].flatMap(([pid, sharers]) => {
+      if (pid === null || sharers[0] === undefined) return [];
+      const history = this.#byPid.get(pid)?.history ?? new MemoryHistory(sharers[0].kind);
+      // The components of a shared process each have their own copy of the data.
+      return {
+        name: sharers.map(({ name }) => name).join(),
+        pid,
+        history,
+        bytes: anonymousBytes(pid) / sharers.length,
+      };
     });
     const dataBytes = running.some(({ history, bytes }) => history.needsDataBytes(bytes))
       ? await this.#dataBytes()

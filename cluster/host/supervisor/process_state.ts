@@ -14,6 +14,8 @@ export interface ComponentProcess {
   readonly directory: string;
   readonly name: string;
   readonly pid: number;
+  /** Stands in for signals to a component that shares its process. */
+  readonly signal?: ((signal: "SIGSTOP" | "SIGCONT") => void) | undefined;
 }
 
 function pauseMarker({ directory, name }: ComponentProcess): string {
@@ -23,13 +25,19 @@ function pauseMarker({ directory, name }: ComponentProcess): string {
 /** Writes a marker, so that the watchdog ignores the pause, and sends SIGSTOP. Returns false if the process is gone. */
 export function pauseProcess(process: ComponentProcess): boolean {
   Deno.writeTextFileSync(pauseMarker(process), `${process.pid}\n`);
-  return signalProcess(process.pid, "SIGSTOP");
+  return send(process, "SIGSTOP");
 }
 
 /** Sends SIGCONT and removes the pause marker. This is harmless if the process is not paused. */
 export function resumeProcess(process: ComponentProcess): void {
-  signalProcess(process.pid, "SIGCONT");
+  send(process, "SIGCONT");
   if (tryRead(pauseMarker(process)) !== null) Deno.removeSync(pauseMarker(process));
+}
+
+function send(process: ComponentProcess, signal: "SIGSTOP" | "SIGCONT"): boolean {
+  if (process.signal === undefined) return signalProcess(process.pid, signal);
+  process.signal(signal);
+  return true;
 }
 
 /** Returns whether the process is stopped by a signal, or has exited. It needs /proc. */
@@ -43,7 +51,7 @@ export function isPaused(process: ComponentProcess): boolean {
   return hostSystem.hasProcfs ? isStopped(process.pid) : hasPauseMarker(process);
 }
 
-function hasPauseMarker(process: ComponentProcess): boolean {
+export function hasPauseMarker(process: ComponentProcess): boolean {
   return tryRead(pauseMarker(process)) === String(process.pid);
 }
 

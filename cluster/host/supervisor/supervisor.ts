@@ -65,7 +65,12 @@ export function startSupervisor(
   const clockSteps = new ClockSteps(deps.clock);
   const saveFaults = (table: FaultTable) =>
     writeTransientFile(`${config.dataDirectory}/${clusterPaths.faults}`, encodeTable(table));
-  const enforcer = new ProcessFaultEnforcer({ pool, directory: config.dataDirectory, nodes: config.nodes }, deps);
+  const enforcer = new ProcessFaultEnforcer({
+    pool,
+    directory: config.dataDirectory,
+    nodes: config.nodes,
+    sharedSignaller: (name) => host.sharedSignaller(name),
+  }, deps);
   const faults = createFaultPublisher({ save: saveFaults, enforcer, targets: config.faultTargets }, {
     ...deps,
     encode: encodeControlMessage,

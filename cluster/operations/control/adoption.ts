@@ -44,23 +44,26 @@ export async function findOrphans(spec: ClusterSpec): Promise<Orphans | null> {
   if (decodeTable(tryRead(`${directory}/${clusterPaths.faults}`)).faults.length > 0) return null;
   if (isRootless(spec) && await findOnPath("nsenter") === null) return null;
   const state = parseObjectOrEmpty(tryRead(`${directory}/${clusterPaths.state}`));
-  const recorded = new Map(
-    items(state["components"]).map((each) => [asProcessId(each)?.pid, text(asRecord(each)["name"])]),
-  );
+  const recorded = Map.groupBy(items(state["components"]), (each) => asProcessId(each)?.pid);
   const wanted = processesOf(spec);
   // The supervisor may have died between starting a process and recording it.
-  const nameOf = ({ pid }: ProcessId) => wanted.find((each) => isProcessOf(each, pid))?.name ?? recorded.get(pid);
-  const byName = new Map(marked.map((process) => [nameOf(process), process]));
-  byName.delete(undefined);
+  function namesOf({ pid }: ProcessId): string[] {
+    const own = wanted.find((each) => isProcessOf(each, pid));
+    return own === undefined ? recorded.get(pid)?.map((each) => text(asRecord(each)["name"])) ?? [] : [own.name];
+  }
+  const byName = new Map(marked.flatMap((process) => namesOf(process).map((name) => [name, process] as const)));
   const components = wanted.flatMap((instance) => {
     const process = byName.get(instance.name);
     return process === undefined ? [] : [{ process, status: unknownStatus(instance, process) }];
   });
-  const surplus = [...byName].filter(([name]) => !wanted.some((each) => each.name === name));
+  // The new supervisor stops the surplus components of a shared process that it adopts.
+  const surplus = marked.filter((each) =>
+    namesOf(each).length > 0 && !components.some(({ process }) => process === each)
+  );
   if (components.length === 0) return null;
   return {
     components,
-    surplus: surplus.map(([, process]) => process),
+    surplus,
     areOfThisVersion: state["version"] === ownVersion(),
   };
 }

@@ -25,6 +25,7 @@ export async function fetchDependencies(program: Program, report?: (line: string
       "--quiet",
       `--config=${program.file("deno.json")}`,
       program.file("cluster/entry/supervisor.ts"),
+      program.file("cluster/entry/shared.ts"),
       ...componentKinds.map((kind) => program.file(`cluster/entry/${entryModuleName(kind)}.ts`)),
     ],
     stdin: "null",

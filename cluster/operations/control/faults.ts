@@ -11,7 +11,7 @@ import {
   namesToHeal,
   planFaults,
 } from "../../host/faults/mod.ts";
-import { isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
+import { type ComponentStatus, isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
 import { createVolumePowerControl, listServedVolumes } from "../../host/volumes/mod.ts";
 import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
 import { type CliError, notReadyError, signalProcess } from "../../system/mod.ts";
@@ -39,10 +39,12 @@ export function liveFaultableCluster(spec: ClusterSpec, platform: Platform): Fau
 
 function pausedAmong(
   spec: ClusterSpec,
-  all: readonly { name: string; pid: number | null }[],
+  all: readonly Pick<ComponentStatus, "name" | "pid" | "isFrozen">[],
 ): { name: string; pid: number }[] {
   const directory = dataDirectory(spec.name);
-  return all.flatMap(({ name, pid }) => pid !== null && isPaused({ directory, name, pid }) ? [{ name, pid }] : []);
+  return all.flatMap(({ name, pid, isFrozen }) =>
+    pid !== null && (isFrozen || isPaused({ directory, name, pid })) ? [{ name, pid }] : []
+  );
 }
 
 /** @returns the faults, and the components that do not know of them yet @throws CliError if they cannot be injected */
