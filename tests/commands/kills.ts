@@ -10,6 +10,8 @@ export interface Plan {
   readonly seed: number;
   /** How many interruptions each scenario gets, at random steps. By default, it gets one at every step. */
   readonly draws?: number | undefined;
+  /** The kinds to draw from, by default all. */
+  readonly kinds?: readonly string[] | undefined;
   /** These replace the drawn ones. */
   readonly interruptions?: readonly Interruption[] | undefined;
 }
@@ -29,10 +31,12 @@ export function parseInterruption(text: string): Interruption {
 }
 
 /** The kinds take turns, from a random one on. A loss of power may also come right after the last step. */
-function draw(title: string, steps: number, { seed, draws }: Plan): Interruption[] {
+function draw(title: string, steps: number, { seed, draws, kinds: chosen }: Plan): Interruption[] {
   const random = prng([...title].reduce((sum, letter) => (sum * 31 + letter.charCodeAt(0)) >>> 0, seed));
   const kinds = Object.keys(disturbances).filter(isDisturbanceName)
-    .filter((kind) => canEmulateMachines() || !disturbances[kind].needsOwnDisk);
+    .filter((kind) => canEmulateMachines() || !disturbances[kind].needsOwnDisk)
+    .filter((kind) => chosen?.some((text) => kind.startsWith(text)) ?? true);
+  if (kinds.length === 0) throw new Error(`No kind of interruption that can be tried here begins with ${chosen}`);
   const first = random.int(kinds.length);
   return Array.from({ length: draws ?? steps }, (_, i) => {
     const kind = kinds[(first + i) % kinds.length] ?? "kill";

@@ -2,8 +2,8 @@
  * `deno task soak:commands [values | kills] [TEXT...]`: every bad value, and an interruption of every changing verb at each
  * of its steps, against a live cluster. With TEXT, only the commands whose line or title begins with it.
  *
- * `kills` takes `--seed N`, `--draws N` for so many interruptions of each verb, `--jobs N` for verbs at once, and
- * `--at KIND:STEP[:DELAY_MS]`, which repeats one that it has printed.
+ * `kills` takes `--seed N`, `--draws N` for so many interruptions of each verb, `--kind TEXT` to draw only from
+ * some kinds, `--jobs N` for verbs at once, and `--at KIND:STEP[:DELAY_MS]`, which repeats one that it has printed.
  */
 import { parseArgs } from "node:util";
 import { ownNetworkVariable, skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
@@ -19,6 +19,7 @@ const { values, positionals } = parseArgs({
   options: {
     seed: { type: "string", default: "1" },
     draws: { type: "string" },
+    kind: { type: "string", multiple: true },
     jobs: { type: "string", default: "1" },
     at: { type: "string", multiple: true },
     // The process of one scenario gets its title by this option.
@@ -80,7 +81,7 @@ async function tryKills(): Promise<void> {
 
 if (values.scenario !== undefined) {
   const draws = values.draws === undefined ? undefined : Number(values.draws);
-  await playScenario(values.scenario, { seed: Number(values.seed), draws, interruptions });
+  await playScenario(values.scenario, { seed: Number(values.seed), draws, kinds: values.kind, interruptions });
 } else if (isPrivileged && Deno.env.get(ownNetworkVariable) !== "own") {
   Deno.exit((await again(Deno.args, "inherit").status).code);
 } else {
