@@ -37,6 +37,13 @@ export function writeText(disk: Pick<Disk, "writeFileAtomic">, path: string, tex
   return disk.writeFileAtomic(path, utf8(text));
 }
 
+/** Removes a file, if there is one, so that a loss of power does not bring it back. */
+export async function removeDurably(disk: Disk, path: string): Promise<void> {
+  if (await disk.stat(path) === null) return;
+  await disk.remove(path);
+  await disk.syncDirectory(path.slice(0, Math.max(1, path.lastIndexOf("/"))));
+}
+
 /** Returns false if `work` is denied permission, as device nodes and some attributes need real root. */
 export function tryIfPermitted(work: () => void): boolean {
   try {

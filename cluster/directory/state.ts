@@ -1,5 +1,6 @@
 import { parseWithBigints, stringifyWithBigints } from "../../api/codec/json.ts";
 import { utf8 } from "../../base/bytes.ts";
+import { removeDurably } from "../../platform/files.ts";
 import type { Disk, Platform } from "../../platform/mod.ts";
 import type { JoinedMachine, ManifestObject, NodeSettings } from "../model/mod.ts";
 import {
@@ -129,9 +130,8 @@ export async function writeCreationProgress(
   disk: Disk,
 ): Promise<void> {
   const path = `${dataDirectory(name)}/${clusterPaths.creation}`;
-  if (creation !== null) return await disk.writeFileAtomic(path, utf8(stringifyWithBigints(creation) + "\n"));
-  await disk.remove(path);
-  await disk.syncDirectory(dataDirectory(name));
+  if (creation === null) await removeDurably(disk, path);
+  else await disk.writeFileAtomic(path, utf8(stringifyWithBigints(creation) + "\n"));
 }
 
 /** The resources of the machine that a new cluster claims. Each is claimed once, after all checks have passed. */

@@ -2,7 +2,7 @@
  * Records the commands that change a running cluster, from their first effect to their last. A cluster on which one was
  * interrupted usually looks healthy, so only the record lets `status` say that the change is incomplete.
  */
-import { writeText } from "../../platform/files.ts";
+import { removeDurably, writeText } from "../../platform/files.ts";
 import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
   asProcessId,
@@ -37,7 +37,7 @@ export async function withUnfinishedRecord<T>(
   change: () => Promise<T>,
 ): Promise<T> {
   const path = pathOf(directory, command.verb);
-  const earlier = (await listUnfinished(directory, disk)).find(({ verb }) => verb === command.verb);
+  const earlier = await readTextIfPresent(path, disk);
   try {
     await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
     await writeText(disk, path, JSON.stringify({ ...command, process: identifyProcess(Deno.pid) }) + "\n");
@@ -47,10 +47,13 @@ export async function withUnfinishedRecord<T>(
   }
   const result = await change().catch(async (error) => {
     if (error instanceof CliError && !command.isMandatory) {
+      const { repetition, process } = parseObjectOrEmpty(earlier);
       // The repetition of a command that had nearly finished is refused, as is the removal of a node that is gone.
-      const isMoot = earlier?.repetition === command.repetition && error.code !== exitCode.notReady;
-      await (earlier === undefined || isMoot ? disk.remove(path) : writeText(disk, path, JSON.stringify(earlier)))
-        .catch(() => {});
+      const isRepetition = repetition !== null && repetition === command.repetition;
+      const isMoot = isRepetition && !isRunning(asProcessId(process)) && error.code !== exitCode.notReady;
+      // The earlier command may have finished meanwhile, and has then removed the file.
+      const isStillOpen = earlier !== null && !isMoot && await disk.stat(path) !== null;
+      await (isStillOpen ? writeText(disk, path, earlier) : removeDurably(disk, path)).catch(() => {});
     }
     throw error;
   });
@@ -91,7 +94,5 @@ function isRunning(process: ProcessId | null): boolean {
 }
 
 export async function forgetUnfinished(directory: string, verb: string, disk: Disk): Promise<void> {
-  if (await disk.stat(pathOf(directory, verb)) === null) return;
-  await disk.remove(pathOf(directory, verb));
-  await disk.syncDirectory(`${directory}/${clusterPaths.unfinished}`);
+  await removeDurably(disk, pathOf(directory, verb));
 }

@@ -29,6 +29,16 @@ Deno.test("the record of a killed command ends if its repetition is refused, unl
   assert.deepEqual(await listUnfinished(home.path, disk), []);
 });
 
+Deno.test("a refused command leaves the record of one of the same verb that still runs", async () => {
+  using home = new ScratchHome({});
+  const site = { directory: home.path, disk };
+  await withUnfinishedRecord(site, scale, async () => {
+    const before = home.files();
+    await assert.rejects(withUnfinishedRecord(site, scale, refuse), /refused/);
+    assert.deepEqual(home.files(), before);
+  });
+});
+
 Deno.test("a command's own failure leaves no record, but a mandatory one outlasts it", async () => {
   using home = new ScratchHome({});
   for (const command of [scale, upgrade]) {

@@ -217,7 +217,8 @@ export class Site implements AsyncDisposable {
   }
 
   #life(): string[] {
-    return tryRead(`${this.#volume}/life`)?.split("\n") ?? [];
+    // The container does not sync, so a loss of power may turn its last lines into zeros.
+    return tryRead(`${this.#volume}/life`)?.replaceAll("\0", "").split("\n") ?? [];
   }
 
   async #observe({ cluster = "default", progress }: Scenario, { test }: TestMachine): Promise<string> {

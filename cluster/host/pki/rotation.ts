@@ -4,7 +4,7 @@
  */
 import { X509Certificate } from "node:crypto";
 import { errorMessage } from "../../../base/errors.ts";
-import { readText, writeText } from "../../../platform/files.ts";
+import { readText, removeDurably, writeText } from "../../../platform/files.ts";
 import type { Disk } from "../../../platform/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import { certificateAuthorities } from "../../model/mod.ts";
@@ -117,7 +117,7 @@ export async function dropFormerKeys(site: RotationSite): Promise<void> {
 }
 
 export function endRotation({ root, disk }: RotationSite): Promise<void> {
-  return disk.remove(`${root}/${clusterPaths.rotation}`);
+  return removeDurably(disk, `${root}/${clusterPaths.rotation}`);
 }
 
 /** Writes the files of a step that was interrupted, if there is one. Until then, keys and certificates may not match. */

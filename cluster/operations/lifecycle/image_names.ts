@@ -2,7 +2,7 @@
  * The names of images belong to a cluster's data: a pod must not start a backup's program on newer files. They are in the
  * shared image store, which a restore cannot swap, so it swaps a file with the names that are to be set.
  */
-import { writeText } from "../../../platform/files.ts";
+import { removeDurably, writeText } from "../../../platform/files.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import { readTextIfPresent } from "../../system/mod.ts";
@@ -27,8 +27,7 @@ export async function applyRequestedImageNames(directory: string, platform: Plat
   const text = await readTextIfPresent(path, platform.disk);
   if (text === null) return;
   await setImageNames(JSON.parse(text), platform);
-  await platform.disk.remove(path);
-  await platform.disk.syncDirectory(directory);
+  await removeDurably(platform.disk, path);
 }
 
 /** Gives each name to its image, unless that has been removed meanwhile. */

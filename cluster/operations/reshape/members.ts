@@ -1,4 +1,5 @@
 import { poll } from "../../../platform/async/mod.ts";
+import { removeDurably } from "../../../platform/files.ts";
 import { allowEmptyStart, type ClusterMember, connectStore, type Store, StoreError } from "../../../store/mod.ts";
 import { readTlsIdentity } from "../../host/access/mod.ts";
 import { defaultWaitMs, failedError, notReadyError } from "../../system/mod.ts";
@@ -59,7 +60,7 @@ export async function addMember(
 }
 
 function clearAddingRecord({ platform, directory }: ClusterControl): Promise<void> {
-  return platform.disk.remove(`${directory}/${addingRecord}`);
+  return removeDurably(platform.disk, `${directory}/${addingRecord}`);
 }
 
 /** Reserves a member number before using it, so that it is never reused even if a later step fails. */
