@@ -46,6 +46,9 @@ void superviseEgressRelay(spec, Deno.cwd(), platform);
 const links = new ClusterLinks(readOwnSpec, platform);
 links.reconcileAfter(0);
 
+/** The arenas of V8's helper threads keep 1.5 MB a process, which only the busiest components need to avoid a lock. */
+const oneMallocArena = { MALLOC_ARENA_MAX: Deno.env.get("MALLOC_ARENA_MAX") ?? "1" };
+
 let nodeControl: Promise<NodeControl> | undefined;
 const entries = new EntryFileResolver(ownProgram);
 const supervisor = startSupervisor({
@@ -105,13 +108,13 @@ const supervisor = startSupervisor({
   command({ kind, name }) {
     const { needsLargeHeap, isRaftMember } = components[kind];
     const command = commandOf(entryModuleName(kind), name, needsLargeHeap ? largeHeapV8Flags : engineFlags);
-    return { ...command, env: isRaftMember ? storeEnvironment() : {} };
+    return { ...command, env: isRaftMember ? storeEnvironment() : needsLargeHeap ? {} : oneMallocArena };
   },
   // A later supervisor recognises a shared process by its command line in /proc.
   sharesProcess: ({ kind }) =>
     hostSystem.hasProcfs && Deno.env.get("SAUROPOD_SHARE_PROCESSES") !== "0" &&
     components[kind].sharesProcess?.(spec) === true,
-  sharedCommand: () => commandOf(sharedProcessName, sharedProcessName, engineFlags),
+  sharedCommand: () => ({ ...commandOf(sharedProcessName, sharedProcessName, engineFlags), env: oneMallocArena }),
 }, platform);
 
 function commandOf(entry: string, name: string, v8Flags: string): Command {

@@ -25,11 +25,13 @@ const inheritedPollMs = 100;
 /** A larger log is truncated. O_APPEND makes that safe while the component writes. */
 const logBytesMax = 16 * 1024 * 1024;
 
+type ProcessCommand = Command & { readonly env: Record<string, string> };
+
 export interface ProcessHostConfig
   extends Required<Pick<InstanceHost, "onMemberRemoved" | "onEnded">>, MemoryMonitorConfig {
-  readonly command: (instance: Instance) => Command & { readonly env: Record<string, string> };
+  readonly command: (instance: Instance) => ProcessCommand;
   readonly sharesProcess: (instance: Instance) => boolean;
-  readonly sharedCommand: () => Command;
+  readonly sharedCommand: () => ProcessCommand;
 }
 
 /** An instance's current process, and its watchdog, which persists across restarts. */
@@ -169,7 +171,7 @@ export class ProcessHost {
     const hasDied = () => this.pool.statuses().some((each) => each.name === name && each.restarts > 0);
     if (this.#config.sharesProcess(instance) && !hasDied()) {
       if (this.#shared?.hasRoom !== true) {
-        const { process, status } = this.#spawnProcess(sharedProcessName, { ...this.#config.sharedCommand(), env: {} });
+        const { process, status } = this.#spawnProcess(sharedProcessName, this.#config.sharedCommand());
         this.#shared = new SharedProcess(process, status, this.#deps);
       }
       this.#runIn(this.#shared, name, false);
@@ -182,7 +184,7 @@ export class ProcessHost {
     return pid;
   }
 
-  #spawnProcess(name: string, { env, ...command }: ReturnType<ProcessHostConfig["command"]>) {
+  #spawnProcess(name: string, { env, ...command }: ProcessCommand) {
     const { pid, status } = spawnDetached(command, this.#logPath(name), { cwd: this.#config.dataDirectory, env });
     return { process: identifyProcess(pid) ?? { pid, startTime: "" }, status };
   }
