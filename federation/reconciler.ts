@@ -172,7 +172,7 @@ export class TemplateReconciler {
       settings,
       replicas: replicasOf(kind, template),
       mobility: mobilityOf(kind, template),
-      claims: claimUseOf(kind, template, [...works.values()].map(manifestOf)),
+      claims: claimUseOf(kind, template, works),
       isStorage: isStorage(template),
       indivisible: indivisibleReason(template),
       salt: crc32c(utf8(key)),

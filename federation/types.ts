@@ -202,6 +202,8 @@ export type ClaimOrder = readonly (readonly TargetCluster[])[];
 export interface ClaimRecord {
   /** The order includes idle claims and those of former members. It is absent in an earlier release's failover. */
   order?: ClaimOrder;
+  /** During a failover, the same claims in the order of their last use. It replaces `order` if failback is turned off. */
+  failoverOrder?: ClaimOrder;
   /** These members are carrying out the user's scale-down, so `whenScaled: Delete` applies in them. */
   scaledDown?: string[];
   /** The StatefulSet has had `whenDeleted: Delete`. An idle claim keeps its owner even if that policy changes. */

@@ -89,7 +89,8 @@ export function workAnnotations(
 ): Record<string, string> {
   const { [dependencyAnnotation]: _, [claimsAnnotation]: _claims, ...others } = existing?.metadata?.annotations ?? {};
   // The annotation omits `scaledDown`, because a copy of that intent to delete might outlive it.
-  const record = claims?.order && { order: claims.order, areOwned: claims.areOwned, homeClusters };
+  const record = claims?.order &&
+    { order: claims.order, failoverOrder: claims.failoverOrder, areOwned: claims.areOwned, homeClusters };
   return {
     ...others,
     ...(isRequiredOnly && { [dependencyAnnotation]: "true" }),
@@ -102,13 +103,18 @@ function recordedClaims(works: readonly Readonly<Work>[]): Pick<Assignment, "cla
   const [json] = works.flatMap(({ metadata }) => metadata?.annotations?.[claimsAnnotation] ?? []);
   if (json === undefined) return {};
   const record = asRecord(tryParseJson(json));
-  const order = items(record["order"]).map((group) =>
-    items(group).map(asRecord).map(({ name, replicas }) => ({ name: text(name), replicas: numberOrZero(replicas) }))
-      .filter(({ replicas }) => Number.isSafeInteger(replicas))
-  );
+  const orderIn = (field: string) =>
+    items(record[field]).map((group) =>
+      items(group).map(asRecord).map(({ name, replicas }) => ({ name: text(name), replicas: numberOrZero(replicas) }))
+        .filter(({ replicas }) => Number.isSafeInteger(replicas))
+    );
   const homeClusters = asStrings(record["homeClusters"]);
   return {
-    claims: { order, ...(record["areOwned"] === true && { areOwned: true }) },
+    claims: {
+      order: orderIn("order"),
+      ...("failoverOrder" in record && { failoverOrder: orderIn("failoverOrder") }),
+      ...(record["areOwned"] === true && { areOwned: true }),
+    },
     ...(homeClusters.length > 0 && { homeClusters }),
   };
 }

@@ -38,18 +38,29 @@ export function withClaimsFor(order: ClaimOrder, clusters: readonly TargetCluste
 export function withUsedClaimsFirst(order: ClaimOrder, clusters: readonly TargetCluster[]): ClaimOrder {
   const oldest = oldestClaims(order, sum(clusters.map(({ replicas = 0 }) => replicas))).flat();
   if (clusters.every(({ name, replicas = 0 }) => replicasIn(oldest, name) === replicas)) return order;
-  const remaining = new Map(clusters.map(({ name, replicas = 0 }) => [name, replicas]));
-  const used = order.map((group) =>
+  const used = firstInEachMember(order, (member) => replicasIn(clusters, member));
+  const idle = order.map((group, i) =>
+    group.map(({ name, replicas = 0 }) => ({ name, replicas: replicas - replicasIn(used[i] ?? [], name) }))
+  );
+  return withoutEmpty([...used, ...idle]);
+}
+
+/** Leaves each of `clusters` no more claims than it has replicas. Other members keep all of theirs. */
+export function withoutClaimsBeyond(order: ClaimOrder, clusters: readonly TargetCluster[]): ClaimOrder {
+  const limitOf = (member: string) => clusters.find(({ name }) => name === member)?.replicas ?? Infinity;
+  return withoutEmpty(firstInEachMember(order, limitOf));
+}
+
+/** Returns each member's first claims, in groups that match those of `order` and may be empty. */
+function firstInEachMember(order: ClaimOrder, countOf: (member: string) => number): ClaimOrder {
+  const remaining = new Map(membersWithClaims(order).map((name) => [name, countOf(name)]));
+  return order.map((group) =>
     group.map(({ name, replicas = 0 }) => {
       const taken = Math.min(replicas, remaining.get(name) ?? 0);
       remaining.set(name, (remaining.get(name) ?? 0) - taken);
       return { name, replicas: taken };
     })
   );
-  const idle = order.map((group, i) =>
-    group.map(({ name, replicas = 0 }) => ({ name, replicas: replicas - replicasIn(used[i] ?? [], name) }))
-  );
-  return withoutEmpty([...used, ...idle]);
 }
 
 function withoutEmpty(order: ClaimOrder): ClaimOrder {

@@ -5,7 +5,7 @@ import { asRecord, getPath, items, text } from "../../api/json_value.ts";
 import { podReferences } from "../../api/pod_references.ts";
 import { podRequests } from "../../api/pods.ts";
 import { preferred, type ResourceInfo } from "../../api/resources.ts";
-import type { Kind, Template } from "../types.ts";
+import type { Kind, TargetCluster, Template, Work } from "../types.ts";
 import type { ResourceRequests } from "./capacity.ts";
 import { kindKey } from "./names.ts";
 
@@ -135,24 +135,31 @@ export function isStorage(object: Readonly<Template>): boolean {
 export interface ClaimUse {
   /** Whether deleting the workload in a member deletes its claims there. */
   readonly areOwned: boolean;
+  /** The members whose Work says `whenScaled: Delete`, with the replicas that it leaves them. */
+  readonly deleting?: readonly TargetCluster[];
 }
 
 export const retentionPolicyPath = ["spec", "persistentVolumeClaimRetentionPolicy"] as const;
 
 /**
  * Describes the claims of a workload that can be scaled and moved. Returns undefined if it has none.
- * @param copies the members' manifests, to which an override may have added claims or a retention policy
+ * @param works the members' Works, to which an override may have added claims or a retention policy
  */
 export function claimUseOf(
   kind: Kind,
   template: Readonly<Template>,
-  copies: readonly Readonly<Template>[],
+  works: ReadonlyMap<string, Readonly<Work>>,
 ): ClaimUse | undefined {
   if (replicasOf(kind, template) === undefined || mobilityOf(kind, template) !== "stateful") return undefined;
-  const all = [template, ...copies];
+  const all = [template, ...works.values().flatMap(({ spec }) => spec.workload.manifests)];
   const sets = all.filter((each) => items(getPath(each, "spec", "volumeClaimTemplates")).length > 0);
   if (sets.length === 0 && all.every((each) => claimsOf(podSpecOf(each)).length === 0)) return undefined;
   return {
     areOwned: sets.some((set) => getPath(set, ...retentionPolicyPath, "whenDeleted") === "Delete"),
+    deleting: sets.length === 0
+      ? []
+      : [...works].flatMap(([name, { spec: { workload, replicas = 0 } }]) =>
+        getPath(workload.manifests[0], ...retentionPolicyPath, "whenScaled") === "Delete" ? { name, replicas } : []
+      ),
   };
 }

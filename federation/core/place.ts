@@ -13,8 +13,8 @@ import {
   type PlacementFailure,
   type PlacementRequest,
 } from "./choose.ts";
-import { membersWithClaims } from "./claim_order.ts";
-import { hasNewFirstGroup, hasNewWeights, knownClaims, nextClaimRecord } from "./claims.ts";
+import { membersWithClaims, replicasIn } from "./claim_order.ts";
+import { hasNewFirstGroup, hasNewWeights, type KnownClaims, knownClaims, nextClaimRecord } from "./claims.ts";
 import { sum } from "./divide.ts";
 import { deadlineOf, isPurging, type MoveReason, nextAssignment } from "./moves.ts";
 import { matchesAffinity } from "./select.ts";
@@ -43,8 +43,9 @@ export interface PlacementDecision {
 
 export function decidePlacement(situation: PlacementContext): PlacementDecision {
   const { previous, settings: { placement = {} }, replicas, members } = situation;
+  const known = knownClaims(situation);
   if (isPurging(situation)) {
-    return { assignment: keep(situation, withClaims(situation, pickAssignment(previous), false)) };
+    return { assignment: keep(situation, withClaims(situation, known, pickAssignment(previous), false)) };
   }
 
   const current = (previous.clusters ?? []).filter(({ name }) => members.some((member) => member.name === name));
@@ -55,14 +56,20 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
   });
   const evictions = verdicts.filter((verdict) => "evicts" in verdict);
   const divides = isDivided(placement, replicas);
-  const claims = knownClaims(situation);
+  const claims = known?.order;
   const claimHolders = membersWithClaims(claims ?? []);
   const hasClaims = (member: MemberView) => claimHolders.includes(member.name);
   const forClaims = claims && requestForClaims(situation, claims);
   // A replica waits for the member that has its claim, whatever that member's health and taints.
   const isAwaited = (member: MemberView) => divides && forClaims?.staysWithClaims === true && hasClaims(member);
+  // A member that is down gets no replica merely because it has the workload, scaled to zero and without claims.
+  const isDownAndEmpty = (member: MemberView) =>
+    claims !== undefined && replicas !== 0 && holds(member) && !member.isReady && !hasClaims(member) &&
+    replicasIn(current, member.name) === 0;
   const rejectionReason = (member: MemberView) =>
-    holds(member) || isAwaited(member)
+    isDownAndEmpty(member)
+      ? healthRejection(member, situation)
+      : holds(member) || isAwaited(member)
       ? undefined
       : permanentRejection(member, situation) ?? healthRejection(member, situation);
 
@@ -71,6 +78,11 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
   const awaited = members.filter((member) => home.includes(member.name) && !holds(member));
   const returning = awaited.filter((member) => rejectionReason(member) === undefined);
   const isFresh = isEdited || returning.length > 0;
+  const isEvicted = (member: MemberView) => evictions.some(({ name }) => name === member.name);
+  const isAway = (member: MemberView) => isEvicted(member) || rejectionReason(member) !== undefined;
+  // Until a member with claims returns, a workload that has failed over is scaled on the claims that it used last.
+  const staysFailedOver = !returning.some(hasClaims) && members.some((member) => hasClaims(member) && isAway(member));
+  const failoverOrder = staysFailedOver ? known?.failoverOrder : undefined;
   const term = currentAffinityIndex(situation, current);
   const request: PlacementRequest = {
     placement,
@@ -80,21 +92,24 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     firstTerm: isFresh ? 0 : Math.max(0, term),
     mode: isFresh ? "fresh" : mayMove(situation) ? "usual" : "steady",
     ...forClaims,
+    ...(forClaims?.claims && failoverOrder && { claims: failoverOrder }),
   };
   const ranksHolders = previous.rescheduleTriggeredAt === undefined;
-  const rankOf = (member: MemberView) =>
+  const rankOf = (member: MemberView, order: ClaimOrder = []) =>
     ranksHolders && hasClaims(member)
-      ? 4 + claimHolders.toReversed().indexOf(member.name)
+      ? 4 + membersWithClaims(order).toReversed().indexOf(member.name)
       : 2 * Number(home.includes(member.name)) + Number(ranksHolders && holds(member));
-  const candidates = (objection: (member: MemberView) => string | undefined): Candidate[] =>
+  const candidates = (
+    objection: (member: MemberView) => string | undefined,
+    order = failoverOrder ?? claims,
+  ): Candidate[] =>
     members.map((member) => ({
       ...member,
       current: current.find(({ name }) => name === member.name)?.replicas ?? 0,
-      rank: rankOf(member),
+      rank: rankOf(member, order),
       objection: objection(member),
     }));
 
-  const isEvicted = (member: MemberView) => evictions.some(({ name }) => name === member.name);
   const evictionChoice = evictions.length === 0 ? undefined : chooseClusters(
     { ...request, ignoresMinimums: divides },
     candidates((member) => isEvicted(member) ? "is being evacuated" : rejectionReason(member)),
@@ -106,7 +121,10 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     (situation.indivisible === undefined || current.length === 1) &&
     sum(current.map((each) => each.replicas ?? 0)) === replicas && previous.replicas === replicas;
   // While a failover lasts, the workload can still be scaled on the members that are left.
-  const baseRequest = { ...request, ignoresMinimums: divides && awaited.length > returning.length };
+  const baseRequest = {
+    ...request,
+    ignoresMinimums: (divides && awaited.length > returning.length) || members.some(isDownAndEmpty),
+  };
   const choice: ClusterChoice = hasEvictionTarget
     ? evictionChoice
     : keepsPlacement
@@ -118,27 +136,28 @@ export function decidePlacement(situation: PlacementContext): PlacementDecision 
     evictions.find(({ name }) => name === member)?.evicts ?? (returning.length > 0 ? "Failback" : "Rescheduled");
   const moved = nextAssignment(situation, clusters, reasonOf);
   const isComplete = "clusters" in choice && moved.clusters === clusters;
-  const isUnavailable = (member: MemberView) =>
-    !clusters.some(({ name }) => name === member.name) && (isEvicted(member) || rejectionReason(member) !== undefined);
+  const isUnavailable = (member: MemberView) => !clusters.some(({ name }) => name === member.name) && isAway(member);
   const homeClusters = !failsBack(situation)
     ? []
     : !isComplete || (keepsPlacement && !hasEvictionTarget)
     ? home
     : homeOf(
-      request,
+      { ...request, ...forClaims },
       candidates((member) =>
         holds(member) || hasClaims(member) || home.includes(member.name)
           ? undefined
-          : permanentRejection(member, situation)
-      ),
+          : permanentRejection(member, situation), claims),
       // A workload with claims fails back only to them, and never onto empty ones.
-      members.filter((member) => isUnavailable(member) && (claims === undefined || hasClaims(member)))
+      members.filter((member) =>
+        isUnavailable(member) && (claims === undefined || hasClaims(member))
+      )
         .map(({ name }) => name),
     );
   const next = withClaims(
     situation,
+    isComplete && known ? { ...known, failoverOrder } : known,
     { ...moved, ...(homeClusters.length > 0 && { homeClusters }) },
-    isComplete && homeClusters.length === 0,
+    isComplete,
   );
 
   const blockedEviction = hasEvictionTarget ? undefined : evictions[0];
@@ -184,8 +203,13 @@ function requestForClaims(
   return { claims, mode: "steady", staysWithClaims: !isFailingOver };
 }
 
-function withClaims(situation: PlacementContext, next: Assignment, isLasting: boolean): Assignment {
-  return omitUndefined({ ...next, claims: nextClaimRecord(situation, next, isLasting) });
+function withClaims(
+  situation: PlacementContext,
+  known: KnownClaims | undefined,
+  next: Assignment,
+  isComplete: boolean,
+): Assignment {
+  return omitUndefined({ ...next, claims: nextClaimRecord(situation, known, next, isComplete) });
 }
 
 /** Returns the index of the first affinity term that matches all members with replicas, or -1 if none does. */

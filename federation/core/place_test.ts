@@ -226,3 +226,17 @@ Deno.test("a propagated claim stays in a member that is taken out of its policy"
   const moved = story(first, dividedOn("b"), members({ a: {}, b: { healthyAt: 0 } })).at(-1);
   deepEqual([moved?.assignment.clusters, moved?.assignment.retainedClusters], [[{ name: "b" }], ["a"]]);
 });
+
+Deno.test("a workload that is scaled to zero does not fail back to a member that was taken out of its policy", () => {
+  const failover = { cluster: { moveStateful: true } };
+  const on = (...names: string[]) => ({ settings: { ...dividedOn(...names).settings, failover } });
+  const decisions = story(
+    { ...withClaims, ...on("a", "b"), replicas: 1 },
+    members({ a: silent, b: {} }),
+    { replicas: 0 },
+    on("b"),
+    { ...on("a", "b"), ...members({ a: {}, b: {} }) },
+    { replicas: 1 },
+  );
+  deepEqual(shares(decisions), ["a (1)", "b (1)", "b (0)", "b (0)", "a (0), b (0)", "b (1)"]);
+});
