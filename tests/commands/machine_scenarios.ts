@@ -1,5 +1,6 @@
 /** The verbs that add, remove and move a second machine. They need {@linkcode canEmulateMachines}. */
 import assert from "node:assert/strict";
+import { machineAddressAnnotation } from "../../api/volume_binding.ts";
 import { exists } from "../../cluster/system/files.ts";
 import { type Machine, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { makeNetwork } from "../machines/network.ts";
@@ -82,7 +83,7 @@ export function machineScenarios(site: Site): Scenario[] {
       async check() {
         await assertMember(members);
         await test.until("the cluster knows the address", async () =>
-          (await test.ok("get", "node", name, "-o", "wide")).includes(` ${move[2]} `));
+          (await test.ok("get", "node", name, "-o", "json")).includes(`"${machineAddressAnnotation}": "${move[2]}"`));
       },
     }];
   };
