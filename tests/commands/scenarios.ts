@@ -240,10 +240,11 @@ export function scenarios(site: Site): Scenario[] {
     { ...scale("workers", "workers", 2, 1, 1), title: "node remove", command: ["node", "remove", "worker-2"] },
     {
       title: "node drain",
-      before: () => test.ok("uncordon", "worker-1"),
       command: ["node", "drain", "worker-1"],
-      check: async () => assert.equal(await test.ok("get", "pods", "--field-selector=spec.nodeName=worker-1"), ""),
-      after: () => test.ok("uncordon", "worker-1"),
+      async check() {
+        assert.equal(await test.ok("get", "pods", "--field-selector=spec.nodeName=worker-1"), "");
+        await test.ok("uncordon", "worker-1");
+      },
     },
     {
       title: "addons enable",
