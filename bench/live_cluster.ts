@@ -7,6 +7,7 @@ import {
   removeCluster,
   type UpRequest,
 } from "../cluster/mod.ts";
+import { processNamesOf } from "../cluster/host/supervisor/mod.ts";
 import {
   type ClosableTransport,
   createRestClient,
@@ -117,10 +118,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
     const pids = async () => {
       const status = await queryStatus(name, platform);
       const found = new Map<string, number>();
-      // A shared process is listed once, under the name of its first component.
-      for (const { name, pid } of status?.components ?? []) {
-        if (pid !== null && ![...found.values()].includes(pid)) found.set(name, pid);
-      }
+      for (const [pid, name] of processNamesOf(status?.components ?? [])) found.set(name, pid);
       if (status !== null) found.set("supervisor", status.supervisorPid);
       return found;
     };

@@ -52,8 +52,8 @@ export async function profileCluster(
   directory: string,
   isWanted: (component: string) => boolean = () => true,
 ): Promise<() => Promise<string[]>> {
-  // Skip the etcd gateways: they start last, and the signal would kill one that has no handler yet.
-  const pids = [...await cluster.pids()].filter(([name]) => !/^(supervisor|etcd-)/.test(name) && isWanted(name));
+  // Skip the processes of the etcd gateways: they start last, and the signal would kill one that has no handler yet.
+  const pids = [...await cluster.pids()].filter(([name]) => !/^(supervisor|etcd-|shared)/.test(name) && isWanted(name));
   const toggle = () => {
     for (const [, pid] of pids) Deno.kill(pid, "SIGUSR2");
   };

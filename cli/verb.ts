@@ -1,4 +1,3 @@
-import { shellWord } from "../base/shell.ts";
 import { hostPlatform, requireLinux, usageError } from "../cluster/system/mod.ts";
 import {
   type ClusterSpec,
@@ -7,7 +6,7 @@ import {
   isWorkerOnly,
   type ParsedValue,
 } from "../cluster/model/mod.ts";
-import { dataDirectory, requireSpec, withUnfinishedRecord } from "../cluster/directory/mod.ts";
+import { dataDirectory, ownArguments, requireSpec, withUnfinishedRecord } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
 import { nameFlag } from "./flags.ts";
 
@@ -134,7 +133,7 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
       }
       const change = () => run(cluster, given as ParsedInput<F, A>);
       if (recordedAs === undefined) return await change();
-      const repetition = addsEachTime ? null : Deno.args.map(shellWord).join(" ");
+      const repetition = addsEachTime ? null : ownArguments();
       const verb = typeof recordedAs === "string" ? recordedAs : recordedAs(given as ParsedInput<F, A>);
       const site = { directory: dataDirectory(cluster.name), disk: hostPlatform.disk };
       return await withUnfinishedRecord(site, { verb, repetition }, change);

@@ -11,7 +11,8 @@ import {
   readyCondition,
   withHubClient,
 } from "../../cluster/operations/federation/mod.ts";
-import { memberSpecOf } from "../../cluster/directory/mod.ts";
+import { type HostProblem, unfinishedProblems } from "../../cluster/operations/doctor/mod.ts";
+import { describeUnfinished, memberSpecOf } from "../../cluster/directory/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { balancerUrl, type ClusterSpec } from "../../cluster/model/mod.ts";
 import {
@@ -34,6 +35,8 @@ export interface FederationStatus {
   readonly apiServer: string;
   readonly members: readonly MemberRow[];
   readonly placements: readonly Placement[];
+  /** The interrupted commands, each with its remedy. It is absent if there are none. */
+  readonly problems?: readonly HostProblem[];
 }
 
 interface MemberRow {
@@ -75,13 +78,16 @@ const searchLimitMs = 5_000;
 /** The maximum number of table rows. `-o json` is not truncated. */
 const shownRowsMax = 40;
 
-/** Implements `cluster federation status`. @returns exit code 3 unless every member is Ready */
+/** Implements `cluster federation status`. @returns exit code 3 if a member is not Ready or a command has not finished */
 export async function status(
   hub: ClusterSpec,
   { output, watch }: { readonly output: "text" | "json"; readonly watch: boolean },
 ): Promise<number> {
   const platform = cliPlatform();
-  const format = (state: FederationStatus) => output === "json" ? JSON.stringify(state, null, 2) : statusText(state);
+  const format = (state: FederationStatus) =>
+    output === "json"
+      ? JSON.stringify(state, null, 2)
+      : [statusText(state), ...state.problems?.map(({ cause, cure }) => `${cause}\n  ${cure}`) ?? []].join("\n\n");
   const searches: Searches = new Map();
   let searchedAt = platform.clock.monotonic();
   while (watch) {
@@ -98,7 +104,8 @@ export async function status(
   }
   const state = await readStatus(hub, searches, platform);
   print(format(state));
-  return state.members.every((each) => each.state === "Ready") ? exitCode.ok : exitCode.notReady;
+  const isReady = state.problems === undefined && state.members.every((each) => each.state === "Ready");
+  return isReady ? exitCode.ok : exitCode.notReady;
 }
 
 function readStatus(hub: ClusterSpec, searches: Searches, platform: Platform): Promise<FederationStatus> {
@@ -117,7 +124,17 @@ function readStatus(hub: ClusterSpec, searches: Searches, platform: Platform): P
       };
     }));
     const ready = new Set(rows.filter(({ state }) => state === "Ready").map(({ name }) => name));
+    const leaving = rows.filter(({ state }) => state === "Leaving")
+      .map(({ name }) => `federation leave ${name} --name ${hub.name}`);
+    const problems = [
+      ...await unfinishedProblems(hub, platform),
+      ...leaving.map((repetition): HostProblem => ({
+        check: "unfinished",
+        ...describeUnfinished(hub.name, { verb: "federation leave", repetition, isMandatory: true }),
+      })),
+    ];
     return {
+      ...problems.length > 0 && { problems },
       name: hub.name,
       apiServer: balancerUrl(hub),
       members: rows,

@@ -38,6 +38,8 @@ export {
   describeUnfinished,
   forgetUnfinished,
   listUnfinished,
+  ownArguments,
+  recordUnfinished,
   type UnfinishedCommand,
   withUnfinishedRecord,
 } from "./unfinished.ts";

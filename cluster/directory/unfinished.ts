@@ -2,6 +2,7 @@
  * Records the commands that change a running cluster, from their first effect to their last. A cluster on which one was
  * interrupted usually looks healthy, so only the record lets `status` say that the change is incomplete.
  */
+import { shellWord } from "../../base/shell.ts";
 import { removeDurably, writeText } from "../../platform/files.ts";
 import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
@@ -30,6 +31,22 @@ function pathOf(directory: string, verb: string): string {
   return `${directory}/${clusterPaths.unfinished}/${verb.replaceAll(" ", "-")}.json`;
 }
 
+export async function recordUnfinished(directory: string, command: UnfinishedCommand, disk: Disk): Promise<void> {
+  try {
+    await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
+    const text = JSON.stringify({ ...command, process: identifyProcess(Deno.pid) }) + "\n";
+    await writeText(disk, pathOf(directory, command.verb), text);
+  } catch (error) {
+    // The command may be the one that makes room, such as the removal of a node.
+    if (command.isMandatory || !isDiskFull(error)) throw error;
+  }
+}
+
+/** Returns this process's arguments as a {@linkcode UnfinishedCommand.repetition}. */
+export function ownArguments(): string {
+  return Deno.args.map(shellWord).join(" ");
+}
+
 /** Runs `change` under a record. A command that is not mandatory explains its own failure, and then leaves none. */
 export async function withUnfinishedRecord<T>(
   { directory, disk }: { readonly directory: string; readonly disk: Disk },
@@ -38,13 +55,7 @@ export async function withUnfinishedRecord<T>(
 ): Promise<T> {
   const path = pathOf(directory, command.verb);
   const earlier = await readTextIfPresent(path, disk);
-  try {
-    await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
-    await writeText(disk, path, JSON.stringify({ ...command, process: identifyProcess(Deno.pid) }) + "\n");
-  } catch (error) {
-    // The command may be the one that makes room, such as the removal of a node.
-    if (command.isMandatory || !isDiskFull(error)) throw error;
-  }
+  await recordUnfinished(directory, command, disk);
   const result = await change().catch(async (error) => {
     if (error instanceof CliError && !command.isMandatory) {
       const { repetition, process } = parseObjectOrEmpty(earlier);

@@ -12,3 +12,4 @@ export {
 export { isPaused, isStopped, pauseProcess, resumeProcess } from "./process_state.ts";
 export { ownVersions, type Versions } from "./versions.ts";
 export * from "./portable.ts";
+export { processNamesOf } from "./shared_protocol.ts";

@@ -29,3 +29,17 @@ export function sharedSocketOf(pid: number): string {
 export function encodeSharedMessage(message: SharedRequest | ComponentExit): Uint8Array {
   return utf8(JSON.stringify(message));
 }
+
+/** Names each process of these components once: after its component, or `shared`, `shared-2` and so on if it has several. */
+export function processNamesOf(
+  components: readonly { readonly name: string; readonly pid: number | null }[],
+): Map<number, string> {
+  const names = new Map<number, string>();
+  let shared = 0;
+  for (const [pid, [first, ...others]] of Map.groupBy(components, ({ pid }) => pid)) {
+    if (pid === null || first === undefined) continue;
+    if (others.length === 0) names.set(pid, first.name);
+    else names.set(pid, ++shared === 1 ? sharedProcessName : `${sharedProcessName}-${shared}`);
+  }
+  return names;
+}

@@ -13,13 +13,16 @@ import {
   clusterPaths,
   dataDirectory,
   directoryState,
+  forgetUnfinished,
   isClusterName,
   lastKnownSpec,
   lockLifecycle,
   maxManagedMembers,
   memberNames,
+  ownArguments,
   ownProgram,
   readSpec,
+  recordUnfinished,
   zoneOf,
 } from "../../directory/mod.ts";
 import {
@@ -84,7 +87,11 @@ export async function federationUp(
   // Fetch once here, rather than concurrently in each cluster's start.
   await fetchDependencies(ownProgram);
 
-  const startHub = () => start(hubRequest(request, members), [], options, platform);
+  // The record lies in the hub's directory, so a new hub gets it before its first process starts.
+  const command = { verb: "federation up", repetition: ownArguments() };
+  const record = () => recordUnfinished(dataDirectory(name), command, platform.disk);
+  if (existing !== null) await record();
+  const startHub = () => start(hubRequest(request, members), [], { ...options, seed: record }, platform);
   const added = members.filter((member) => !existingMembers.includes(member));
   if (existing !== null && added.length > 0) {
     await requireFreeNames(await startHub(), added, platform);
@@ -105,6 +112,7 @@ export async function federationUp(
   const started = requests.filter(({ cluster }) => !failures.has(cluster.name)).map(({ member }) => member);
   await Promise.all(started.map((member) => registerManagedMember(hub, member, options.waitMs, platform)));
   for (const failure of failures.values()) throw failure;
+  await forgetUnfinished(dataDirectory(name), command.verb, platform.disk);
   await waitForMembers(hub, started, options.waitMs, platform);
   return hub;
 }
@@ -158,7 +166,7 @@ function nodesIn(zone: string, { workers, hollowNodes }: UpRequest): NodeSetting
 async function start(
   request: UpRequest,
   nodes: readonly NodeSettings[],
-  { waitMs, onReady, onNote }: FederationUpOptions,
+  { waitMs, onReady, onNote, seed }: FederationUpOptions & { readonly seed?: () => Promise<void> },
   platform: Platform,
 ): Promise<ClusterSpec> {
   const { name, federation } = request;
@@ -176,7 +184,7 @@ async function start(
       await readFederationSpec(federation?.role === "member" ? federation.hub : name, name, platform) !== null;
     const spec = exists
       ? await resumeCluster(name, options, platform)
-      : await createCluster(request, { ...options, ...creation }, platform);
+      : await createCluster(request, { ...options, ...creation, ...seed && { seed } }, platform);
     if (isBlocked) throw notReadyError("Started, but its pods' traffic is blocked");
     onReady(spec);
     return spec;

@@ -1,5 +1,6 @@
 /** Starts the temporary cluster of a live run. Its nodes will have no kubelets. */
 import { featuresOf } from "../../../api/versions/mod.ts";
+import { processNamesOf } from "../../../cluster/host/supervisor/mod.ts";
 import { createRestClient, createTransport } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls } from "../../../cluster/host/access/mod.ts";
@@ -90,7 +91,7 @@ export async function startOwnCluster(
   const client = createRestClient(connect(urls), { encoding: "json", unmanaged: true, userAgent: benchUserAgent });
   const apiServers = urls.map((url) => connect([url]));
   const components = (await queryStatus(spec.name, platform))?.components ?? [];
-  const names = new Map(components.flatMap(({ name, pid }) => pid === null ? [] : [[pid, name] as const]));
+  const names = processNamesOf(components);
   const running = stack.move();
   return {
     spec,
