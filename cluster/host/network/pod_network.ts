@@ -1,3 +1,4 @@
+import { asStrings, tryParseJson } from "../../../base/json.ts";
 import type { ClusterNetwork, ClusterNetworkConfig, createLauncher, PodNetwork } from "../../../containers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { Machine, PodRanges } from "../../../proxy/types.ts";
@@ -76,15 +77,15 @@ export function networkConfigOf(spec: ClusterSpec): ClusterNetworkConfig {
 }
 
 /** Reads the ranges that the machines component wrote: a /32 for each machine and a /24 for its pods. */
-async function readPeers({ name }: ClusterSpec): Promise<string[]> {
-  return JSON.parse(await readTextIfPresent(`${dataDirectory(name)}/${clusterPaths.peers}`) ?? "[]");
+export async function readPeers({ name }: ClusterSpec): Promise<string[]> {
+  return asStrings(tryParseJson(await readTextIfPresent(`${dataDirectory(name)}/${clusterPaths.peers}`) ?? "[]"));
 }
 
 /** Reads the linked clusters' ranges, which the supervisor writes (`cluster_links.ts`). */
 export async function readLinkedRanges({ name }: ClusterSpec): Promise<string[]> {
   const path = `${dataDirectory(name)}/${clusterPaths.linkedClusters}`;
   // Proxies call this often, and the file is usually absent. The sync check avoids starting an I/O thread.
-  return JSON.parse(exists(path) && await readTextIfPresent(path) || "[]");
+  return asStrings(tryParseJson(exists(path) && await readTextIfPresent(path) || "[]"));
 }
 
 export async function podRangesOf(spec: ClusterSpec): Promise<PodRanges> {

@@ -1,3 +1,4 @@
+import { tryParseJson } from "../../../base/json.ts";
 import type { ProcessId } from "../../../platform/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 import { clusterPaths } from "../../directory/mod.ts";
@@ -34,6 +35,6 @@ export async function consumeHandoverFile(directory: string): Promise<InheritedP
   const text = await readTextIfPresent(path);
   if (text === null) return [];
   await Deno.remove(path);
-  // `writeHandoverFile` wrote this file, which a loss of power may have emptied.
-  return (JSON.parse(text || "[]") as InheritedProcess[]).filter(({ process }) => isAlive(process));
+  // `writeHandoverFile` wrote this file, which a loss of power may have damaged.
+  return ((tryParseJson(text) ?? []) as InheritedProcess[]).filter(({ process }) => isAlive(process));
 }

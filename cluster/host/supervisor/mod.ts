@@ -13,3 +13,4 @@ export { isPaused, isStopped, pauseProcess, resumeProcess } from "./process_stat
 export { ownVersions, type Versions } from "./versions.ts";
 export * from "./portable.ts";
 export { processNamesOf } from "./shared_protocol.ts";
+export { isSharedProcess } from "./shared_process.ts";

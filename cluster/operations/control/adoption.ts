@@ -4,7 +4,7 @@ import { poll } from "../../../platform/async/mod.ts";
 import type { Platform, ProcessId } from "../../../platform/mod.ts";
 import { clusterPaths, dataDirectory, ownVersion } from "../../directory/mod.ts";
 import { decodeTable } from "../../host/faults/mod.ts";
-import { type InheritedProcess, writeHandoverFile } from "../../host/supervisor/mod.ts";
+import { type InheritedProcess, isSharedProcess, writeHandoverFile } from "../../host/supervisor/mod.ts";
 import {
   type ClusterSpec,
   entryModuleName,
@@ -58,7 +58,7 @@ export async function findOrphans(spec: ClusterSpec): Promise<Orphans | null> {
   });
   // The new supervisor stops the surplus components of a shared process that it adopts.
   const surplus = marked.filter((each) =>
-    namesOf(each).length > 0 && !components.some(({ process }) => process === each)
+    (namesOf(each).length > 0 || isSharedProcess(each)) && !components.some(({ process }) => process === each)
   );
   if (components.length === 0) return null;
   return {

@@ -90,11 +90,11 @@ export async function federationUp(
   // The record lies in the hub's directory, so a new hub gets it before its first process starts.
   const command = { verb: "federation up", repetition: ownArguments() };
   const record = () => recordUnfinished(dataDirectory(name), command, platform.disk);
-  if (existing !== null) await record();
   const startHub = () => start(hubRequest(request, members), [], { ...options, seed: record }, platform);
   const added = members.filter((member) => !existingMembers.includes(member));
   if (existing !== null && added.length > 0) {
     await requireFreeNames(await startHub(), added, platform);
+    await record();
     await changeManagedMembers(name, () => members);
   }
   const requests = members.map((member) => memberRequest(request, member));

@@ -1,3 +1,4 @@
+import { tryParseJson } from "../../../base/json.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { changeSpec, clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
@@ -11,10 +12,10 @@ import { readTextIfPresent } from "../../system/mod.ts";
 export async function withPodFacingEndpoints(spec: ClusterSpec, platform: Platform): Promise<ClusterSpec> {
   if (spec.advertisesToPods === true || !hasPodNetwork(spec)) return spec;
   const directory = dataDirectory(spec.name);
-  const peers: unknown[] = JSON.parse(
-    await readTextIfPresent(`${directory}/${clusterPaths.peers}`, platform.disk) ?? "[]",
-  );
-  if (spec.joined !== undefined || otherMachines(spec).length > 0 || peers.length > 0) return spec;
+  const peers = tryParseJson(await readTextIfPresent(`${directory}/${clusterPaths.peers}`, platform.disk) ?? "[]");
+  // After a loss of power the list may be damaged, and the next start decides.
+  const mayHavePeers = !Array.isArray(peers) || peers.length > 0;
+  if (spec.joined !== undefined || otherMachines(spec).length > 0 || mayHavePeers) return spec;
   // The certificates come first, so that an interruption repeats both steps.
   await issueMissingCertificates(spec);
   return await changeSpec(directory, (current) => ({ ...current, advertisesToPods: true }), platform);

@@ -95,7 +95,7 @@ Deno.test("resumeCluster() reports a corrupt cluster file by name, and removeClu
   for (
     const [file, reason] of [["creation.json", /Cannot read .*creation.json/], ["pki/a.crt", /pki\/a.crt/]] as const
   ) {
-    using home = new ScratchHome({ ...stopped, [`a/${file}`]: "" });
+    using home = new ScratchHome({ ...stopped, [`a/${file}`]: "damaged" });
     await assert.rejects(resumeCluster("a", options, cliPlatform()), reason);
     await removeCluster("a", cliPlatform());
     assert.deepEqual(home.files(), {});

@@ -6,7 +6,7 @@ import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { parentOf } from "../../../base/paths.ts";
 import { makeSkeletonDirectory, type MountSpec, readOnlyMount, type RootSpec } from "../../../containers/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { replaceFile } from "../../files.ts";
+import { readTextOrEmpty, replaceFile } from "../../files.ts";
 import * as limits from "../../limits.ts";
 import type { BuiltInImage } from "../process/images.ts";
 import type { Sandbox } from "../types.ts";
@@ -94,7 +94,8 @@ export class BuiltInRootfsCache {
     await makeSkeletonDirectory(disk, root, "tmp", 0o1777);
     await makeSkeletonDirectory(disk, root, "etc");
     for (const [name, text] of Object.entries(etcFiles)) {
-      if (await disk.stat(`${root}/etc/${name}`) === null) {
+      // These files are not synced, so a loss of power may have emptied them.
+      if (await readTextOrEmpty(disk, `${root}/etc/${name}`) !== text) {
         await replaceFile(disk, `${root}/etc/${name}`, utf8(text), 0o644);
       }
     }
