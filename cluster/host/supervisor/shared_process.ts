@@ -18,7 +18,9 @@ const componentsMax = 8;
 const dialIntervalMs = 20;
 
 export function isSharedProcess({ pid }: ProcessId): boolean {
-  return tryRead(`/proc/${pid}/cmdline`)?.endsWith(`\0${sharedProcessName}\0`) === true;
+  // The entry file counts too, because a pod's process may have this word as its last argument.
+  const command = tryRead(`/proc/${pid}/cmdline`) ?? "";
+  return ["js", "ts"].some((type) => command.endsWith(`/${sharedProcessName}.${type}\0${sharedProcessName}\0`));
 }
 
 type Exit = Omit<ProcessExit, "pid">;
