@@ -29,12 +29,14 @@ export function taintEvictionController(
   const deadlines = new Map<string, { readonly uid: string | undefined; readonly dueAt: number }>();
   const nodeOf = (pod: Readonly<Pod>) => nodes.get(pod.spec?.nodeName ?? "");
   const isOnTaintedNode = (pod: Readonly<Pod>) => noExecuteTaints(nodeOf(pod)).length > 0;
+  /** The monotonic time at which each node that is still tainted was seen to become Ready. */
+  const returnedAt = new Map<string, number>();
   /** The reads that are under way, which the pods of a node share. */
   const nodeReads = new Map<string, Promise<Node | undefined>>();
 
   /**
    * Returns whether a node that is tainted as lost has returned while this process could not reach the API. The node
-   * monitor has then had no chance to remove the taint, or the cache has not seen its removal. A user's taint evicts from
+   * monitor has then had no chance to remove the taint, or its request hangs, or the cache has not seen the removal. A user's taint evicts from
    * the cache, as every taint does upstream.
    */
   async function hasReturnedUnseen(
@@ -49,7 +51,8 @@ export function taintEvictionController(
     );
     if (live === undefined) return false;
     if (evictingTaints(pod, live).length === 0) return true;
-    return isNodeReady(live) && (!isNodeReady(node) || clock.monotonic() - dueAt > periodMs);
+    const isOverdue = clock.monotonic() - Math.min(dueAt, returnedAt.get(keyOf(node)) ?? Infinity) > periodMs;
+    return isNodeReady(live) && (!isNodeReady(node) || isOverdue);
   }
 
   return {
@@ -64,7 +67,12 @@ export function taintEvictionController(
       nodes.subscribe({
         // A node that returns without its taints cancels the deadlines that outlived it.
         added: (node) => (deadlines.size > 0 || noExecuteTaints(node).length > 0) && enqueuePodsOn(node),
-        updated: (old, node) => !equalJson(noExecuteTaints(old), noExecuteTaints(node)) && enqueuePodsOn(node),
+        updated(old, node) {
+          if (!isNodeReady(node) || !noExecuteTaints(node).some(isEvictionTaint)) returnedAt.delete(keyOf(node));
+          else if (!isNodeReady(old)) returnedAt.set(keyOf(node), clock.monotonic());
+          if (!equalJson(noExecuteTaints(old), noExecuteTaints(node))) enqueuePodsOn(node);
+        },
+        deleted: (node) => void returnedAt.delete(keyOf(node)),
       });
       const placementOf = ({ metadata, spec }: Readonly<Pod>) => [metadata?.uid, spec?.nodeName, spec?.tolerations];
       pods.subscribe({

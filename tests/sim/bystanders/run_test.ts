@@ -22,3 +22,9 @@ Deno.test("an apiserver that falls silent as a tainted node returns harms neithe
 Deno.test("drawn faults of the control plane and healed partitions harm no healthy node or pod", async () => {
   for (const seed of [1, 2]) assert.ok((await runBystandersSeed(seed)).faults.length >= 2);
 });
+
+Deno.test("a node that has returned keeps its pods while the removal of its taint waits on a silent apiserver", async () => {
+  // This seed cuts the power of the controller manager's apiserver between the node's return and that removal.
+  const { faults } = await runBystandersSeed(4180);
+  assert.match(faults.join("\n"), /partition worker-1,worker-2\n.*power loss .*apiserver/);
+});
