@@ -34,10 +34,16 @@ export function taintEvictionController(
   /** The reads that are under way, which the pods of a node share. */
   const nodeReads = new Map<string, Promise<Node | undefined>>();
 
+  function noteReturn(node: Readonly<Node>): void {
+    const hasReturned = isNodeReady(node) && noExecuteTaints(node).some(isEvictionTaint);
+    if (hasReturned) returnedAt.getOrInsert(keyOf(node), clock.monotonic());
+    else returnedAt.delete(keyOf(node));
+  }
+
   /**
    * Returns whether a node that is tainted as lost has returned while this process could not reach the API. The node
-   * monitor has then had no chance to remove the taint, or its request hangs, or the cache has not seen the removal. A user's taint evicts from
-   * the cache, as every taint does upstream.
+   * monitor has then had no chance to remove the taint, or its request hangs, or the cache has not seen the removal. A
+   * user's taint evicts from the cache, as every taint does upstream.
    */
   async function hasReturnedUnseen(
     pod: Readonly<Pod>,
@@ -51,6 +57,7 @@ export function taintEvictionController(
     );
     if (live === undefined) return false;
     if (evictingTaints(pod, live).length === 0) return true;
+    noteReturn(live);
     const isOverdue = clock.monotonic() - Math.min(dueAt, returnedAt.get(keyOf(node)) ?? Infinity) > periodMs;
     return isNodeReady(live) && (!isNodeReady(node) || isOverdue);
   }
@@ -65,11 +72,13 @@ export function taintEvictionController(
       const enqueuePodsOn = (node: Readonly<Node>) =>
         pods.byIndex(index.node, keyOf(node)).forEach((pod) => enqueue(keyOf(pod)));
       nodes.subscribe({
-        // A node that returns without its taints cancels the deadlines that outlived it.
-        added: (node) => (deadlines.size > 0 || noExecuteTaints(node).length > 0) && enqueuePodsOn(node),
+        added(node) {
+          noteReturn(node);
+          // A node that returns without its taints cancels the deadlines that outlived it.
+          if (deadlines.size > 0 || noExecuteTaints(node).length > 0) enqueuePodsOn(node);
+        },
         updated(old, node) {
-          if (!isNodeReady(node) || !noExecuteTaints(node).some(isEvictionTaint)) returnedAt.delete(keyOf(node));
-          else if (!isNodeReady(old)) returnedAt.set(keyOf(node), clock.monotonic());
+          noteReturn(node);
           if (!equalJson(noExecuteTaints(old), noExecuteTaints(node))) enqueuePodsOn(node);
         },
         deleted: (node) => void returnedAt.delete(keyOf(node)),
