@@ -4,8 +4,8 @@ import { nodes as nodesInfo } from "../api/resources.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import type { Clock } from "../platform/mod.ts";
 import { makeDecision } from "./core/action.ts";
-import { isEvictionTaint, isNodeReady } from "./core/node_lifecycle.ts";
-import { evictingTaints, noExecuteTaints, reconcileTaintEviction } from "./core/taint_eviction.ts";
+import { isNodeReady } from "./core/node_lifecycle.ts";
+import { evictingTaints, isNodeMonitorTaint, noExecuteTaints, reconcileTaintEviction } from "./core/taint_eviction.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { getLiveObject } from "./look_up.ts";
@@ -29,37 +29,21 @@ export function taintEvictionController(
   const deadlines = new Map<string, { readonly uid: string | undefined; readonly dueAt: number }>();
   const nodeOf = (pod: Readonly<Pod>) => nodes.get(pod.spec?.nodeName ?? "");
   const isOnTaintedNode = (pod: Readonly<Pod>) => noExecuteTaints(nodeOf(pod)).length > 0;
-  /** The monotonic time at which each node that is still tainted was seen to become Ready. */
-  const returnedAt = new Map<string, number>();
   /** The reads that are under way, which the pods of a node share. */
   const nodeReads = new Map<string, Promise<Node | undefined>>();
 
-  function noteReturn(node: Readonly<Node>): void {
-    const hasReturned = isNodeReady(node) && noExecuteTaints(node).some(isEvictionTaint);
-    if (hasReturned) returnedAt.getOrInsert(keyOf(node), clock.monotonic());
-    else returnedAt.delete(keyOf(node));
-  }
-
   /**
-   * Returns whether a node that is tainted as lost has returned while this process could not reach the API. The node
-   * monitor has then had no chance to remove the taint, or its request hangs, or the cache has not seen the removal. A
-   * user's taint evicts from the cache, as every taint does upstream.
+   * Returns whether a node that the node monitor has tainted as lost is back. The monitor may have had no chance to
+   * remove the taint, or its request hangs, or the cache has not seen the removal. A user's taint evicts from the cache,
+   * as every taint does upstream.
    */
-  async function hasReturnedUnseen(
-    pod: Readonly<Pod>,
-    node: Readonly<Node> | undefined,
-    dueAt: number,
-  ): Promise<boolean> {
-    if (node === undefined || !evictingTaints(pod, node).every(isEvictionTaint)) return false;
+  async function hasReturned(pod: Readonly<Pod>, node: Readonly<Node> | undefined): Promise<boolean> {
+    if (node === undefined || !evictingTaints(pod, node).every(isNodeMonitorTaint)) return false;
     const live = await nodeReads.getOrInsertComputed(
       keyOf(node),
       (name) => getLiveObject<Node>(client, nodesInfo, name).finally(() => nodeReads.delete(name)),
     );
-    if (live === undefined) return false;
-    if (evictingTaints(pod, live).length === 0) return true;
-    noteReturn(live);
-    const isOverdue = clock.monotonic() - Math.min(dueAt, returnedAt.get(keyOf(node)) ?? Infinity) > periodMs;
-    return isNodeReady(live) && (!isNodeReady(node) || isOverdue);
+    return live !== undefined && (isNodeReady(live) || evictingTaints(pod, live).length === 0);
   }
 
   return {
@@ -73,15 +57,12 @@ export function taintEvictionController(
         pods.byIndex(index.node, keyOf(node)).forEach((pod) => enqueue(keyOf(pod)));
       nodes.subscribe({
         added(node) {
-          noteReturn(node);
           // A node that returns without its taints cancels the deadlines that outlived it.
           if (deadlines.size > 0 || noExecuteTaints(node).length > 0) enqueuePodsOn(node);
         },
         updated(old, node) {
-          noteReturn(node);
           if (!equalJson(noExecuteTaints(old), noExecuteTaints(node))) enqueuePodsOn(node);
         },
-        deleted: (node) => void returnedAt.delete(keyOf(node)),
       });
       const placementOf = ({ metadata, spec }: Readonly<Pod>) => [metadata?.uid, spec?.nodeName, spec?.tolerations];
       pods.subscribe({
@@ -100,12 +81,10 @@ export function taintEvictionController(
       const remainingMs = known !== undefined && known.uid === uid ? known.dueAt - now : undefined;
       const node = nodeOf(pod);
       const decision = reconcileTaintEviction({ pod, node, remainingMs, podEvictionMs }, context.now);
-      if (decision.remainingMs !== undefined && decision.remainingMs <= 0) {
-        if (await hasReturnedUnseen(pod, node, now + decision.remainingMs)) {
-          const delayMs = periodMs * limits.returnedNodePeriods;
-          deadlines.set(key, { uid, dueAt: clock.monotonic() + delayMs });
-          return await context.execute(makeDecision([], delayMs));
-        }
+      if (decision.remainingMs !== undefined && decision.remainingMs <= 0 && await hasReturned(pod, node)) {
+        const delayMs = periodMs * limits.returnedNodePeriods;
+        deadlines.set(key, { uid, dueAt: clock.monotonic() + delayMs });
+        return await context.execute(makeDecision([], delayMs));
       }
       if (decision.remainingMs === undefined) deadlines.delete(key);
       else deadlines.set(key, { uid, dueAt: now + decision.remainingMs });

@@ -12,10 +12,14 @@ const unreachable = "node.kubernetes.io/unreachable";
 /** The pod tolerates this taint forever. */
 const dedicated = "example.com/dedicated";
 
-function nodeWith(ready: string, ...keys: string[]): Node {
+/** The node monitor dates its taints, and `kubectl taint` does not. */
+const lost: Taint = { key: unreachable, effect: "NoExecute", timeAdded: "2027-01-01T00:00:00Z" };
+const usersTaint = (key: string): Taint => ({ key, effect: "NoExecute" });
+
+function nodeWith(ready: string, ...taints: Taint[]): Node {
   return {
     metadata: { name: "node" },
-    spec: { taints: keys.map((key): Taint => ({ key, effect: "NoExecute" })) },
+    spec: { taints },
     status: { conditions: [{ type: "Ready", status: ready }] },
   };
 }
@@ -39,15 +43,23 @@ async function isEvicted(cached: Node, live: Node): Promise<boolean> {
 }
 
 Deno.test("a pod is evicted from a lost node only if the API still has the taint that the cache has", async () => {
-  for (const others of [[], [dedicated]]) {
-    for (const ready of ["True", "Unknown"]) {
-      const cached = nodeWith(ready, unreachable, ...others);
-      assert.equal(await isEvicted(cached, cached), true, `${ready} ${others}`);
-      assert.equal(await isEvicted(cached, nodeWith(ready, ...others)), false, `${ready} ${others}`);
+  for (const others of [[], [usersTaint(dedicated)]]) {
+    for (const ready of ["False", "Unknown"]) {
+      const cached = nodeWith(ready, lost, ...others);
+      assert.equal(await isEvicted(cached, cached), true, ready);
+      assert.equal(await isEvicted(cached, nodeWith(ready, ...others)), false, ready);
     }
   }
 });
 
+Deno.test("a pod is not evicted from a node that is Ready again, however recently the cache has seen that", async () => {
+  for (const cached of ["True", "Unknown"]) {
+    assert.equal(await isEvicted(nodeWith(cached, lost), nodeWith("True", lost)), false, cached);
+  }
+});
+
 Deno.test("a pod is evicted for a user's taint that the cache has, as in Kubernetes", async () => {
-  assert.equal(await isEvicted(nodeWith("True", "example.com/broken"), nodeWith("True")), true);
+  for (const key of ["example.com/broken", unreachable]) {
+    assert.equal(await isEvicted(nodeWith("True", usersTaint(key)), nodeWith("True")), true, key);
+  }
 });

@@ -56,6 +56,11 @@ export function evictingTaints(pod: Readonly<Pod>, node: Readonly<Node>): Taint[
   });
 }
 
+/** Returns whether the node monitor has added a taint. The monitor dates its taints, and `kubectl taint` does not. */
+export function isNodeMonitorTaint(taint: Readonly<Taint>): boolean {
+  return isEvictionTaint(taint) && taint.timeAdded !== undefined;
+}
+
 /** As upstream, the first matching toleration counts. */
 function tolerationOf(pod: Readonly<Pod>, taint: Taint): Toleration | undefined {
   return pod.spec?.tolerations?.find((each) => tolerates(each, taint));
