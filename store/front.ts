@@ -190,7 +190,8 @@ export class StoreFront implements Store {
     }
     if (this.quota.isExceeded && hasPut(request)) {
       this.#config.onQuotaExceeded?.();
-      this.raiseAlarm("NoSpace");
+      // As in etcd, the refusal waits for the alarm, so that a client which then lists the alarms finds it.
+      await this.raiseAlarm("NoSpace");
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }
     const command: Command = { kind: "txn", request };
@@ -342,9 +343,9 @@ export class StoreFront implements Store {
   }
 
   /** Proposes an alarm for this member or `memberId`. A failure is ignored, because the next detection retries. */
-  raiseAlarm(kind: Alarm["kind"], memberId: string = this.#consensus.status().memberId): void {
+  async raiseAlarm(kind: Alarm["kind"], memberId: string = this.#consensus.status().memberId): Promise<void> {
     if (this.#mvcc.alarms.list().some((alarm) => alarm.memberId === memberId && alarm.kind === kind)) return;
-    this.#consensus.propose({ kind: "alarm", action: "activate", memberId, alarm: kind }).catch(() => {});
+    await this.#consensus.propose({ kind: "alarm", action: "activate", memberId, alarm: kind }).catch(() => {});
   }
 
   /** Proposes to clear a member's alarm. A failure is ignored, because the member repeats its request. */

@@ -119,7 +119,7 @@ export async function startMember(
     connected: (member) => replica.connected(member),
     appliedIndex: () => replica.status().appliedIndex,
     sendNote: (member, note) => replica.sendNote(member, note),
-    raise: (member) => front.raiseAlarm("Corrupt", member),
+    raise: (member) => void front.raiseAlarm("Corrupt", member),
     timers: platform.timers,
     log: platform.log,
     intervalMs: config.hashCheckIntervalMs ?? storeLimits.hashCheckIntervalMs,
@@ -130,7 +130,7 @@ export async function startMember(
     alarmed: () => machine.mvcc.alarms.list().flatMap(({ memberId, kind }) => kind === "NoSpace" ? [memberId] : []),
     isBehind: () => replica.status().appliedIndex < replica.status().commitIndex,
     connected: (member) => replica.connected(member),
-    raise: (member) => front.raiseAlarm("NoSpace", member),
+    raise: (member) => void front.raiseAlarm("NoSpace", member),
     end: (member) => front.endAlarm("NoSpace", member),
     isOverQuota: () => front.quota.isExceeded,
     hasDiskSpace: () => replica.hasSpace(),
@@ -175,7 +175,7 @@ export async function startMember(
   const unsubscribeNotes = replica.onNote((from, note) => {
     try {
       const { kind, fields } = decodePeerNote(note);
-      if (kind === peerNoteKind.noSpace) front.raiseAlarm("NoSpace", from);
+      if (kind === peerNoteKind.noSpace) void front.raiseAlarm("NoSpace", from);
       else if (kind === peerNoteKind.space) front.endAlarm("NoSpace", from);
       else hashCheck.heard(from, kind, fields);
     } catch (error) {

@@ -141,3 +141,11 @@ Deno.test("the quota requests a compaction only on the leader, once, and beyond 
     assert.deepEqual(requested, leading ? [6, 7] : []);
   }
 });
+
+Deno.test("a put that exceeds the quota is refused only after the alarm is on, as in etcd", async () => {
+  const it = await startStore();
+  await it.fill((i) => `k${i}`);
+  const { commitIndex } = it.status();
+  assert.deepEqual(await it.alarms(), ["NoSpace"]);
+  assert.equal(it.status().commitIndex, commitIndex, "the alarm was committed before the refusal");
+});
