@@ -5,6 +5,7 @@ import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
 import { listDirectory, mayExist, readTextIfPresent, writeDurableFile } from "../../system/mod.ts";
 import type { CertificateAuthority, KeyPair, LeafRequest } from "../authority/mod.ts";
 import { certificateAuthorities, certificatesOf, type ClusterSpec } from "../../model/mod.ts";
+import { findDamagedPkiFiles, signingFiles } from "./integrity.ts";
 import { withFirstBlock } from "./pem_blocks.ts";
 
 /** Issues the certificates that the component definitions ask for. A certificate's subject is its holder's identity. */
@@ -50,7 +51,7 @@ export async function issueMissingCertificates(
 
 /**
  * Repairs the empty keys and certificates that a loss of power may have left, as far as their CA can issue them again.
- * Those of a node or member that was not yet in the spec are removed.
+ * Those of a node or member that was not yet in the spec are removed, because they would stop every `start`.
  */
 export async function reissueEmptyCertificates(spec: ClusterSpec, disk: Disk): Promise<void> {
   const directory = `${dataDirectory(spec.name)}/${clusterPaths.pki}`;
@@ -62,8 +63,14 @@ export async function reissueEmptyCertificates(spec: ClusterSpec, disk: Disk): P
   // If this fails too, the check of the files that follows names them.
   await issueMissingCertificates(spec).catch(() => {});
   if (spec.joined !== undefined) return; // It needs certificates that the spec does not list.
-  const needed = new Set([...certificatesOf(spec).map(({ file }) => file), ...certificateAuthorities, "sa"]);
-  for (const file of empty.filter((each) => !needed.has(each.replace(/\.\w+$/, "")) && !each.startsWith("external-"))) {
+  const needed = [
+    ...certificatesOf(spec).flatMap(({ file }) => [`${file}.crt`, `${file}.key`]),
+    ...signingFiles(() => true),
+  ];
+  const damaged = await findDamagedPkiFiles(spec.name, disk);
+  for (
+    const file of empty.filter((each) => damaged.includes(`${clusterPaths.pki}/${each}`) && !needed.includes(each))
+  ) {
     await disk.remove(`${directory}/${file}`);
   }
 }

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
+import { hostPlatform } from "../../system/mod.ts";
 import { confinedTest, ScratchHome, specOf } from "../../testing.ts";
-import { issueMissingCertificates, writeIdentities } from "./identities.ts";
+import { issueMissingCertificates, reissueEmptyCertificates, writeIdentities } from "./identities.ts";
+import { findDamagedPkiFiles } from "./integrity.ts";
 
 confinedTest(
   "only missing certificates and those that lack a new address are issued, and the latter keep their keys",
@@ -17,3 +19,18 @@ confinedTest(
     assert.deepEqual(changed().filter((file) => file.includes("apiserver")), ["a/pki/apiserver.crt"]);
   },
 );
+
+confinedTest("reissueEmptyCertificates() repairs or removes the cluster's own empty files, and no other", async () => {
+  using home = new ScratchHome({});
+  const spec = specOf();
+  await writeIdentities(spec);
+  const path = (file: string) => `${home.path}/a/pki/${file}`;
+  const kept = ["sa.pub", "external-etcd.key", "notes.txt"];
+  for (const file of [...kept, "worker-1.key", "worker-2.key"]) await Deno.writeTextFile(path(file), "");
+  await reissueEmptyCertificates(spec, hostPlatform.disk);
+  const sizeOf = async (file: string) => (await hostPlatform.disk.stat(path(file)))?.size;
+  assert.deepEqual(await Promise.all(kept.map(sizeOf)), [0, 0, 0]);
+  assert.ok(await sizeOf("worker-1.key"));
+  assert.equal(await sizeOf("worker-2.key"), undefined);
+  assert.deepEqual(await findDamagedPkiFiles("a", hostPlatform.disk), ["pki/sa.pub"]);
+});
