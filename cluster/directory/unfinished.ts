@@ -2,6 +2,7 @@
  * Records the commands that change a running cluster, from their first effect to their last. A cluster on which one was
  * interrupted usually looks healthy, so only the record lets `status` say that the change is incomplete.
  */
+import { basename } from "node:path";
 import { shellWord } from "../../base/shell.ts";
 import { removeDurably, writeText } from "../../platform/files.ts";
 import type { Disk, ProcessId } from "../../platform/mod.ts";
@@ -25,6 +26,8 @@ export interface UnfinishedCommand {
   readonly repetition: string | null;
   /** Whether the change must be completed. Its record then outlasts a failure of the command, and `start`. */
   readonly isMandatory?: boolean;
+  /** Whether the record cannot be parsed, so that only its file's name tells the verb. */
+  readonly isDamaged?: boolean;
 }
 
 function pathOf(directory: string, verb: string): string {
@@ -77,11 +80,12 @@ export async function listUnfinished(directory: string, disk: Disk): Promise<Unf
   const records = `${directory}/${clusterPaths.unfinished}`;
   const found: UnfinishedCommand[] = [];
   for (const file of (await listDirectory(records, disk) ?? []).filter((each) => each.endsWith(".json"))) {
-    const { verb, repetition, isMandatory, process } = parseObjectOrEmpty(
-      await readTextIfPresent(`${records}/${file}`, disk),
-    );
-    if (typeof verb !== "string" || (repetition !== null && typeof repetition !== "string")) continue;
-    if (isMandatory === true) found.push({ verb, repetition, isMandatory });
+    const text = await readTextIfPresent(`${records}/${file}`, disk);
+    if (text === null) continue; // The command has finished meanwhile.
+    const { verb, repetition, isMandatory, process } = parseObjectOrEmpty(text);
+    if (typeof verb !== "string" || (repetition !== null && typeof repetition !== "string")) {
+      found.push({ verb: basename(file, ".json").replaceAll("-", " "), repetition: null, isDamaged: true });
+    } else if (isMandatory === true) found.push({ verb, repetition, isMandatory });
     else if (!isRunning(asProcessId(process))) found.push({ verb, repetition });
   }
   return found;
@@ -90,9 +94,15 @@ export async function listUnfinished(directory: string, disk: Disk): Promise<Unf
 /** Says that a command has not finished, and what to do. */
 export function describeUnfinished(
   cluster: string,
-  { verb, repetition, isMandatory }: UnfinishedCommand,
+  { verb, repetition, isMandatory, isDamaged }: UnfinishedCommand,
 ): { readonly cause: string; readonly cure: string } {
   const start = `start --name ${cluster}`;
+  if (isDamaged) {
+    return {
+      cause: `The command "${verb}" has not finished, and the record of its arguments is damaged`,
+      cure: `repeat it if it was interrupted, or deno task cluster ${start} drops the record`,
+    };
+  }
   const otherwise = isMandatory || repetition === null ? "" : `, and ${start} leaves the cluster as it is`;
   return {
     cause: `The command "${verb}" has not finished`,

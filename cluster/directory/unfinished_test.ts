@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { DiskError } from "../../platform/mod.ts";
 import { failedError, hostPlatform, notReadyError } from "../system/mod.ts";
 import { ScratchHome } from "../testing.ts";
-import { listUnfinished, withUnfinishedRecord } from "./unfinished.ts";
+import { forgetUnfinished, listUnfinished, withUnfinishedRecord } from "./unfinished.ts";
 
 const { disk } = hostPlatform;
 const scale = { verb: "scale", repetition: "scale workers 3" };
@@ -53,4 +53,11 @@ Deno.test("a full disk stops a mandatory command before it begins, and no other"
   const site = { directory: home.path, disk: full };
   assert.equal(await withUnfinishedRecord(site, scale, async () => "ran"), "ran");
   await assert.rejects(withUnfinishedRecord(site, upgrade, () => assert.fail("it has begun")), /No space/);
+});
+
+Deno.test("a damaged record still says that its command has not finished, until it is forgotten", async () => {
+  using home = new ScratchHome({ "unfinished/node-remove.json": '{"verb": "node rem' });
+  assert.deepEqual(await listUnfinished(home.path, disk), [{ verb: "node remove", repetition: null, isDamaged: true }]);
+  await forgetUnfinished(home.path, "node remove", disk);
+  assert.deepEqual(await listUnfinished(home.path, disk), []);
 });

@@ -274,6 +274,7 @@ async function reportUnfinished(name: string, { onProgress }: BringUpOptions, { 
     const { verb, repetition, isMandatory } = command;
     const { cause } = describeUnfinished(name, command);
     if (repetition !== null) onProgress({ kind: "log", line: `${cause}: deno task cluster ${repetition} finishes it` });
+    if (command.isDamaged) onProgress({ kind: "log", line: `${cause}: repeat it if it was interrupted` });
     if (!isMandatory) await forgetUnfinished(dataDirectory(name), verb, disk);
   }
 }
