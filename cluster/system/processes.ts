@@ -75,6 +75,12 @@ export function isAlive(process: ProcessId): boolean {
   return now !== null && (process.startTime === "" || now.startTime === process.startTime);
 }
 
+/** Returns whether a process runs an entry module, bundled or not, with `argument` as its only argument. */
+export function runsEntry(pid: number, module: string, argument: string): boolean {
+  const command = tryRead(`/proc/${pid}/cmdline`) ?? "";
+  return ["js", "ts"].some((type) => command.endsWith(`/${module}.${type}\0${argument}\0`));
+}
+
 /** Sends SIGTERM to each process's group, and SIGKILL to those that remain after `graceMs`. */
 export async function terminateProcesses(processes: readonly ProcessId[], graceMs: number): Promise<void> {
   const signalAll = (signal: Deno.Signal) => {

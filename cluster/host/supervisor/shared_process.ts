@@ -2,7 +2,7 @@ import { fromUtf8 } from "../../../base/bytes.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { FrameConnection, Platform, ProcessId } from "../../../platform/mod.ts";
 import { stopGraceMs } from "../../model/mod.ts";
-import { isAlive, killProcessOnly, terminateProcesses, tryRead } from "../../system/mod.ts";
+import { isAlive, killProcessOnly, runsEntry, terminateProcesses } from "../../system/mod.ts";
 import type { ProcessExit } from "./pool.ts";
 import {
   type ComponentExit,
@@ -19,8 +19,7 @@ const dialIntervalMs = 20;
 
 export function isSharedProcess({ pid }: ProcessId): boolean {
   // The entry file counts too, because a pod's process may have this word as its last argument.
-  const command = tryRead(`/proc/${pid}/cmdline`) ?? "";
-  return ["js", "ts"].some((type) => command.endsWith(`/${sharedProcessName}.${type}\0${sharedProcessName}\0`));
+  return runsEntry(pid, sharedProcessName, sharedProcessName);
 }
 
 type Exit = Omit<ProcessExit, "pid">;

@@ -18,6 +18,7 @@ import {
   findOnPath,
   parseObjectOrEmpty,
   readRunningProcess,
+  runsEntry,
   terminateProcesses,
   tryRead,
 } from "../../system/mod.ts";
@@ -48,7 +49,7 @@ export async function findOrphans(spec: ClusterSpec): Promise<Orphans | null> {
   const wanted = processesOf(spec);
   // The supervisor may have died between starting a process and recording it.
   function namesOf({ pid }: ProcessId): string[] {
-    const own = wanted.find((each) => isProcessOf(each, pid));
+    const own = wanted.find(({ kind, name }) => runsEntry(pid, entryModuleName(kind), name));
     return own === undefined ? recorded.get(pid)?.map((each) => text(asRecord(each)["name"])) ?? [] : [own.name];
   }
   const byName = new Map(marked.flatMap((process) => namesOf(process).map((name) => [name, process] as const)));
@@ -66,11 +67,6 @@ export async function findOrphans(spec: ClusterSpec): Promise<Orphans | null> {
     surplus,
     areOfThisVersion: state["version"] === ownVersion(),
   };
-}
-
-function isProcessOf({ kind, name }: Instance, pid: number): boolean {
-  const [entry = "", argument] = (tryRead(`/proc/${pid}/cmdline`) ?? "").split("\0").filter(Boolean).slice(-2);
-  return argument === name && entry.replace(/\.[jt]s$/, "").endsWith(`/${entryModuleName(kind)}`);
 }
 
 function unknownStatus({ name, kind, worker, address }: Instance, { pid }: ProcessId): InheritedProcess["status"] {
