@@ -129,5 +129,12 @@ asRootInOwnNetwork(import.meta.url, () => {
         await put("fourth");
       },
     );
+
+    await t.step("SAUROPOD_SHARE_PROCESSES=0 gives each a process of its own from the start", async () => {
+      await test.clusterOk("stop");
+      succeeded(await test.cluster(["start"], { env: { SAUROPOD_SHARE_PROCESSES: "0" }, timeoutMs: 120_000 }));
+      await test.until("each has a process", async () => !(await pids()).includes(undefined));
+      assert.equal(new Set(await pids()).size, sharers.length);
+    });
   });
 });
