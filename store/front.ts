@@ -189,9 +189,10 @@ export class StoreFront implements Store {
       return txnOf(this.#mvcc.readTxn(request));
     }
     if (this.quota.isExceeded && hasPut(request)) {
-      this.#config.onQuotaExceeded?.();
       // As in etcd, the refusal waits for the alarm, so that a client which then lists the alarms finds it.
       await this.raiseAlarm("NoSpace");
+      // The check for space stops when it finds no alarm, so it must start after the alarm is on.
+      this.#config.onQuotaExceeded?.();
       throw new StoreError("NoSpace", `Cannot put: the store holds ${this.#mvcc.bytes} bytes`);
     }
     const command: Command = { kind: "txn", request };

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../base/bytes.ts";
 import { createWorld } from "../platform/sim/mod.ts";
+import { storeLimits } from "./limits.ts";
 import { type Member, type MemberConfig, startMember } from "./member.ts";
 import { Quota } from "./quota.ts";
 import type { Operation, Revision } from "./types.ts";
@@ -50,6 +51,10 @@ async function startStore(options: Partial<MemberConfig> = {}) {
     remove: (key: string) => run({ kind: "delete", key: utf8(key) }),
     wait: (ms: number) => world.run(world.nowMs + ms),
     alarms: async () => (await world.complete((await store()).alarm({ action: "list" }))).map(({ kind }) => kind),
+    disarm: async () => {
+      const { memberId } = await world.complete((await store()).status());
+      await world.complete((await store()).alarm({ action: "disarm", memberId, kind: "NoSpace" }));
+    },
     hashes: () => new Set(running.values().map((each) => each.stateHash())),
     fill: (keyOf: (i: number) => string) =>
       assert.rejects(async () => {
@@ -148,4 +153,17 @@ Deno.test("a put that exceeds the quota is refused only after the alarm is on, a
   const { commitIndex } = it.status();
   assert.deepEqual(await it.alarms(), ["NoSpace"]);
   assert.equal(it.status().commitIndex, commitIndex, "the alarm was committed before the refusal");
+});
+
+Deno.test("an alarm that is raised again during a check for space still clears after a deletion", async () => {
+  for (let earlyMs = 0; earlyMs < 20; earlyMs++) {
+    const it = await startStore();
+    await it.fill((i) => `k${i}`);
+    await it.disarm();
+    await it.wait(storeLimits.spaceCheckMs - earlyMs);
+    await assert.rejects(it.put("more"), { code: "NoSpace" });
+    for (const key of ["k0", "k1"]) await it.remove(key);
+    await it.wait(2 * storeLimits.spaceCheckMs);
+    assert.deepEqual(await it.alarms(), [], `${earlyMs} ms`);
+  }
 });
