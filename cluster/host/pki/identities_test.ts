@@ -20,17 +20,20 @@ confinedTest(
   },
 );
 
-confinedTest("reissueEmptyCertificates() repairs or removes the cluster's own empty files, and no other", async () => {
-  using home = new ScratchHome({});
-  const spec = specOf();
-  await writeIdentities(spec);
-  const path = (file: string) => `${home.path}/a/pki/${file}`;
-  const kept = ["sa.pub", "external-etcd.key", "notes.txt"];
-  for (const file of [...kept, "worker-1.key", "worker-2.key"]) await Deno.writeTextFile(path(file), "");
-  await reissueEmptyCertificates(spec, hostPlatform.disk);
-  const sizeOf = async (file: string) => (await hostPlatform.disk.stat(path(file)))?.size;
-  assert.deepEqual(await Promise.all(kept.map(sizeOf)), [0, 0, 0]);
-  assert.ok(await sizeOf("worker-1.key"));
-  assert.equal(await sizeOf("worker-2.key"), undefined);
-  assert.deepEqual(await findDamagedPkiFiles("a", hostPlatform.disk), ["pki/sa.pub"]);
-});
+confinedTest(
+  "reissueEmptyCertificates() repairs empty keys, and removes only the unneeded ones that would stop a start",
+  async () => {
+    using home = new ScratchHome({});
+    const spec = specOf();
+    await writeIdentities(spec);
+    const path = (file: string) => `${home.path}/a/pki/${file}`;
+    const kept = ["sa.pub", "external-etcd.key", "notes.txt"];
+    for (const file of [...kept, "worker-1.key", "worker-2.key"]) await Deno.writeTextFile(path(file), "");
+    await reissueEmptyCertificates(spec, hostPlatform.disk);
+    const sizeOf = async (file: string) => (await hostPlatform.disk.stat(path(file)))?.size;
+    assert.deepEqual(await Promise.all(kept.map(sizeOf)), [0, 0, 0]);
+    assert.ok(await sizeOf("worker-1.key"));
+    assert.equal(await sizeOf("worker-2.key"), undefined);
+    assert.deepEqual(await findDamagedPkiFiles("a", hostPlatform.disk), ["pki/sa.pub"]);
+  },
+);
