@@ -3,6 +3,7 @@ import { isControllerEnabled } from "../api/controller_names.ts";
 import { defaultFeatures, type Features } from "../api/versions/mod.ts";
 import type { Component, Metrics, Platform } from "../platform/mod.ts";
 import { createEventRecorder, type EventRecorder, type RestClient, runLeaderElection } from "../client/mod.ts";
+import { withinTerm } from "../client/leader_client.ts";
 import type { RateLimit } from "../client/rate_limiter.ts";
 import { accountTokenController } from "./account_tokens.ts";
 import { autoscalerController } from "./autoscaler.ts";
@@ -131,15 +132,13 @@ export const controllerManagerLease = { namespace: "kube-system", name: "kube-co
  * is a leader and, if that is this process, its informers have synced.
  */
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
-  const { client, platform } = deps;
+  const { platform } = deps;
+  const isTermOverdue = (): boolean => election.isOverdue;
+  const client = withinTerm(deps.client, isTermOverdue);
   const { clock, timers, random, log, metrics } = platform;
   const { features = defaultFeatures } = config;
   const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
-  const clients = new ControllerClients(config.clientRateLimit, {
-    clock,
-    timers,
-    isTermOverdue: () => election.isOverdue,
-  });
+  const clients = new ControllerClients(config.clientRateLimit, { clock, timers, isTermOverdue });
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {
     return recorders.getOrInsertComputed(
@@ -214,7 +213,7 @@ export function startControllerManager(config: ControllerManagerConfig, deps: Co
     onNewLeader: (identity) => {
       if (identity !== config.identity) led.resolve();
     },
-  }, { ...recorderDeps, metrics, client: deps.electionClient ?? client });
+  }, { ...recorderDeps, metrics, client: deps.electionClient ?? deps.client });
   config.onRole?.("standby");
 
   async function lead(leadership: AbortSignal): Promise<void> {

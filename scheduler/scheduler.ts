@@ -2,6 +2,7 @@ import type { Pod } from "../api/gen/types.ts";
 import { defaultFeatures } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { type LeaderElection, runLeaderElection } from "../client/mod.ts";
+import { withinTerm } from "../client/leader_client.ts";
 import { RateLimiter, withRateLimiter } from "../client/rate_limiter.ts";
 import { raceTimeout } from "../platform/async/mod.ts";
 import type { Timer } from "../platform/mod.ts";
@@ -58,9 +59,10 @@ class SchedulerProcess implements Scheduler {
       whole: profiles.some(needsWholeObjects),
       features,
     });
-    const limiterDeps = { ...deps, isTermOverdue: () => this.#election.isOverdue };
-    this.#limiter = config.clientRateLimit && new RateLimiter(config.clientRateLimit, limiterDeps);
-    const client = this.#limiter === undefined ? deps.client : withRateLimiter(deps.client, this.#limiter);
+    const isTermOverdue = (): boolean => this.#election.isOverdue;
+    this.#limiter = config.clientRateLimit && new RateLimiter(config.clientRateLimit, { ...deps, isTermOverdue });
+    const leaderClient = withinTerm(deps.client, isTermOverdue);
+    const client = this.#limiter === undefined ? leaderClient : withRateLimiter(leaderClient, this.#limiter);
     this.#frameworks = profiles.map((settings) =>
       new Framework(settings, config.plugins, {
         ...deps,
