@@ -85,6 +85,8 @@ export function nodeLifecycleController(
   const isApiSilent = () => clock.monotonic() - leaseChangedAt > apiSilenceMs;
   let leadership: AbortSignal | undefined;
   let judged: { readonly pass: number; readonly heldZones: ReadonlySet<string> } | undefined;
+  /** The tainted nodes of held zones that wait for the last Ready node to be marked. */
+  const awaitingDisruption = new Set<string>();
   let enqueueNode: Enqueue = () => {};
   /** The events to record in each node's next sync. */
   const pendingEvents = new Map<string, Action[]>();
@@ -199,6 +201,19 @@ export function nodeLifecycleController(
     return heldZones;
   }
 
+  /**
+   * Returns whether a node in a held zone keeps its eviction taint for now. After an outage of the API, every heartbeat in
+   * the cache is too old although the nodes are healthy. So the taint goes only once their conditions say that all are lost.
+   */
+  function keepsTaint(node: Readonly<Node>): boolean {
+    if (!hasEvictionTaint(node)) return false;
+    const isAnyReady = computeZoneHealth(nodes.list(), (each) => !isReady(each)).values().some(({ ready }) =>
+      ready > 0
+    );
+    if (isAnyReady) awaitingDisruption.add(keyOf(node));
+    return isAnyReady;
+  }
+
   function taintQueueOf(zone: string): TaintQueue {
     return taintQueues.getOrInsertComputed(zone, () => new TaintQueue(taintIntervalMs));
   }
@@ -246,9 +261,13 @@ export function nodeLifecycleController(
           observeNode(keyOf(node));
           queueEvents(node, [nodeRegistrationEvent(node, "RegisteredNode")]);
         },
-        updated(_, node) {
+        updated(old, node) {
           observeNode(keyOf(node));
           enqueue(keyOf(node));
+          if (isReady(old) && !isReady(node)) {
+            for (const name of awaitingDisruption) enqueue(name);
+            awaitingDisruption.clear();
+          }
         },
         deleted(node) {
           nodeRecords.delete(keyOf(node));
@@ -290,7 +309,7 @@ export function nodeLifecycleController(
         {
           node,
           silentForMs: passes.knownForMs(memory.seenAt, now) / memory.slowness,
-          evictionHeld: lost && isHeld,
+          evictionHeld: lost && isHeld && !keepsTaint(node),
           taintingHeld: turnMs > 0,
           isChangeUnnoticed,
           hasLease: memory.renewTime !== undefined,

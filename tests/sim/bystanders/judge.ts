@@ -8,6 +8,8 @@ export interface Episode {
   readonly cutOff: readonly string[];
   readonly healedAtMs: number;
   readonly hitControlPlane: boolean;
+  /** Whether every worker was cut off. The node monitor then removes its taints, as Kubernetes's does. */
+  readonly areAllCutOff: boolean;
 }
 
 /** The time for a few requests, and for the batching of watch events. */
@@ -41,6 +43,13 @@ function judgeReturn(episode: Episode, changes: readonly Change[], { node }: Clu
   const noticedAtMs = returnedAtMs + node.heartbeatMs + node.monitorPeriodMs + slackMs;
   for (const each of after(noticedAtMs, "evicted")) {
     problems.push(`${describe(each)}, although its heartbeats returned at ${seconds(returnedAtMs)}`);
+  }
+  let isLost = false;
+  for (const each of changes) {
+    if (each.kind === "Ready" || each.kind === "NotReady") isLost = each.kind === "NotReady";
+    if (each.kind === "untainted" && isLost && !episode.areAllCutOff) {
+      problems.push(`${describe(each)}, although it was still lost`);
+    }
   }
   // A second fault may interrupt the heartbeats again, or delay the controller manager's writes.
   if (hitControlPlane) return problems;

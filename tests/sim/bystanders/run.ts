@@ -144,11 +144,13 @@ class Run {
     }
     if (controlPlane !== undefined) await this.#hold(controlPlane);
     await endFaults(cluster, controlPlane);
-    const areAllCutOff = controlPlane !== undefined && cutsWorkersOff(controlPlane, cluster);
+    const isApiCutOff = controlPlane !== undefined && cutsWorkersOff(controlPlane, cluster);
+    const cutOff = isApiCutOff ? workersOf(cluster) : workers?.machines ?? [];
     const episode: Episode = {
       startMs,
-      cutOff: areAllCutOff ? workersOf(cluster) : workers?.machines ?? [],
-      healedAtMs: areAllCutOff ? cluster.clock.nowMs : healedAtMs ?? cluster.clock.nowMs,
+      cutOff,
+      areAllCutOff: cutOff.length === workersOf(cluster).length,
+      healedAtMs: isApiCutOff ? cluster.clock.nowMs : healedAtMs ?? cluster.clock.nowMs,
       hitControlPlane: controlPlane !== undefined,
     };
     // A new controller manager would take this long to blame a node.

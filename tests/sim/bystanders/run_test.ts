@@ -28,3 +28,16 @@ Deno.test("a node that has returned keeps its pods while the removal of its tain
   const { faults } = await runBystandersSeed(4180);
   assert.match(faults.join("\n"), /partition worker-1,worker-2\n.*power loss .*apiserver/);
 });
+
+Deno.test("a lost node keeps its taint through a pause of the controller manager or of its apiserver", async () => {
+  // The second pause ends no term, but leaves every heartbeat in the cache too old.
+  const pauses = [[1, 6_000, "controller-manager-0", 8_000], [960, 5_194, "apiserver-0", 3_391]] as const;
+  for (const [seed, lostMs, machine, forMs] of pauses) {
+    const plans: Plan[] = [{
+      workers: { verb: "partition", machines: ["worker-1"], forMs: lostMs },
+      controlPlane: { verb: "pause", machines: [machine], forMs },
+    }];
+    const report = await runBystandersSeed(seed, { script: { profile: "fast", controlPlanes: 1, workers: 2, plans } });
+    assert.equal(report.notReady, 1);
+  }
+});
