@@ -115,8 +115,6 @@ export const slowLeaseReadFraction = 0.25;
 export const apiSilenceFraction = 0.5;
 /** That silence must also outlast this many of the periods in which the controller manager renews its own Lease. */
 export const apiSilenceRenewals = 1.25;
-/** An eviction waits this many periods of the node monitor for it to remove the taint of a node that has returned. */
-export const returnedNodePeriods = 4;
 /** The heartbeat grace period for a node whose kubelet is known to be running (upstream's default). */
 export const runningKubeletGraceMs = 50_000;
 /** The delay before a claim's event names the unscheduled pod that it waits for (half of upstream's resync period). */

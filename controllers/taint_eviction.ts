@@ -82,9 +82,8 @@ export function taintEvictionController(
       const node = nodeOf(pod);
       const decision = reconcileTaintEviction({ pod, node, remainingMs, podEvictionMs }, context.now);
       if (decision.remainingMs !== undefined && decision.remainingMs <= 0 && await hasReturned(pod, node)) {
-        const delayMs = periodMs * limits.returnedNodePeriods;
-        deadlines.set(key, { uid, dueAt: clock.monotonic() + delayMs });
-        return await context.execute(makeDecision([], delayMs));
+        deadlines.set(key, { uid, dueAt: clock.monotonic() + periodMs });
+        return await context.execute(makeDecision([], periodMs));
       }
       if (decision.remainingMs === undefined) deadlines.delete(key);
       else deadlines.set(key, { uid, dueAt: now + decision.remainingMs });
