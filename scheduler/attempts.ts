@@ -17,7 +17,7 @@ import type { Extenders } from "./extension/extenders.ts";
 import type { EvaluationTimes, Framework } from "./framework.ts";
 import * as limits from "./limits.ts";
 import { evictVictims } from "./preempt.ts";
-import { createReporter, type Reporter } from "./report.ts";
+import { createReporter, type Reporter, type ReporterDeps } from "./report.ts";
 import type { Sources } from "./sources.ts";
 import type { SchedulerConfig, SchedulerDeps } from "./types.ts";
 
@@ -28,6 +28,7 @@ export interface AttemptRunnerDeps extends SchedulerDeps {
   readonly groups: Sources["groups"];
   readonly frameworkOf: (pod: PodInfo["pod"]) => Framework;
   readonly stop: AbortSignal;
+  readonly term: ReporterDeps["term"];
   /** Called when a bind or preemption finishes, so that the scheduling loop can continue. */
   readonly onSettled: () => void;
 }

@@ -34,6 +34,8 @@ export interface ReporterDeps extends Pick<Platform, "clock" | "timers" | "log">
   readonly client: RestClient;
   readonly recorderOf: (info: PodInfo) => EventRecorder;
   readonly stop: AbortSignal;
+  /** Returns the signal of this process's term as leader, or null if it has none. */
+  readonly term: () => AbortSignal | null;
 }
 
 export function createReporter(deps: ReporterDeps): Reporter {
@@ -42,12 +44,21 @@ export function createReporter(deps: ReporterDeps): Reporter {
   /** The last verdict that was written about each version of a pod. */
   const sent = new WeakMap<object, string>();
 
-  /** @returns whether it was written */
-  async function patch(info: ResourceInfo, { metadata }: Readonly<KubeObject>, status: object): Promise<boolean> {
+  /**
+   * @param isStale whether the status must no longer be sent
+   * @returns whether it was written
+   */
+  async function patch(
+    info: ResourceInfo,
+    { metadata }: Readonly<KubeObject>,
+    status: object,
+    isStale = () => false,
+  ): Promise<boolean> {
     const { name = "", namespace = "", uid } = metadata ?? {};
     const target = { name, namespace, subresource: "status" };
     const body = { metadata: { uid }, status };
     for (let tries = 1;; tries++) {
+      if (isStale()) return false;
       try {
         await deps.client.patch(info, target, "strategic", body);
         return true;
@@ -85,9 +96,12 @@ export function createReporter(deps: ReporterDeps): Reporter {
       lastTransitionTime: transitionTime(before, "False", deps.clock.now()),
       ...(generation === undefined ? {} : { observedGeneration: generation }),
     };
+    // The next leader may bind the pod, and a late report would then mark it as not scheduled.
+    const term = deps.term();
+    const isStale = () => term === null || term.aborted;
     waiting.set(info.uid, async () => {
       const status = { conditions: [condition], nominatedNodeName: nominated || null };
-      if (!await patch(pods, info.pod, status)) sent.delete(info.pod);
+      if (!await patch(pods, info.pod, status, isStale)) sent.delete(info.pod);
     });
     send();
   }

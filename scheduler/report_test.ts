@@ -19,10 +19,12 @@ function setUp(error?: Error) {
   const startedAt = time.monotonic();
   const messages: string[] = [];
   const recorder = createEventRecorder({ component: "test" }, deps);
+  const term = new AbortController();
   const reporter = createReporter({
     ...deps,
     features: defaultFeatures,
     stop: new AbortController().signal,
+    term: () => term.signal,
     recorderOf: () => ({ ...recorder, event: (_object, _type, _reason, message) => void messages.push(message) }),
     client: {
       ...client,
@@ -33,7 +35,7 @@ function setUp(error?: Error) {
       },
     },
   });
-  return { time, reporter, patchTimes, messages };
+  return { time, term, reporter, patchTimes, messages };
 }
 
 Deno.test("a pod's condition is written once if any part of it differs, and otherwise not at all", async () => {
@@ -68,6 +70,15 @@ Deno.test("a failed write of a condition is retried with backoff, unless its pod
     assert.equal(patchTimes.length, tries);
     assert.deepEqual(patchTimes.slice(0, 3), [0, 210, 620].slice(0, tries));
   }
+});
+
+Deno.test("a failed write of a pod's condition is not retried after the leader's term", async () => {
+  const { time, term, reporter, patchTimes } = setUp(new Error("down"));
+  reporter.failed(podInfo(pod("p")), "Unschedulable", "full");
+  await time.advance(100);
+  term.abort();
+  await time.advance(600_000);
+  assert.equal(patchTimes.length, 1);
 });
 
 Deno.test("writes of conditions beyond the limit wait, and a withdrawn one is never sent", async () => {

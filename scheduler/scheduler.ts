@@ -92,6 +92,7 @@ class SchedulerProcess implements Scheduler {
       groups: sources.groups,
       frameworkOf: (pod) => this.#frameworkOf(pod),
       stop: this.#stop.signal,
+      term: () => this.#term,
       onSettled: () => this.#scheduleRun(),
     });
     registerStateMetrics(deps.metrics, () => this.#state());
