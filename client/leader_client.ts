@@ -2,17 +2,17 @@ import { TransportError } from "./errors.ts";
 import type { RestClient } from "./types.ts";
 
 /**
- * Returns a client that sends no write while its leader's term is overdue. A process that resumes after a pause runs
+ * Returns a client that sends no write while `hasTermEnded`. A process that resumes after a pause runs
  * its timers in the order in which they were due, so its work would otherwise act before the election ends the term.
  */
-export function withinTerm(client: RestClient, isTermOverdue: () => boolean): RestClient {
+export function withinTerm(client: RestClient, hasTermEnded: () => boolean): RestClient {
   const write = <T>(send: () => Promise<T>): Promise<T> =>
-    isTermOverdue() ? Promise.reject(new TransportError("notSent", "The leader's term has ended")) : send();
+    hasTermEnded() ? Promise.reject(new TransportError("notSent", "The leader's term has ended")) : send();
   const { discardsNormalEvents = false, outageBackoffMs } = client;
   return {
     discardsNormalEvents,
     outageBackoffMs,
-    forAccount: (account) => withinTerm(client.forAccount?.(account) ?? client, isTermOverdue),
+    forAccount: (account) => withinTerm(client.forAccount?.(account) ?? client, hasTermEnded),
     get: (...args) => client.get(...args),
     list: (...args) => client.list(...args),
     watch: (...args) => client.watch(...args),

@@ -134,10 +134,10 @@ export const controllerManagerLease = { namespace: "kube-system", name: "kube-co
 export function startControllerManager(config: ControllerManagerConfig, deps: ControllerManagerDeps): Component {
   const { platform } = deps;
   const isTermOverdue = (): boolean => election.isOverdue;
-  const client = withinTerm(deps.client, isTermOverdue);
+  const client = withinTerm(deps.client, (): boolean => !election.isLeader || isTermOverdue());
   const { clock, timers, random, log, metrics } = platform;
   const { features = defaultFeatures } = config;
-  const recorderDeps = { client: deps.eventClient ?? client, clock, timers, random, log };
+  const recorderDeps = { client: deps.eventClient ?? deps.client, clock, timers, random, log };
   const clients = new ControllerClients(config.clientRateLimit, { clock, timers, isTermOverdue });
   const recorders = new Map<string, EventRecorder>();
   function recorderOf(component: string): EventRecorder {

@@ -1,11 +1,12 @@
-/** A controller manager and a scheduler that lose their Leases and lead again, while their watches hang. */
+/** A controller manager and a scheduler whose terms end while their watches hang, or while they are paused. */
 import assert from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
+import type { Node, Pod } from "../../api/gen/types.ts";
 import { leases, nodes, pods } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
 import { startControllerManager } from "../../controllers/mod.ts";
 import { createMetrics } from "../../platform/metrics.ts";
+import type { Clock } from "../../platform/mod.ts";
 import { setUp, timing } from "../../scheduler/test_cluster.ts";
 
 /** Returns a client whose watches of Nodes deliver nothing more once `hang` is called. */
@@ -71,4 +72,34 @@ Deno.test("a scheduler that leads again binds no pod to a node that was cordoned
   assert.deepEqual([scheduler.isLeader, await where("p")], [true, ""]);
   assert.match(scheduler.decisions()[0]?.message ?? "", /unschedulable/);
   await stop(scheduler);
+});
+
+Deno.test("leaders that resume after their renew deadline write nothing before their terms have ended", async () => {
+  const { time, api, start, addNode, addPod, where, stop } = setUp();
+  let pausedMs = 0;
+  // A process that resumes finds its clock ahead, and has not yet run the election's timer.
+  const clock: Clock = { now: () => time.now() + pausedMs, monotonic: () => time.monotonic() + pausedMs };
+  await addNode("n");
+  const scheduler = start("a", {}, { clock });
+  const manager = startControllerManager({
+    identity: "a",
+    controllers: ["node-lifecycle-controller"],
+    clusterCaPem: "CA",
+    timers: { ...timing, nodeMonitorPeriodMs: 250, nodeMonitorGraceMs: 600_000, podEvictionMs: 60_000 },
+  }, {
+    client: api.client,
+    platform: { clock, timers: time, random: testRandom(1), log: silentLog, metrics: createMetrics() },
+  });
+  await addNode("cordoned");
+  await time.advance(2 * timing.retryPeriodMs + 10);
+  pausedMs = timing.renewDeadlineMs;
+  await addPod("p");
+  await api.client.patch(nodes, { name: "cordoned" }, "merge", { spec: { unschedulable: true } });
+  const state = async () => [await where("p"), (await api.client.get<Node>(nodes, "cordoned")).spec?.taints?.length];
+  await time.advance(timing.retryPeriodMs / 2);
+  assert.deepEqual(await state(), ["", undefined]);
+  await time.advance(5_000);
+  assert.deepEqual(await state(), ["n", 1], "the next terms do the work");
+  await stop(scheduler);
+  await stop(manager);
 });
