@@ -14,7 +14,7 @@ import {
   reconcileNode,
 } from "./core/node_lifecycle.ts";
 import { MonitorPasses, TaintQueue } from "./core/node_monitor.ts";
-import { computeZoneHealth, evictionIntervalMs, zoneOf } from "./core/node_zones.ts";
+import { computeZoneHealth, countsForDisruption, evictionIntervalMs, zoneOf } from "./core/node_zones.ts";
 import { index, type Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { getLiveObject } from "./look_up.ts";
@@ -85,8 +85,8 @@ export function nodeLifecycleController(
   const isApiSilent = () => clock.monotonic() - leaseChangedAt > apiSilenceMs;
   let leadership: AbortSignal | undefined;
   let judged: { readonly pass: number; readonly heldZones: ReadonlySet<string> } | undefined;
-  /** The tainted nodes of held zones that wait for the last Ready node to be marked. */
-  const awaitingDisruption = new Set<string>();
+  /** The nodes whose condition is Ready, of those that count for a zone's health. */
+  const readyNodes = new Set<string>();
   let enqueueNode: Enqueue = () => {};
   /** The events to record in each node's next sync. */
   const pendingEvents = new Map<string, Action[]>();
@@ -201,17 +201,12 @@ export function nodeLifecycleController(
     return heldZones;
   }
 
-  /**
-   * Returns whether a node in a held zone keeps its eviction taint for now. After an outage of the API, every heartbeat in
-   * the cache is too old although the nodes are healthy. So the taint goes only once their conditions say that all are lost.
-   */
-  function keepsTaint(node: Readonly<Node>): boolean {
-    if (!hasEvictionTaint(node)) return false;
-    const isAnyReady = computeZoneHealth(nodes.list(), (each) => !isReady(each)).values().some(({ ready }) =>
-      ready > 0
-    );
-    if (isAnyReady) awaitingDisruption.add(keyOf(node));
-    return isAnyReady;
+  function noteReadiness(name: string): void {
+    const node = nodes.get(name);
+    if (node !== undefined && isReady(node) && countsForDisruption(node)) readyNodes.add(name);
+    else if (readyNodes.delete(name) && readyNodes.size === 0) {
+      for (const each of nodes.list().filter(hasEvictionTaint)) enqueueNode(keyOf(each));
+    }
   }
 
   function taintQueueOf(zone: string): TaintQueue {
@@ -259,18 +254,17 @@ export function nodeLifecycleController(
       nodes.subscribe({
         added(node) {
           observeNode(keyOf(node));
+          noteReadiness(keyOf(node));
           queueEvents(node, [nodeRegistrationEvent(node, "RegisteredNode")]);
         },
-        updated(old, node) {
+        updated(_, node) {
           observeNode(keyOf(node));
+          noteReadiness(keyOf(node));
           enqueue(keyOf(node));
-          if (isReady(old) && !isReady(node)) {
-            for (const name of awaitingDisruption) enqueue(name);
-            awaitingDisruption.clear();
-          }
         },
         deleted(node) {
           nodeRecords.delete(keyOf(node));
+          noteReadiness(keyOf(node));
           leaveTaintQueues(keyOf(node));
           queueEvents(node, [nodeRegistrationEvent(node, "RemovingNode")]);
         },
@@ -305,11 +299,14 @@ export function nodeLifecycleController(
       const queue = !isChangeUnnoticed && lacksEvictionTaint(node) ? taintQueueOf(zoneOf(node)) : undefined;
       leaveTaintQueues(key, queue);
       const turnMs = queue?.wait(key, now) ?? Infinity;
+      // After an outage of the API, every heartbeat in the cache is too old although the nodes are healthy. So a taint
+      // goes only once their conditions say that all are lost.
+      const keepsTaint = hasEvictionTaint(node) && readyNodes.size > 0;
       const decision = reconcileNode(
         {
           node,
           silentForMs: passes.knownForMs(memory.seenAt, now) / memory.slowness,
-          evictionHeld: lost && isHeld && !keepsTaint(node),
+          evictionHeld: lost && isHeld && !keepsTaint,
           taintingHeld: turnMs > 0,
           isChangeUnnoticed,
           hasLease: memory.renewTime !== undefined,

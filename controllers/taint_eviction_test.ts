@@ -8,6 +8,7 @@ import type { ReconcileContext } from "./runner.ts";
 import { taintEvictionController } from "./taint_eviction.ts";
 
 const podEvictionMs = 2_000;
+const periodMs = 250;
 const unreachable = "node.kubernetes.io/unreachable";
 /** The pod tolerates this taint forever. */
 const dedicated = "example.com/dedicated";
@@ -24,8 +25,11 @@ function nodeWith(ready: string, ...taints: Taint[]): Node {
   };
 }
 
-/** Returns whether a pod is evicted at its deadline if the cache has one state of its Node and the API another. */
-async function isEvicted(cached: Node, live: Node): Promise<boolean> {
+/**
+ * Returns whether a pod is evicted if the cache has one state of its Node and the API another.
+ * @param lives the API's state at the pod's deadline, and in each period of the node monitor after that
+ */
+async function isEvicted(cached: Node, ...lives: Node[]): Promise<boolean> {
   const spec = { nodeName: "node", tolerations: [{ key: dedicated, operator: "Exists" }] };
   const pod = { metadata: { name: "pod", namespace: "default", uid: "1" }, spec };
   let now = 0;
@@ -33,12 +37,14 @@ async function isEvicted(cached: Node, live: Node): Promise<boolean> {
   // The casts are safe, because `sync` uses only these members.
   const controller = taintEvictionController(
     { nodes: { get: () => cached }, pods: { get: () => pod } } as unknown as Informers,
-    { get: async () => live } as unknown as RestClient,
-    { podEvictionMs, periodMs: 250 },
+    { get: async () => lives[(now - podEvictionMs) / periodMs] } as unknown as RestClient,
+    { podEvictionMs, periodMs },
     { monotonic: () => now } as Clock,
   );
   const execute = async (decision: Decision) => void (actions += decision.actions.length);
-  for (now of [0, podEvictionMs]) await controller.sync("default/pod", { now, execute } as unknown as ReconcileContext);
+  for (now of [0, ...lives.map((_, i) => podEvictionMs + i * periodMs)]) {
+    await controller.sync("default/pod", { now, execute } as unknown as ReconcileContext);
+  }
   return actions > 0;
 }
 
@@ -62,4 +68,10 @@ Deno.test("a pod is evicted for a user's taint that the cache has, as in Kuberne
   for (const key of ["example.com/broken", unreachable]) {
     assert.equal(await isEvicted(nodeWith("True", usersTaint(key)), nodeWith("True")), true, key);
   }
+});
+
+Deno.test("a pod that was spared is evicted within a period if its node is lost again", async () => {
+  const [returned, lostAgain] = [nodeWith("True", lost), nodeWith("Unknown", lost)];
+  assert.equal(await isEvicted(returned, returned, returned), false);
+  assert.equal(await isEvicted(returned, returned, lostAgain), true);
 });

@@ -22,6 +22,10 @@ export interface ZoneHealth {
   lost: number;
 }
 
+export function countsForDisruption({ metadata }: Readonly<Node>): boolean {
+  return metadata?.labels?.["node.kubernetes.io/exclude-disruption"] === undefined;
+}
+
 /** Counts the healthy and unhealthy nodes of each zone, skipping nodes with the exclude-disruption label. */
 export function computeZoneHealth(
   nodes: readonly Readonly<Node>[],
@@ -29,7 +33,7 @@ export function computeZoneHealth(
 ): Map<string, ZoneHealth> {
   const zones = new Map<string, ZoneHealth>();
   for (const node of nodes) {
-    if (node.metadata?.labels?.["node.kubernetes.io/exclude-disruption"] !== undefined) continue;
+    if (!countsForDisruption(node)) continue;
     const health = zones.get(zoneOf(node)) ?? { ready: 0, lost: 0 };
     health[isLost(node) ? "lost" : "ready"]++;
     zones.set(zoneOf(node), health);
