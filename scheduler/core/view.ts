@@ -1,5 +1,5 @@
 import { SelectorError } from "../../api/labels.ts";
-import { isPodTerminal, withStatusResources } from "../../api/pods.ts";
+import { isPodTerminal, podCondition, withStatusResources } from "../../api/pods.ts";
 import { QuantityError } from "../../api/quantity.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { podGroupOf, type PodInfo, podInfo } from "./node_info.ts";
@@ -88,6 +88,8 @@ export class ClusterView {
     for (const pod of pods) {
       const uid = pod.metadata?.uid ?? "";
       if (pod.spec?.nodeName || this.#queue.get(uid)?.place === "inFlight") continue;
+      // The term may have ended before the pod's failure was reported, and only another attempt reports it.
+      if (podCondition(pod, "PodScheduled") === undefined) this.#queue.activate(uid);
       const nomination = this.snapshot.nominations.of(uid);
       const isNominationTrue = (nomination?.node ?? "") === (pod.status?.nominatedNodeName ?? "") &&
         !nomination?.victims.length;

@@ -1,6 +1,7 @@
 /** A controller manager and a scheduler whose terms end while their watches hang, or while they are paused. */
 import assert from "node:assert/strict";
 import type { Node, Pod } from "../../api/gen/types.ts";
+import { podCondition } from "../../api/pods.ts";
 import { leases, nodes, pods } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { silentLog, testRandom } from "../../client/testing.ts";
@@ -102,4 +103,20 @@ Deno.test("leaders that resume after their renew deadline write nothing before t
   assert.deepEqual(await state(), ["n", 1], "the next terms do the work");
   await stop(scheduler);
   await stop(manager);
+});
+
+Deno.test("a scheduler that leads again reports an unschedulable pod that its last term could not", async () => {
+  const { time, api, start, addPod, getPod, stop } = setUp();
+  let isRefusing = true;
+  const patch: RestClient["patch"] = (...args) =>
+    isRefusing ? Promise.reject(new Error("down")) : api.client.patch(...args);
+  const scheduler = start("a", {}, { client: { ...api.client, patch } });
+  await time.advance(1_000);
+  await addPod("p");
+  await takeLease(api.client, "kube-scheduler");
+  await time.advance(1_000);
+  isRefusing = false;
+  await time.advance(5_000);
+  assert.equal(podCondition(await getPod("p"), "PodScheduled")?.reason, "Unschedulable");
+  await stop(scheduler);
 });
