@@ -75,6 +75,8 @@ export interface Interruption {
   readonly step: number;
   /** For this long before it, the command is stopped while the cluster goes on. */
   readonly delayMs?: number;
+  /** Whether the user first runs `start`, which must give a working cluster without the command's repetition. */
+  readonly startsFirst?: boolean;
 }
 
 export interface DisturbedRun {

@@ -115,8 +115,10 @@ export class Site implements AsyncDisposable {
     });
     await scenario.meanwhile?.();
     const isFinishedByItself = disturbance !== null && await this.#judgeStatus(scenario, machine, stateBefore);
-    if (disturbance !== null && !isFinishedByItself) await this.#recover(scenario, machine, first, disturbance);
-    else if (scenario.fails) await this.#start(machine, cluster);
+    if (disturbance !== null && !isFinishedByItself) {
+      if (interruption?.startsFirst && machine === this.machine && cluster === "default") await this.#giveUp();
+      await this.#recover(scenario, machine, first, disturbance);
+    } else if (scenario.fails) await this.#start(machine, cluster);
 
     if (!isFinishedByItself) await scenario.check();
     if (cluster !== "default" && !tryRead(test.kubeconfig)?.match(/^current-context: sauropod-default$/m)) {
@@ -173,6 +175,16 @@ export class Site implements AsyncDisposable {
     }
     // The second repetition may be refused because nothing is left to do, which the scenario's check decides.
     if (again !== null && again.code !== 0) await repeat();
+  }
+
+  /** Does what the manual advises a user who no longer wants the change. */
+  async #giveUp(): Promise<void> {
+    await this.#start(this.machine, "default");
+    const { workers, hollowNodes } = JSON.parse(
+      tryRead(`${this.machine.test.home}/clusters/default/cluster.json`) ?? "",
+    );
+    const names = (await this.machine.test.ok("get", "nodes", "-o", "name")).split("\n").filter(Boolean);
+    assert.ok(names.length >= workers + hollowNodes, `after start, the Nodes are only ${names}`);
   }
 
   async #start(machine: TestMachine, cluster: string): Promise<void> {

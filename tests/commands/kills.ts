@@ -20,14 +20,16 @@ export function allScenarios(site: Site): Scenario[] {
   return [...scenarios(site), ...canEmulateMachines() ? machineScenarios(site) : []];
 }
 
-function formatInterruption({ kind, step, delayMs = 0 }: Interruption): string {
-  return `${kind}:${step}:${delayMs}`;
+function formatInterruption({ kind, step, delayMs = 0, startsFirst }: Interruption): string {
+  return `${kind}:${step}:${delayMs}${startsFirst ? ":start" : ""}`;
 }
 
 export function parseInterruption(text: string): Interruption {
-  const [, kind = "", step, delayMs = 0] = /^([a-z-]+):(\d+)(?::(\d+))?$/.exec(text) ?? [];
-  if (isDisturbanceName(kind)) return { kind, step: Number(step), delayMs: Number(delayMs) };
-  throw new Error(`"${text}" is not KIND:STEP[:DELAY_MS] with one of ${Object.keys(disturbances).join(", ")}`);
+  const [, kind = "", step, delayMs = 0, start] = /^([a-z-]+):(\d+)(?::(\d+))?(:start)?$/.exec(text) ?? [];
+  if (isDisturbanceName(kind)) {
+    return { kind, step: Number(step), delayMs: Number(delayMs), startsFirst: start !== undefined };
+  }
+  throw new Error(`"${text}" is not KIND:STEP[:DELAY_MS][:start] with one of ${Object.keys(disturbances).join(", ")}`);
 }
 
 /** The kinds take turns, from a random one on. A loss of power may also come right after the last step. */
@@ -42,7 +44,7 @@ function draw(title: string, steps: number, { seed, draws, kinds: chosen }: Plan
     const kind = kinds[(first + i) % kinds.length] ?? "kill";
     const isAfterEnd = disturbances[kind].restartsMachine && random.int(4) === 0;
     const step = draws === undefined ? i + 1 : isAfterEnd ? steps * 2 : 1 + random.int(steps);
-    return { kind, step, delayMs: random.int(3) === 0 ? random.int(1_500) : 0 };
+    return { kind, step, delayMs: random.int(3) === 0 ? random.int(1_500) : 0, startsFirst: random.int(2) === 0 };
   });
 }
 

@@ -3,7 +3,7 @@
  * of its steps, against a live cluster. With TEXT, only the commands whose line or title begins with it.
  *
  * `kills` takes `--seed N`, `--draws N` for so many interruptions of each verb, `--kind TEXT` to draw only from
- * some kinds, `--jobs N` for verbs at once, and `--at KIND:STEP[:DELAY_MS]`, which repeats one that it has printed.
+ * some kinds, `--jobs N` for verbs at once, and `--at KIND:STEP[:DELAY_MS][:start]`, which repeats one that it has printed.
  */
 import { parseArgs } from "node:util";
 import { ownNetworkVariable, skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
