@@ -10,6 +10,7 @@ const slice = [
   ["up", "kill:3"],
   ["down", "kill:9"],
   ["node add", "power-loss-after-commit:99"],
+  ["node remove", "kill:8:0:start"],
   ["start after the supervisor's death", "kill:2"],
   ["encryption rotate", "kill:6"],
   ["backup save", "kill-tree:6"],

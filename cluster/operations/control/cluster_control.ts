@@ -64,7 +64,9 @@ export async function markForRestart(control: ClusterControl, components: readon
 export async function applySpec(control: ClusterControl, waitMs: number): Promise<void> {
   const stale = await readOperationProgress<string[]>(control, clusterPaths.staleComponents);
   if (stale === null) return;
-  for (const component of stale) await restartComponent(control, component, waitMs);
+  // A component that has left the spec since is not restarted, because the reload stops it.
+  const wanted = new Set(control.processesOf(await control.readSpec()).map(({ name }) => name));
+  for (const component of stale.filter((name) => wanted.has(name))) await restartComponent(control, component, waitMs);
   await control.reload();
   await control.platform.disk.remove(`${control.directory}/${clusterPaths.staleComponents}`);
 }

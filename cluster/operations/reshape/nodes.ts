@@ -16,6 +16,7 @@ import {
   type WorkerOptions,
 } from "../../model/mod.ts";
 import { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "../../host/runtime/mod.ts";
+import { markForRestart } from "../control/mod.ts";
 import { deleteRemovedNode } from "../control/portable.ts";
 import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
@@ -130,6 +131,7 @@ export async function removeWorkers(
     await disk.rename(manifests, savedManifestsPath);
     report(`the files of ${name}'s static pods are kept in ${savedManifestsPath}`);
   }
+  await markKubelets(reshaping, names);
   await waitFor(reshaping, async () => {
     await deleteNodes(reshaping, names);
     for (const name of names) {
@@ -169,6 +171,7 @@ export async function scaleHollowNodes(
   if (Object.keys(addedShape).length > 0) await requireNodeShapes(reshaping);
   const names = Array.from({ length: Math.max(spec.hollowNodes, hollowNodes) }, (_, i) => `hollow-${i + 1}`);
   await drain(reshaping, names.slice(hollowNodes), drainOptions);
+  if (hollowNodes < spec.hollowNodes) await markForRestart(reshaping, [spec.allInOne ? "all-in-one" : "hollow-nodes"]);
   await deleteNodes(reshaping, names.slice(hollowNodes));
   await applySpecChange(reshaping, withHollowNodes(spec, hollowNodes, addedShape));
   await waitForNodesReady(reshaping, names.slice(spec.hollowNodes));
@@ -197,6 +200,19 @@ export async function drainNodes(
   }
   await drain(reshaping, names, drainOptions);
   reshaping.report(`drained; kubectl uncordon ${names.join(" ")} makes them schedulable again`);
+}
+
+/**
+ * Marks the workers' kubelets for a restart, in case their removal is interrupted. Only a kubelet that starts registers
+ * its Node again. One that a fault holds is left out, because the next command would wait for it.
+ */
+async function markKubelets(reshaping: ReconfigureContext, names: readonly string[]): Promise<void> {
+  const lost = await nodesLostToFaults(reshaping);
+  const reachable = names.filter((name) => !lost.has(name));
+  const kubelets = reshaping.processesOf(reshaping.spec).filter(({ kind, worker }) =>
+    kind === "all-in-one" || (kind === "kubelet" && reachable.includes(worker?.node ?? ""))
+  );
+  await markForRestart(reshaping, kubelets.map(({ name }) => name));
 }
 
 /** Deletes the Nodes before their pods, or DaemonSets would recreate the pods. */

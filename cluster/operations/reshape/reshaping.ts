@@ -7,6 +7,7 @@ import {
   type ClusterControl,
   createLiveControl,
   markForRestart,
+  readOperationProgress,
   storeAlarmProblems,
   waitForComponents,
 } from "../control/mod.ts";
@@ -80,7 +81,9 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
   // The all-in-one and hollow-nodes processes read the spec only at startup, so they must be restarted.
   const { hollowNodes = before.hollowNodes } = fields;
   const isResized = hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, hollowNodes) > 0;
-  await markForRestart(reshaping, before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : []);
+  const stale = before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : [];
+  const pending = await readOperationProgress<string[]>(reshaping, clusterPaths.staleComponents) ?? [];
+  await markForRestart(reshaping, [...new Set([...pending, ...stale])]);
   if (before.allInOne === true) reshaping.report("restarting the all-in-one process; pods keep running");
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);
