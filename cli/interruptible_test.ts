@@ -30,3 +30,20 @@ Deno.test("runInterruptible() aborts its body if the launcher was killed while t
   }).output();
   assert.equal(new TextDecoder().decode(stdout), "aborted\n");
 });
+
+Deno.test("a command without a handler ends when its launcher is killed", async () => {
+  const code = `
+    import { runVerb } from "${import.meta.resolve("./frame.ts")}";
+    import { defineVerb } from "${import.meta.resolve("./verb.ts")}";
+    async function run() {
+      console.log("began");
+      Deno.kill(Deno.ppid, "SIGKILL");
+      await new Promise((resolve) => setTimeout(resolve, 10_000));
+      console.log("went on");
+    }
+    await runVerb([defineVerb({ name: "work", summary: "", flags: {}, run })], ["work"]);`;
+  const { stdout } = await new Deno.Command("sh", {
+    args: ["-c", 'SAUROPOD_LAUNCHER_PID=$$ "$0" eval "$1" & wait', Deno.execPath(), code],
+  }).output();
+  assert.equal(new TextDecoder().decode(stdout), "began\n");
+});
