@@ -13,10 +13,10 @@ export async function version(output: "text" | "json"): Promise<void> {
     const status = await queryStatus(name, platform);
     if (status === null) continue;
     // The supervisor reports only its program's default version of Kubernetes.
-    const kubernetes = featuresOf(await requireSpec(name)).gitVersion;
-    const isUpgrading = (await listUnfinished(dataDirectory(name), platform.disk)).some(({ verb }) =>
-      verb === "upgrade"
-    );
+    const spec = await requireSpec(name);
+    const kubernetes = featuresOf(spec).gitVersion;
+    const isUpgrading = spec.upgradingFrom !== undefined ||
+      (await listUnfinished(dataDirectory(name), platform.disk)).some(({ verb }) => verb === "upgrade");
     clusters.push({ name, ...status.versions, kubernetes, ...isUpgrading && { isUpgrading } });
   }
   if (output === "json") return print(JSON.stringify({ client: ownVersions, clusters }, null, 2));
@@ -27,6 +27,6 @@ export async function version(output: "text" | "json"): Promise<void> {
     ...clusters.map((each) => row(`cluster ${each.name}`, each)),
   ]));
   for (const { name } of clusters.filter(({ isUpgrading }) => isUpgrading)) {
-    print(`\nThe upgrade of cluster "${name}" has not finished, so its components may be older than its supervisor`);
+    print(`\nThe upgrade of cluster "${name}" has not finished, so its components may be older than this says`);
   }
 }

@@ -3,7 +3,7 @@
  * interrupted usually looks healthy, so only the record lets `status` say that the change is incomplete.
  */
 import { basename } from "node:path";
-import { shellWord } from "../../base/shell.ts";
+import { shownWord } from "../../base/shell.ts";
 import { removeDurably, writeText } from "../../platform/files.ts";
 import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
@@ -47,7 +47,7 @@ export async function recordUnfinished(directory: string, command: UnfinishedCom
 
 /** Returns this process's arguments as a {@linkcode UnfinishedCommand.repetition}. */
 export function ownArguments(): string {
-  return Deno.args.map(shellWord).join(" ");
+  return Deno.args.map(shownWord).join(" ");
 }
 
 /** Runs `change` under a record. A command that is not mandatory explains its own failure, and then leaves none. */
