@@ -73,11 +73,11 @@ export async function list(output: "text" | "json"): Promise<void> {
     const spec = await readSpec(name).catch((error) => (printNote(errorMessage(error)), null));
     if (spec === null) continue;
     const state = await queryStatusAfterStandbys(name, platform).then((status): ListedCluster["state"] => {
-      return status === null || spec.isRemoved
-        ? "Stopped"
-        : status.components.every((each) => each.ready) && !displaced.some((each) => each.name === name)
-        ? "Ready"
-        : "NotReady";
+      if (spec.isRemoved) return "Stopped";
+      // The components outlive a supervisor that was killed.
+      if (status === null) return runningClustersOf(name).own.length > 0 ? "NotReady" : "Stopped";
+      const isReady = !status.isStopping && status.components.every((each) => each.ready);
+      return isReady && !displaced.some((each) => each.name === name) ? "Ready" : "NotReady";
     }, (error): "NotReady" => {
       if (!(error instanceof DeadlineError)) throw error;
       printNote(error.message);

@@ -257,6 +257,21 @@ asRootInOwnNetwork(import.meta.url, () => {
           await assert.rejects(Deno.stat(`${home}/.sauropod/default/restore`), Deno.errors.NotFound);
         });
 
+        await t.step(
+          "status reports that the gate and its restart loop are gone, and start brings them back",
+          async () => {
+            for (const file of ["gate-keeper.pid", "gate.pid"]) {
+              const { pid }: { pid: number } = JSON.parse(
+                await Deno.readTextFile(`${home}/.sauropod/default/run/${file}`),
+              );
+              Deno.kill(pid, "SIGKILL");
+            }
+            await until(async () => /forwards the API's port/.test((await user.cluster(["status"])).stdout));
+            await cluster("start");
+            await ok("get", "nodes");
+          },
+        );
+
         await t.step("the rootless cluster works again after stop and start", async () => {
           await cluster("stop");
           assert.deepEqual(await processesOfUser(), []);

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
+import { exists } from "../../cluster/system/mod.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { TestHome } from "../e2e/harness.ts";
 
@@ -43,6 +44,29 @@ asRootInOwnNetwork(import.meta.url, () => {
       const hasRestarted = async () => (await states(".status.containerStatuses[0].restartCount")).join() === "1,1";
       await test.until("both have restarted", hasRestarted);
       assert.deepEqual(await states(".status.phase"), ["Running", "Running"]);
+    });
+    await t.step("start waits for a stop whose command was killed, and status reports that stop", async () => {
+      const slow = {
+        name: "slow",
+        image: "sauropod.dev/host:1",
+        command: ["sh", "-c", "trap '' TERM; touch /notes/slow; sleep 600"],
+        volumeMounts: [{ name: "notes", mountPath: "/notes" }],
+      };
+      await test.apply(pod("slow", 0, directory, { containers: [slow] }));
+      await test.until("it ignores SIGTERM", async () => exists(`${directory}/slow`));
+      const supervisor = () => Deno.readTextFile(`${test.home}/clusters/default/run/supervisor.pid`);
+      const before = await supervisor();
+      await assertOrderAfter(async () => {
+        const stop = test.start(["stop", "--grace-period", "12s"]);
+        await test.until("the stop has begun", async () => exists(`${directory}/log`));
+        stop.kill("SIGKILL");
+        await stop.status;
+        const { code, stdout } = await test.cluster(["status"]);
+        assert.equal(code, 3, stdout);
+        await test.clusterOk("start");
+      });
+      assert.notEqual(await supervisor(), before);
+      await test.ok("delete", "pod", "slow", "--grace-period=1");
     });
     await t.step("after chaos shutdown, they have ended, and the node is off", async () => {
       await assertOrderAfter(async () => {

@@ -76,6 +76,8 @@ export type ControlResponse =
     readonly hasNodeShapes?: true;
     /** Absent up to commit da20a67c, which can neither shut a node down nor delay the packets of pods. */
     readonly hasShutdowns?: true;
+    /** Whether a shutdown has begun, which goes on even if its command has ended. Absent up to commit acf87eb6. */
+    readonly isStopping?: boolean;
     readonly components: readonly ComponentStatus[];
     readonly clockStep?: ClockStep | null;
   }

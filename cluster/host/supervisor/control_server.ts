@@ -12,6 +12,7 @@ export interface ControlTarget {
   readonly host: ProcessHost;
   readonly faults: FaultPublisher;
   readonly steps: ClockSteps;
+  isStopping(): boolean;
   reload(): Promise<void>;
   relink(): Promise<void>;
   replace(name: string): Promise<void>;
@@ -79,6 +80,7 @@ function handle(
           rosterFormat,
           hasNodeShapes: true,
           hasShutdowns: true,
+          isStopping: target.isStopping(),
           clockStep: target.steps.last(),
           components: host.statuses(),
         });

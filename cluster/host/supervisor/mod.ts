@@ -4,6 +4,7 @@ export { type ComponentStatus, type ControlRequest, type ControlResponse, sendCo
 export type { NodeControl } from "./fault_enforcer.ts";
 export { type InheritedProcess, writeHandover, writeHandoverFile } from "./handover.ts";
 export {
+  findSuspendedBackup,
   forgetPausedWriters,
   hasAbandonedWriters,
   recordPausedWriters,

@@ -36,6 +36,12 @@ function abandonedWriters(directory: string): ProcessId[] | null {
   return items(record["writers"]).flatMap((each) => asProcessId(each) ?? []).filter(isAlive);
 }
 
+/** Returns the PID of a backup that has stopped its writers and is suspended itself, as by Ctrl-Z, or else null. */
+export function findSuspendedBackup(directory: string): number | null {
+  const backup = asProcessId(parseObjectOrEmpty(tryRead(pathOf(directory)))["backup"]);
+  return backup !== null && isAlive(backup) && isStopped(backup.pid) ? backup.pid : null;
+}
+
 export function hasAbandonedWriters(directory: string): boolean {
   return abandonedWriters(directory)?.some(({ pid }) => isStopped(pid)) ?? false;
 }

@@ -60,6 +60,7 @@ export function startSupervisor(
   const { pool } = host;
   const stopped = Promise.withResolvers<void>();
   let stopping: Promise<void> | null = null;
+  let isStoppingPods = false;
   let listener: Listener | null = null;
   const changeMutex = new Mutex();
   const clockSteps = new ClockSteps(deps.clock);
@@ -81,6 +82,7 @@ export function startSupervisor(
   }
   /** The control plane and all critical pods, such as DNS, still run while the hooks of any regular pod do. */
   async function stopPods(graceMs: number): Promise<void> {
+    isStoppingPods = true;
     enforcer.close();
     const kubelets = host.statuses().filter(({ kind, state }) =>
       ["kubelet", "all-in-one"].includes(kind) && state === "ready"
@@ -138,6 +140,7 @@ export function startSupervisor(
       host,
       faults,
       steps: clockSteps,
+      isStopping: () => isStoppingPods || stopping !== null,
       reload,
       relink: () => serialized(async () => await config.relink?.()),
       // A process that hosts several nodes is replaced when one is added, and reads the faults as it starts.

@@ -247,18 +247,27 @@ export async function stopRecordedProcesses(name: string, files: readonly string
   await terminateProcesses(found.filter((each) => each !== null), scaledTimeout(stopGraceMs));
 }
 
+async function isRecordedRunning(name: string, file: string): Promise<boolean> {
+  return await readRunningProcess(`${dataDirectory(name)}/${file}`) !== null;
+}
+
+/** Returns whether a rootless cluster's port forwarder runs, or the shell that restarts it. */
+export async function isPortForwarderRunning(name: string): Promise<boolean> {
+  return await isRecordedRunning(name, clusterPaths.forwarderRespawnPid) ||
+    await isRecordedRunning(name, clusterPaths.forwarderPid);
+}
+
 /** Starts a rootless cluster's port forwarder, unless it runs already. It is restarted whenever it exits. */
 export async function launchPortForwarder(spec: ClusterSpec, platform: Platform): Promise<void> {
   const { name } = spec;
   const directory = dataDirectory(name);
-  const isRunning = async (file: string) => await readRunningProcess(`${directory}/${file}`) !== null;
-  if (await isRunning(clusterPaths.forwarderRespawnPid) || await isRunning(clusterPaths.forwarderPid)) return;
+  if (await isPortForwarderRunning(name)) return;
   const { ids } = await findIdMappings();
   const gateProcess = await launch({
     spec,
     what: "gate",
     wrap: (command) => wrapInSystemdScope(name, "gate", wrapInRestartLoop(inUserNamespace(command, ids))),
-    isThere: () => isRunning(clusterPaths.forwarderPid),
+    isThere: () => isRecordedRunning(name, clusterPaths.forwarderPid),
   }, platform);
   await recordProcess(`${directory}/${clusterPaths.forwarderRespawnPid}`, gateProcess);
 }

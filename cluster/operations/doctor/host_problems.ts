@@ -9,19 +9,26 @@ import { abortAfter, raceTimeout } from "../../../platform/async/mod.ts";
 import type { ClockStep, Platform } from "../../../platform/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { clusterPaths, dataDirectory, describeUnfinished, listUnfinished } from "../../directory/mod.ts";
-import { backupProblem, runningClustersOf, storeAlarmProblems, type SupervisorStatus } from "../control/mod.ts";
+import {
+  backupProblem,
+  isPortForwarderRunning,
+  runningClustersOf,
+  storeAlarmProblems,
+  type SupervisorStatus,
+} from "../control/mod.ts";
 import { isRestoreUnfinished } from "../lifecycle/mod.ts";
 import { addressProblem } from "../machines/mod.ts";
 import {
   type ClusterSpec,
   definitionOf,
   hasOtherMachines,
+  isRootless,
   isWorkerOnly,
   topologyOf,
   workersOf,
 } from "../../model/mod.ts";
 import { findDamagedPkiFiles, findInvalidCertificate, readRotationStep } from "../../host/pki/mod.ts";
-import { hasAbandonedWriters } from "../../host/supervisor/mod.ts";
+import { findSuspendedBackup, hasAbandonedWriters } from "../../host/supervisor/mod.ts";
 import { networkProblems } from "./network_problems.ts";
 import { lostVolumesProblem } from "./volume_problems.ts";
 import { exists } from "../../system/mod.ts";
@@ -71,7 +78,11 @@ export async function hostProblems(
     await diskProblem(spec, status !== null, platform),
   ];
   if (status === null) found.push(supervisorProblem(spec));
-  else {
+  else if (status.isStopping) {
+    const cure = `deno task cluster start --name ${spec.name} waits for that, and starts it again`;
+    found.push({ check: "unfinished", cause: "The cluster is stopping", cure });
+  } else {
+    found.push(await forwarderProblem(spec));
     found.push(stepProblem(status.clockStep));
     found.push(await certificateProblem(spec, platform).catch((error) => damagedPkiProblem(spec, error, platform)));
     for (const { cause, cure } of await storeAlarmProblems(spec, platform)) found.push({ check: "store", cause, cure });
@@ -97,12 +108,23 @@ export async function hostProblems(
   return found.filter((each) => each !== null);
 }
 
-export async function unfinishedProblems(spec: ClusterSpec, { disk }: Platform): Promise<HostProblem[]> {
+export async function unfinishedProblems(spec: ClusterSpec, { disk }: Pick<Platform, "disk">): Promise<HostProblem[]> {
   const { name, upgradingFrom, kubernetesVersion } = spec;
   const commands = await listUnfinished(dataDirectory(name), disk);
-  if (await isRestoreUnfinished(name, disk)) commands.push({ verb: "backup restore", repetition: null });
   if (hasAbandonedWriters(dataDirectory(name))) commands.push({ verb: "backup save", repetition: null });
   const problems = commands.map((command) => describeUnfinished(name, command));
+  if (await isRestoreUnfinished(name, disk)) {
+    const { cause, cure } = describeUnfinished(name, { verb: "backup restore", repetition: null });
+    const replaced = `${dataDirectory(name)}/${clusterPaths.restore}`;
+    problems.push({ cause, cure: `${cure}, and deletes the data that the restore has replaced, in ${replaced}` });
+  }
+  const backupPid = findSuspendedBackup(dataDirectory(name));
+  if (backupPid !== null) {
+    problems.push({
+      cause: `The command "backup save" is suspended, and the containers that write to volumes are paused meanwhile`,
+      cure: `resume it with fg, or end it with kill -KILL ${backupPid}`,
+    });
+  }
   if (upgradingFrom !== undefined) {
     const command = `deno task cluster upgrade --kubernetes-version ${kubernetesVersion} --name ${name}`;
     problems.push({
@@ -153,6 +175,16 @@ function supervisorProblem({ name }: ClusterSpec): HostProblem | null {
     cause:
       `Processes of the cluster still run, but its supervisor has ended or cannot be reached at ${clusterPaths.control}`,
     cure: `deno task cluster start --name ${name}`,
+  };
+}
+
+/** A rootless cluster's components are ready in their own network, whether or not anything forwards to them. */
+async function forwarderProblem(spec: ClusterSpec): Promise<HostProblem | null> {
+  if (!isRootless(spec) || await isPortForwarderRunning(spec.name)) return null;
+  return {
+    check: "address",
+    cause: "The process that forwards the API's port and the mapped ports to this rootless cluster has ended",
+    cure: `deno task cluster start --name ${spec.name}`,
   };
 }
 

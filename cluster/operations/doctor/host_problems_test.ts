@@ -2,9 +2,12 @@ import assert from "node:assert/strict";
 import { diskLabel } from "../../../api/volume_binding.ts";
 import type { DiskSpace } from "../../../platform/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
-import { parseSpec } from "../../directory/mod.ts";
+import { clusterPaths, parseSpec } from "../../directory/mod.ts";
+import { hostPlatform, identifyProcess } from "../../system/mod.ts";
+import { isStopped } from "../../host/supervisor/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
 import { ScratchHome, specText } from "../../testing.ts";
-import { hostProblems } from "./host_problems.ts";
+import { hostProblems, unfinishedProblems } from "./host_problems.ts";
 import { lostVolumesProblem } from "./volume_problems.ts";
 
 async function problemsOfStopped(space: Partial<DiskSpace>): Promise<string> {
@@ -41,4 +44,18 @@ Deno.test("lostVolumesProblem() reports only this machine's bound PersistentVolu
     (await lostVolumesProblem(spec, [...others, volume("db", "Bound")]))?.cause,
     `The directories of bound volumes are missing: ${home.path}/a/volumes/db (claim ns/db)`,
   );
+});
+
+Deno.test("status reports a backup that is suspended while it has containers paused", async () => {
+  await using backup = new Deno.Command("sleep", { args: ["60"] }).spawn();
+  const record = JSON.stringify({ backup: identifyProcess(backup.pid), writers: [] });
+  using _home = new ScratchHome({ [`a/${clusterPaths.pausedWriters}`]: record });
+  const cures = async () =>
+    (await unfinishedProblems(parseSpec(specText("a"), "spec"), hostPlatform)).map(({ cure }) => cure);
+  assert.deepEqual(await cures(), []);
+  backup.kill("SIGSTOP");
+  await poll(hostPlatform, { timeoutMs: 10_000, intervalMs: 10 }, () => isStopped(backup.pid));
+  const found = await cures();
+  backup.kill("SIGKILL");
+  assert.deepEqual(found, [`resume it with fg, or end it with kill -KILL ${backup.pid}`]);
 });

@@ -299,14 +299,20 @@ export async function resumeClusterLocked(
   await rollRotationForward({ root: dataDirectory(name), disk: platform.disk, warn });
   // A moved cluster is restarted too, because its processes still use the old path.
   const isInPlace = directoryProblemOf(name) === null;
-  const isSupervised = isInPlace && await queryStatus(name, platform) !== null;
+  const status = isInPlace ? await queryStatus(name, platform) : null;
+  if (status?.isStopping) {
+    warn("The cluster is still stopping, and starts again after that");
+    const patience = { timeoutMs: options.waitMs, intervalMs: 250 };
+    await poll(platform, patience, async () => await queryStatus(name, platform) === null);
+  }
+  const isSupervised = status !== null && !status.isStopping;
   if (!isSupervised) {
     requireKnownFields(spec);
     await reissueEmptyCertificates(spec, platform.disk);
     await requireIntactPki(name, platform.disk);
     await requireContainerSupport(spec);
   }
-  const orphans = isInPlace && !isSupervised && !spec.isRemoved ? await findOrphans(spec) : null;
+  const orphans = isInPlace && status === null && !spec.isRemoved ? await findOrphans(spec) : null;
   if (orphans !== null) {
     warn("The supervisor has ended. A new one takes over the components, and pods keep running");
     await prepareProgram(name, options, platform);
