@@ -103,7 +103,7 @@ export function describeUnfinished(
       cure: `repeat it if it was interrupted, or deno task cluster ${start} drops the record`,
     };
   }
-  const otherwise = isMandatory || repetition === null ? "" : `, and ${start} leaves the cluster as it is`;
+  const otherwise = isMandatory || repetition === null ? "" : `, and ${start} goes on without it`;
   return {
     cause: `The command "${verb}" has not finished`,
     cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${otherwise}`,

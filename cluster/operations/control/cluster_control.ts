@@ -65,8 +65,14 @@ export async function applySpec(control: ClusterControl, waitMs: number): Promis
   const stale = await readOperationProgress<string[]>(control, clusterPaths.staleComponents);
   if (stale === null) return;
   // A component that has left the spec since is not restarted, because the reload stops it.
-  const wanted = new Set(control.processesOf(await control.readSpec()).map(({ name }) => name));
-  for (const component of stale.filter((name) => wanted.has(name))) await restartComponent(control, component, waitMs);
+  const kinds = new Map(control.processesOf(await control.readSpec()).map(({ name, kind }) => [name, kind]));
+  for (const name of stale.filter((each) => kinds.has(each))) {
+    await control.replace(name);
+    // A kubelet that stays down must not block the next command, which may be the removal of its node.
+    await waitForComponents(control, [name], waitMs).catch((error) => {
+      if (kinds.get(name) !== "kubelet") throw error;
+    });
+  }
   await control.reload();
   await control.platform.disk.remove(`${control.directory}/${clusterPaths.staleComponents}`);
 }

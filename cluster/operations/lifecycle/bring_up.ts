@@ -303,7 +303,11 @@ export async function resumeClusterLocked(
   if (status?.isStopping) {
     warn("The cluster is still stopping, and starts again after that");
     const patience = { timeoutMs: options.waitMs, intervalMs: 250 };
-    await poll(platform, patience, async () => await queryStatus(name, platform) === null);
+    if (!await poll(platform, patience, async () => await queryStatus(name, platform) === null)) {
+      throw notReadyError(`Cluster "${name}" has not stopped yet`, {
+        hint: `--wait gives more time; deno task cluster stop --grace-period 0s --name ${name} stops it at once`,
+      });
+    }
   }
   const isSupervised = status !== null && !status.isStopping;
   if (!isSupervised) {

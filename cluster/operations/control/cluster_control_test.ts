@@ -1,0 +1,34 @@
+import assert from "node:assert/strict";
+import { createWorld } from "../../../platform/sim/mod.ts";
+import { clusterPaths, parseSpec } from "../../directory/mod.ts";
+import { processesOf } from "../../model/mod.ts";
+import { specText } from "../../testing.ts";
+import { applySpec, type ClusterControl, markForRestart, readOperationProgress } from "./cluster_control.ts";
+
+/** Returns the components that are restarted for `marks`, of which none becomes ready, and the marks that stay. */
+async function apply(marks: readonly string[]) {
+  const world = createWorld({ seed: 1 });
+  const replaced: string[] = [];
+  // The cast is safe, because `applySpec` uses only these members.
+  const control = {
+    platform: world.host("h").platform,
+    directory: "/a",
+    processesOf,
+    readSpec: async () => parseSpec(specText("a"), "spec"),
+    status: async () => ({ components: [] }),
+    replace: async (name: string) => void replaced.push(name),
+    reload: async () => {},
+  } as unknown as ClusterControl;
+  await world.complete(markForRestart(control, marks));
+  await world.complete(applySpec(control, 1_000).catch(() => {}));
+  return { replaced, left: await world.complete(readOperationProgress(control, clusterPaths.staleComponents)) };
+}
+
+Deno.test("a marked kubelet that stays down blocks no later command, unlike a part of the control plane", async () => {
+  assert.deepEqual(await apply(["kubelet-worker-1"]), { replaced: ["kubelet-worker-1"], left: null });
+  assert.deepEqual(await apply(["apiserver-0"]), { replaced: ["apiserver-0"], left: ["apiserver-0"] });
+});
+
+Deno.test("a marked component that has left the spec is not restarted", async () => {
+  assert.deepEqual(await apply(["kubelet-worker-2"]), { replaced: [], left: null });
+});
