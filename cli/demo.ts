@@ -11,7 +11,6 @@ import { loadKubeconfigContext } from "./dashboard/context.ts";
 import { LocalControlPlane } from "./dashboard/plane.ts";
 import { listenOnLoopback } from "./dashboard/listen.ts";
 import { showInTerminal } from "./demo_terminal.ts";
-import { onLauncherExit } from "./interruptible.ts";
 import { startBrowser } from "./open.ts";
 import { ok, print, printNote, printProgress } from "./output.ts";
 
@@ -33,7 +32,6 @@ export async function demo(flags: DemoFlags): Promise<void> {
     printProgress("Interrupted. The cluster removes itself within a minute");
     Deno.exit(130);
   }, ["SIGINT", "SIGTERM", "SIGHUP"]);
-  using _launcher = onLauncherExit(() => isRunning ? stop.abort() : Deno.exit(130));
   await using recorder = flags.out === undefined ? undefined : await recordInto(toAbsolutePath(flags.out));
   const page = flags.terminal ? undefined : buildPage();
   page?.catch(() => {});

@@ -5,7 +5,6 @@ import { onSignals, toAbsolutePath } from "../cluster/system/mod.ts";
 import type { PlanOptions } from "../experiments/demo/read_plan.ts";
 import { siteOf, writeSite } from "../experiments/demo/site.ts";
 import { listenOnLoopback } from "./dashboard/listen.ts";
-import { onLauncherExit } from "./interruptible.ts";
 import { startBrowser } from "./open.ts";
 import { ok, print, printNote } from "./output.ts";
 
@@ -26,7 +25,6 @@ export async function serveVirtualDemo(
   const server = await listenOnLoopback((address) => startSiteServer(address, files, cliPlatform()), options.port);
   const ended = Promise.withResolvers<void>();
   using _signals = onSignals(ended.resolve, ["SIGINT", "SIGTERM", "SIGHUP"]);
-  using _launcher = onLauncherExit(ended.resolve);
   print(await server.url());
   printNote("the cluster runs in the browser, in virtual time; the page is served until Ctrl-C");
   if (!options.url) startBrowser(await server.url());

@@ -2,31 +2,17 @@ import { CliError, exitCode, isLauncherGone, onSignals, wasLaunched } from "../c
 import { printProgress } from "./output.ts";
 
 const launcherPollMs = 100;
-/** The number of handlers of {@linkcode onLauncherExit} that are in place. */
-let launcherHandlers = 0;
-
-/** Calls `handler` once the Node process that launched this one is gone, because that cannot forward a SIGKILL. */
-export function onLauncherExit(handler: () => void): Disposable {
-  const timer = wasLaunched ? setInterval(() => isLauncherGone() && handler(), launcherPollMs) : undefined;
-  launcherHandlers++;
-  return {
-    [Symbol.dispose]() {
-      clearInterval(timer);
-      launcherHandlers--;
-    },
-  };
-}
 
 /**
- * Sends this process a SIGTERM once its launcher is gone, unless the command handles that itself. A user who kills the
- * launcher means the command, which would otherwise go on to delete or replace data.
+ * Sends this process a SIGTERM once the Node process that launched it is gone, because that cannot forward a SIGKILL.
+ * The command would otherwise go on to delete or replace data.
  */
 export function endWithLauncher(): void {
   if (!wasLaunched) return;
   const timer = setInterval(() => {
     if (!isLauncherGone()) return;
     clearInterval(timer);
-    if (launcherHandlers === 0) Deno.kill(Deno.pid, "SIGTERM");
+    Deno.kill(Deno.pid, "SIGTERM");
   }, launcherPollMs);
   Deno.unrefTimer(timer);
 }
@@ -37,11 +23,9 @@ export async function runInterruptible(
   cleanUp = "healing what was broken",
 ): Promise<number> {
   const stop = new AbortController();
-  const interrupt = () => stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
   using _signals = onSignals(() => {
     if (!stop.signal.aborted) printProgress(`Interrupted: ${cleanUp}`);
-    interrupt();
+    stop.abort(new CliError(exitCode.interrupted, "Interrupted"));
   });
-  using _launcher = onLauncherExit(interrupt);
   return await body(stop.signal).catch((error) => stop.signal.aborted ? exitCode.interrupted : Promise.reject(error));
 }

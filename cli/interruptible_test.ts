@@ -2,7 +2,8 @@ import assert from "node:assert/strict";
 
 Deno.test("runInterruptible() aborts its body when the launcher that started the process is killed", async () => {
   const code = `
-    import { runInterruptible } from "${import.meta.resolve("./interruptible.ts")}";
+    import { endWithLauncher, runInterruptible } from "${import.meta.resolve("./interruptible.ts")}";
+    endWithLauncher();
     await runInterruptible((signal) => new Promise(() => {
       signal.onabort = () => (console.log("aborted"), Deno.exit());
       setTimeout(Deno.exit, 10_000);
@@ -20,7 +21,8 @@ Deno.test("runInterruptible() aborts its body if the launcher was killed while t
     const launcher = Deno.ppid;
     Deno.kill(launcher, "SIGKILL");
     while (Deno.ppid === launcher) await new Promise((resolve) => setTimeout(resolve, 10));
-    const { runInterruptible } = await import("${import.meta.resolve("./interruptible.ts")}");
+    const { endWithLauncher, runInterruptible } = await import("${import.meta.resolve("./interruptible.ts")}");
+    endWithLauncher();
     await runInterruptible((signal) => new Promise(() => {
       signal.onabort = () => (console.log("aborted"), Deno.exit());
       setTimeout(Deno.exit, 10_000);
