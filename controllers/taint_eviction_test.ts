@@ -71,7 +71,8 @@ Deno.test("a pod is evicted for a user's taint that the cache has, as in Kuberne
 });
 
 Deno.test("a pod that was spared is evicted within a period if its node is lost again", async () => {
-  const [returned, lostAgain] = [nodeWith("True", lost), nodeWith("Unknown", lost)];
+  const returned = nodeWith("True", lost);
+  const lostAgain = nodeWith("Unknown", lost);
   assert.equal(await isEvicted(returned, returned, returned), false);
   assert.equal(await isEvicted(returned, returned, lostAgain), true);
 });
