@@ -32,7 +32,8 @@ export async function runVerb(
   args: readonly string[],
   program: { readonly name: string; readonly summary: string } = cluster,
 ): Promise<number> {
-  endWithLauncher();
+  // `kind` is parsed here a second time, and a second signal would cut its clean-up short.
+  if (program === cluster) endWithLauncher();
   let status: ExitStatus = undefined;
   const root = new Command(program.name)
     .description(program.summary)
