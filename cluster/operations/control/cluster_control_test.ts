@@ -20,15 +20,15 @@ async function apply(marks: readonly string[]) {
     reload: async () => {},
   } as unknown as ClusterControl;
   await world.complete(markForRestart(control, marks));
-  await world.complete(applySpec(control, 1_000).catch(() => {}));
-  return { replaced, left: await world.complete(readOperationProgress(control, clusterPaths.staleComponents)) };
+  const fails = await world.complete(applySpec(control, 1_000).then(() => false, () => true));
+  return { fails, replaced, left: await world.complete(readOperationProgress(control, clusterPaths.staleComponents)) };
 }
 
 Deno.test("a marked kubelet that stays down blocks no later command, unlike a part of the control plane", async () => {
-  assert.deepEqual(await apply(["kubelet-worker-1"]), { replaced: ["kubelet-worker-1"], left: null });
-  assert.deepEqual(await apply(["apiserver-0"]), { replaced: ["apiserver-0"], left: ["apiserver-0"] });
+  assert.deepEqual(await apply(["kubelet-worker-1"]), { fails: false, replaced: ["kubelet-worker-1"], left: null });
+  assert.deepEqual(await apply(["apiserver-0"]), { fails: true, replaced: ["apiserver-0"], left: ["apiserver-0"] });
 });
 
 Deno.test("a marked component that has left the spec is not restarted", async () => {
-  assert.deepEqual(await apply(["kubelet-worker-2"]), { replaced: [], left: null });
+  assert.deepEqual(await apply(["kubelet-worker-2"]), { fails: false, replaced: [], left: null });
 });
