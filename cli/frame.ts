@@ -18,7 +18,6 @@ import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
 import { print, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
 import { examplesHint, lacksExample } from "./examples_hint.ts";
-import { endWithLauncher } from "./interruptible.ts";
 import { overviewOf, verbsByTopic } from "./overview.ts";
 
 const cluster = {
@@ -32,8 +31,6 @@ export async function runVerb(
   args: readonly string[],
   program: { readonly name: string; readonly summary: string } = cluster,
 ): Promise<number> {
-  // `kind` is parsed here a second time, and a second signal would cut its clean-up short.
-  if (program === cluster) endWithLauncher();
   let status: ExitStatus = undefined;
   const root = new Command(program.name)
     .description(program.summary)

@@ -1,8 +1,6 @@
 // The entry point of the CLI, whose code is in cli/. Released scripts and shell completions run this path.
-import { isLauncherGone } from "./system/launcher.ts";
+import { endWithLauncher } from "./system/launcher.ts";
 import { exitOnOldDeno } from "./system/deno_version.ts";
-
-const interruptedCode = 130;
 
 /** Changes to the user's directory, because `deno task` runs commands in the directory of deno.json. */
 function enterCallersDirectory(): void {
@@ -29,14 +27,14 @@ async function loadBundled(verb = ""): Promise<typeof import("./entry/up.ts") | 
 
 async function run(args: readonly string[]): Promise<number> {
   const bundled = await loadBundled(args[0]);
-  // The bundle has its own copy of that module, which cannot notice a launcher that was killed while it loaded.
-  if (bundled !== null) return isLauncherGone() ? interruptedCode : await bundled.run(args);
+  if (bundled !== null) return await bundled.run(args);
   const [{ runVerb }, { verbs }] = await Promise.all([import("../cli/frame.ts"), import("../cli/verbs/mod.ts")]);
   return await runVerb(verbs, args);
 }
 
 if (import.meta.main) {
   exitOnOldDeno(["cluster", ...Deno.args]);
+  endWithLauncher();
   enterCallersDirectory();
   Deno.exit(await run(Deno.args));
 }

@@ -1,10 +1,19 @@
-/** Tells whether the npm package's launcher has started this process, and is gone. */
+/** Ties a command to the npm package's launcher, the Node process that has started it. */
+
+const pollMs = 100;
 
 const isLaunchersChild = () => Deno.env.get("SAUROPOD_LAUNCHER_PID") === String(Deno.ppid);
 
-/** The entry point loads this module first, because the launcher may be killed while the other modules load. */
-export const wasLaunched: boolean = isLaunchersChild();
-
-export function isLauncherGone(): boolean {
-  return wasLaunched && !isLaunchersChild();
+/**
+ * Sends this process a SIGTERM once its launcher is gone, because that cannot forward a SIGKILL. The command would
+ * otherwise go on to delete or replace data. Call it before loading the verbs, since the launcher may be killed meanwhile.
+ */
+export function endWithLauncher(): void {
+  if (!isLaunchersChild()) return;
+  const timer = setInterval(() => {
+    if (isLaunchersChild()) return;
+    clearInterval(timer);
+    Deno.kill(Deno.pid, "SIGTERM");
+  }, pollMs);
+  Deno.unrefTimer(timer);
 }

@@ -5,7 +5,6 @@ export { isDiskFull, isSystemError, systemFailure } from "./system_errors.ts";
 export * from "./files.ts";
 export { findOnPath } from "./find_program.ts";
 export * from "./host.ts";
-export { isLauncherGone, wasLaunched } from "./launcher.ts";
 export { controllersOf, delegationProblems, probeCgroup } from "./limits.ts";
 export { type FileLock, lockFile, withLock } from "./locks.ts";
 export { forInstalledUser, productDirectory } from "./manual.ts";
