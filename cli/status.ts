@@ -9,6 +9,8 @@ import {
   queryStatus,
   queryStatusAfterStandbys,
   requestFaultChange,
+  runningClustersOf,
+  type SupervisorStatus,
   withLeaders,
 } from "../cluster/operations/control/mod.ts";
 import type { MachineRow } from "../cluster/operations/machines/mod.ts";
@@ -149,7 +151,10 @@ export function detailOf({ name, detail }: Pick<ComponentStatus, "name" | "detai
   return `etcd API gateway to store-${number}${detail === "" ? "" : `: ${detail}`}`;
 }
 
-export async function statusTable(spec: ClusterSpec, platform: Platform): Promise<{ text: string; memory: string }> {
+export async function statusTable(
+  spec: ClusterSpec,
+  platform: Platform,
+): Promise<{ text: string; memory: string; supervisor: SupervisorStatus | null }> {
   const supervisor = await queryStatus(spec.name, platform);
   const detail = `Kubernetes ${featuresOf(spec).gitVersion}`;
   const supervisorRow = { name: "supervisor", role: "", restarts: 0, address: "", detail, ready: true };
@@ -160,9 +165,11 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
   // The components of a shared process each get an equal part of its memory.
   const byPid = Map.groupBy(components, ({ pid }) => pid);
   const resident = components.map(({ pid }) => pid === null ? 0 : residentBytes(pid) / (byPid.get(pid)?.length ?? 1));
+  // The components outlive a supervisor that was killed, and only that could say how they are.
+  const isOrphaned = supervisor === null && runningClustersOf(spec.name).own.length > 0;
   const rows = components.map((each, i) => [
     each.name,
-    each.state === "ready" ? "Ready" : each.state,
+    each.state === "ready" ? "Ready" : isOrphaned && each.name !== "supervisor" ? "unknown" : each.state,
     each.role,
     each.pid === null ? "-" : String(each.pid),
     hostSystem.hasProcfs ? formatMegabytes(resident[i] ?? 0) : "-",
@@ -184,5 +191,6 @@ export async function statusTable(spec: ClusterSpec, platform: Platform): Promis
       ...faults.map((fault) => `  ${fault}`),
     ].join("\n"),
     memory: hostSystem.hasProcfs ? formatMegabytes(total) : "memory not measured",
+    supervisor,
   };
 }

@@ -5,7 +5,7 @@ import type { Platform } from "../platform/mod.ts";
 import type { Store, StoreStatus } from "../store/mod.ts";
 import { adminClient } from "../cluster/host/access/mod.ts";
 import { dataDirectory, readSpec } from "../cluster/directory/mod.ts";
-import { unfinishedProblems } from "../cluster/operations/doctor/mod.ts";
+import { processProblem, unfinishedProblems } from "../cluster/operations/doctor/mod.ts";
 import { redraw } from "./output.ts";
 import { statusTable } from "./status.ts";
 
@@ -34,7 +34,7 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
   );
   const client = adminClient(spec, platform);
   for (;;) {
-    const [{ text, memory }, members, nodes, pods] = await Promise.all([
+    const [{ text, memory, supervisor }, members, nodes, pods] = await Promise.all([
       statusTable(spec, platform),
       Promise.all(stores.map((store: Store) => resultOrNull(platform, store.status()))),
       resultOrNull(platform, client.list<Node>(nodeResource)),
@@ -45,7 +45,9 @@ export async function watchStatus(spec: ClusterSpec, platform: Platform): Promis
       : { nodes: readyOf(nodes.items), pods: readyOf(pods.items) };
     const lines = [...headerLines(spec.name, counts, members, memory, names), "", ...text.split("\n")];
     const unfinished = await unfinishedProblems(await readSpec(spec.name) ?? spec, platform);
-    redraw([...lines, ...unfinished.flatMap(({ cause, cure }) => ["", cause, `  ${cure}`])]);
+    const ofProcesses = await processProblem(spec, supervisor);
+    const problems = ofProcesses === null ? unfinished : [...unfinished, ofProcesses];
+    redraw([...lines, ...problems.flatMap(({ cause, cure }) => ["", cause, `  ${cure}`])]);
     await platform.timers.sleep(periodMs);
   }
 }

@@ -24,6 +24,18 @@ function watchKey(flags: readonly string[]) {
   };
 }
 
+/** Returns the output of `status -w` once it matches `wanted`. */
+async function watchedStatus(test: TestHome, wanted: RegExp): Promise<string> {
+  const [program = "", ...args] = test.commandLine(["status", "-w"]);
+  const options = { args, env: test.env, stdout: "piped", signal: AbortSignal.timeout(60_000) } as const;
+  await using watcher = new Deno.Command(program, options).spawn();
+  let output = "";
+  for await (const text of watcher.stdout.pipeThrough(new TextDecoderStream())) {
+    if (wanted.test(output += text)) return output;
+  }
+  assert.fail(`status -w never showed ${wanted}: ${output.slice(-2_000)}`);
+}
+
 asRootInOwnNetwork(import.meta.url, () => {
   testWith(["etcdctl", "ss"], "a fault of a component in a shared process leaves the others serving", async (t) => {
     await using test = await TestHome.make({ SAUROPOD_RUNTIME: "container" });
@@ -91,6 +103,7 @@ asRootInOwnNetwork(import.meta.url, () => {
       const { supervisor } = await state();
       Deno.kill(supervisor.pid, "SIGKILL");
       await test.until("the supervisor is gone", async () => identifyProcess(supervisor.pid) === null);
+      assert.match(await watchedStatus(test, /its supervisor has ended/), /^proxy-worker-1 +unknown /m);
       await test.clusterOk("start");
       assert.deepEqual(await pids(), [shared, shared, shared]);
     });

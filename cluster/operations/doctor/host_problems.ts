@@ -77,12 +77,8 @@ export async function hostProblems(
     addressIssue && { check: "address", ...addressIssue },
     await diskProblem(spec, status !== null, platform),
   ];
-  if (status === null) found.push(supervisorProblem(spec));
-  else if (status.isStopping) {
-    const cure = `deno task cluster start --name ${spec.name} waits for that, and starts it again`;
-    found.push({ check: "unfinished", cause: "The cluster is stopping", cure });
-  } else {
-    found.push(await forwarderProblem(spec));
+  found.push(await processProblem(spec, status));
+  if (status !== null && !status.isStopping) {
     found.push(stepProblem(status.clockStep));
     found.push(await certificateProblem(spec, platform).catch((error) => damagedPkiProblem(spec, error, platform)));
     for (const { cause, cure } of await storeAlarmProblems(spec, platform)) found.push({ check: "store", cause, cure });
@@ -106,6 +102,14 @@ export async function hostProblems(
   }
   found.push(creationProblem(spec), await rotationProblem(spec, platform), ...await unfinishedProblems(spec, platform));
   return found.filter((each) => each !== null);
+}
+
+/** Returns what the components' states do not show: a supervisor that has died or is stopping, or a dead forwarder. */
+export async function processProblem(spec: ClusterSpec, status: SupervisorStatus | null): Promise<HostProblem | null> {
+  if (status === null) return supervisorProblem(spec);
+  if (!status.isStopping) return await forwarderProblem(spec);
+  const cure = `deno task cluster start --name ${spec.name} waits for that, and starts it again`;
+  return { check: "unfinished", cause: "The cluster is stopping", cure };
 }
 
 export async function unfinishedProblems(spec: ClusterSpec, { disk }: Pick<Platform, "disk">): Promise<HostProblem[]> {
