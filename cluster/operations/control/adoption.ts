@@ -22,7 +22,7 @@ import {
   terminateProcesses,
   tryRead,
 } from "../../system/mod.ts";
-import { markForRestart, readOperationProgress } from "./cluster_control.ts";
+import { markForRestart, unmarkForRestart } from "./cluster_control.ts";
 import { runningClustersOf } from "./displaced.ts";
 import { createLiveControl, launchSupervisor } from "./processes.ts";
 
@@ -81,9 +81,7 @@ function unknownStatus({ name, kind, worker, address }: Instance, { pid }: Proce
 export async function adoptOrphans(spec: ClusterSpec, orphans: Orphans, platform: Platform): Promise<void> {
   const { components, surplus, areOfThisVersion } = orphans;
   const control = createLiveControl(spec.name, platform);
-  const pending = await readOperationProgress<string[]>(control, clusterPaths.staleComponents) ?? [];
-  const mark = (names: readonly string[]) => markForRestart(control, [...new Set([...pending, ...names])]);
-  await mark(components.map(({ status }) => status.name));
+  const marked = await markForRestart(control, components.map(({ status }) => status.name));
   await terminateProcesses(surplus, stopGraceMs);
   await writeHandoverFile(dataDirectory(spec.name), components);
   await launchSupervisor(spec, platform, { beside: components[0]?.process });
@@ -95,5 +93,5 @@ export async function adoptOrphans(spec: ClusterSpec, orphans: Orphans, platform
     );
     return silent.length === 0;
   });
-  await mark(silent);
+  await unmarkForRestart(control, marked.filter((name) => !silent.includes(name)));
 }

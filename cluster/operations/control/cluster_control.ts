@@ -1,7 +1,7 @@
 import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
+import { CliError, exitCode, failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
 import type { ClusterSpec, Instance } from "../../model/mod.ts";
 import type { FaultTable } from "../../host/faults/mod.ts";
@@ -55,22 +55,47 @@ export async function restartComponent(control: ClusterControl, component: strin
   await waitForComponents(control, [component], waitMs);
 }
 
-/** Records the components that a spec change will need to restart, so that {@linkcode applySpec} can be retried. */
-export async function markForRestart(control: ClusterControl, components: readonly string[]): Promise<void> {
-  await writeProgressRecord(control, clusterPaths.staleComponents, components);
+function readRestartMarks(control: ClusterControl): Promise<string[] | null> {
+  return readOperationProgress<string[]>(control, clusterPaths.staleComponents);
 }
 
-/** Restarts the components recorded by {@linkcode markForRestart}, if any, and reloads the supervisor. @throws CliError */
-export async function applySpec(control: ClusterControl, waitMs: number): Promise<void> {
-  const stale = await readOperationProgress<string[]>(control, clusterPaths.staleComponents);
+/**
+ * Records more components that a change will need to restart, so that {@linkcode applySpec} can be retried.
+ * @returns those that had no mark yet
+ */
+export async function markForRestart(control: ClusterControl, components: readonly string[]): Promise<string[]> {
+  const pending = await readRestartMarks(control) ?? [];
+  const added = components.filter((name) => !pending.includes(name));
+  await writeProgressRecord(control, clusterPaths.staleComponents, [...pending, ...added]);
+  return added;
+}
+
+/** Removes the marks of components that no longer need a restart. */
+export async function unmarkForRestart(control: ClusterControl, components: readonly string[]): Promise<void> {
+  const left = (await readRestartMarks(control) ?? []).filter((name) => !components.includes(name));
+  await writeProgressRecord(control, clusterPaths.staleComponents, left);
+}
+
+/**
+ * Restarts the components recorded by {@linkcode markForRestart}, if any, and reloads the supervisor.
+ * @param warn is told of a kubelet that does not become ready
+ * @throws CliError
+ */
+export async function applySpec(
+  control: ClusterControl,
+  waitMs: number,
+  warn: (line: string) => void = () => {},
+): Promise<void> {
+  const stale = await readRestartMarks(control);
   if (stale === null) return;
   // A component that has left the spec since is not restarted, because the reload stops it.
   const kinds = new Map(control.processesOf(await control.readSpec()).map(({ name, kind }) => [name, kind]));
   for (const name of stale.filter((each) => kinds.has(each))) {
-    await control.replace(name);
-    // A kubelet that stays down must not block the next command, which may be the removal of its node.
-    await waitForComponents(control, [name], waitMs).catch((error) => {
-      if (kinds.get(name) !== "kubelet") throw error;
+    await restartComponent(control, name, waitMs).catch((error) => {
+      // A kubelet that stays down must not block the next command, which may be the removal of its node.
+      const isTimeout = error instanceof CliError && error.code === exitCode.notReady;
+      if (!isTimeout || kinds.get(name) !== "kubelet") throw error;
+      warn(`${name} was restarted and is not ready; going on without it`);
     });
   }
   await control.reload();

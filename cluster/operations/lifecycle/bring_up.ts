@@ -347,7 +347,7 @@ export async function resumeClusterLocked(
   } else {
     requireMembership(spec);
     if (isRootless(spec)) await launchPortForwarder(spec, platform);
-    await applySpec(createLiveControl(name, platform), options.waitMs);
+    await applySpec(createLiveControl(name, platform), options.waitMs, warn);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []

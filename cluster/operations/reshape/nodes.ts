@@ -203,14 +203,12 @@ export async function drainNodes(
 }
 
 /**
- * Marks the workers' kubelets for a restart, in case their removal is interrupted. Only a kubelet that starts registers
- * its Node again. One that a fault holds is left out, because the next command would wait for it.
+ * Marks the workers' kubelets for a restart, in case their removal is interrupted. Only a kubelet that
+ * starts registers its Node again.
  */
 async function markKubelets(reshaping: ReconfigureContext, names: readonly string[]): Promise<void> {
-  const lost = await nodesLostToFaults(reshaping);
-  const reachable = names.filter((name) => !lost.has(name));
   const kubelets = reshaping.processesOf(reshaping.spec).filter(({ kind, worker }) =>
-    kind === "all-in-one" || (kind === "kubelet" && reachable.includes(worker?.node ?? ""))
+    kind === "all-in-one" || (kind === "kubelet" && names.includes(worker?.node ?? ""))
   );
   await markForRestart(reshaping, kubelets.map(({ name }) => name));
 }

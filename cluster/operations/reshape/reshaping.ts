@@ -7,7 +7,6 @@ import {
   type ClusterControl,
   createLiveControl,
   markForRestart,
-  readOperationProgress,
   storeAlarmProblems,
   waitForComponents,
 } from "../control/mod.ts";
@@ -31,7 +30,7 @@ export async function reconfigureCluster<T>(
 ): Promise<T> {
   const control = createLiveControl(name, options.platform);
   return await withReconfigureLock(control, async () => {
-    await applySpec(control, options.waitMs); // Finish any earlier interrupted change.
+    await applySpec(control, options.waitMs, options.report); // Finish any earlier interrupted change.
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
     return await change({ ...options, ...control, spec, client }).catch(async (cause) => {
@@ -82,8 +81,7 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
   const { hollowNodes = before.hollowNodes } = fields;
   const isResized = hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, hollowNodes) > 0;
   const stale = before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : [];
-  const pending = await readOperationProgress<string[]>(reshaping, clusterPaths.staleComponents) ?? [];
-  await markForRestart(reshaping, [...new Set([...pending, ...stale])]);
+  await markForRestart(reshaping, stale);
   if (before.allInOne === true) reshaping.report("restarting the all-in-one process; pods keep running");
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);

@@ -2,7 +2,7 @@
 import { must } from "../../../base/assert.ts";
 import { delayVolumeBinding } from "../../host/addons/mod.ts";
 import { failedError, usageError } from "../../system/mod.ts";
-import { applySpec, markForRestart, restartComponent } from "../control/mod.ts";
+import { applySpec, markForRestart, restartComponent, unmarkForRestart } from "../control/mod.ts";
 import { adoptRoster, changeRoster, ensureRosterPublished, freeMemberPort } from "../machines/mod.ts";
 import {
   type ClusterSpec,
@@ -54,10 +54,10 @@ export async function convertToMultiMachine(reshaping: ReconfigureContext, machi
     const stale = restartOrder.flatMap((kind) => components.filter((each) => each.kind === kind));
     await markForRestart(reshaping, stale.map(({ name }) => name));
     await reshaping.changeSpec((current) => ({ ...current, ...fields }));
-    for (const [i, component] of stale.entries()) {
+    for (const component of stale) {
       await restartComponent(reshaping, component.name, waitMs);
       if (definitionOf(component).isRaftMember) await waitForCatchUp(reshaping, component, waitMs);
-      await markForRestart(reshaping, stale.slice(i + 1).map(({ name }) => name));
+      await unmarkForRestart(reshaping, [component.name]);
     }
     await applySpec(reshaping, waitMs);
     report("restarted the control plane, whose store now listens for other machines");
