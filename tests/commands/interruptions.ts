@@ -29,6 +29,8 @@ export interface Scenario {
   readonly before?: () => Promise<unknown>;
   /** The command is not repeated: `start` alone follows it, and the result is whole, with the change or without. */
   readonly isCumulative?: true;
+  /** The command creates the fixture's cluster, so that `start` alone may have nothing to start. */
+  readonly creates?: true;
   /** The command fails even if nothing disturbs it. */
   readonly fails?: true;
   /** The command restores an earlier state, which kills the containers and drops the latest writes. */
@@ -39,6 +41,8 @@ export interface Scenario {
   readonly progress?: () => Promise<unknown>;
   /** Asserts what must hold right after an interruption. */
   readonly meanwhile?: () => Promise<unknown>;
+  /** Asserts what must hold if `start` alone has followed an interruption. */
+  readonly afterStart?: () => Promise<unknown>;
   /** Asserts that the command has had its whole effect. */
   readonly check: () => Promise<unknown>;
   /** Back to the fixture's state. */
@@ -50,6 +54,10 @@ const resumeMs = 8_000;
 /** Only these problems and errors of `status` explain an interruption. Any other has to pass by itself. */
 const explainingChecks: readonly string[] = ["unfinished", "creation", "certificates", "supervisor", "address"];
 const explainingError = /No (cluster|federation) named|has not finished|no longer belongs|does not run|is not running/;
+
+function leavesStopped(command: readonly string[]): boolean {
+  return command[0] === "stop" || command.includes("--replace");
+}
 
 /** The fixture's cluster `default`, on a machine of its own. */
 export class Site implements AsyncDisposable {
@@ -116,7 +124,8 @@ export class Site implements AsyncDisposable {
     await scenario.meanwhile?.();
     const isFinishedByItself = disturbance !== null && await this.#judgeStatus(scenario, machine, stateBefore);
     if (disturbance !== null && !isFinishedByItself) {
-      if (interruption?.startsFirst && machine === this.machine && cluster === "default") await this.#giveUp();
+      const canStart = machine === this.machine && cluster === "default" && !scenario.creates;
+      if (interruption?.startsFirst && canStart) await this.#giveUp(scenario);
       await this.#recover(scenario, machine, first, disturbance);
     } else if (scenario.fails) await this.#start(machine, cluster);
 
@@ -167,7 +176,7 @@ export class Site implements AsyncDisposable {
     const again = await repeat();
     const hasSpec = (name: string) => exists(`${machine.test.home}/clusters/${name}/cluster.json`);
     const clusters = restartsMachine ? [...Deno.readDirSync(`${machine.test.home}/clusters`)].map((it) => it.name) : [];
-    const isLeftStopped = command[0] === "stop" || command.includes("--replace");
+    const isLeftStopped = leavesStopped(command);
     const needsStart = again === null || (again.code !== 0 && /cluster start\b/.test(again.stderr));
     const needsSupervisor = machine.supervisorOf(cluster) === null && !isLeftStopped;
     for (const name of new Set([...clusters, ...needsStart || needsSupervisor ? [cluster] : []].filter(hasSpec))) {
@@ -178,13 +187,15 @@ export class Site implements AsyncDisposable {
   }
 
   /** Does what the manual advises a user who no longer wants the change. */
-  async #giveUp(): Promise<void> {
+  async #giveUp({ command, afterStart }: Scenario): Promise<void> {
     await this.#start(this.machine, "default");
     const { workers, hollowNodes } = JSON.parse(
       tryRead(`${this.machine.test.home}/clusters/default/cluster.json`) ?? "",
     );
     const names = (await this.machine.test.ok("get", "nodes", "-o", "name")).split("\n").filter(Boolean);
     assert.ok(names.length >= workers + hollowNodes, `after start, the Nodes are only ${names}`);
+    await afterStart?.();
+    if (leavesStopped(command)) succeeded(await this.#run(this.machine, ["stop"]));
   }
 
   async #start(machine: TestMachine, cluster: string): Promise<void> {

@@ -94,6 +94,15 @@ export function scenarios(site: Site): Scenario[] {
     await assertWhole();
     assert.deepEqual(await formerComponents(), []);
   }
+  /** Asserts that the spec's last profile binds a pod. @returns the number of profiles */
+  async function assertProfilesRun(): Promise<number> {
+    const profiles: { schedulerName: string }[] = (await spec()).schedulerProfiles;
+    const overrides = { spec: { schedulerName: profiles.at(-1)?.schedulerName, terminationGracePeriodSeconds: 0 } };
+    await test.ok("run", "probe", "--image=app:1", `--overrides=${JSON.stringify(overrides)}`, "--", "sleep", "600");
+    await test.ok("wait", "--for=condition=PodScheduled", "pod/probe", "--timeout=50s");
+    await test.ok("delete", "pod/probe");
+    return profiles.length;
+  }
   let formerKeys: string[] = [];
   const pkiFile = (name: string) => Deno.readTextFileSync(`${test.home}/clusters/default/pki/${name}`);
   const signingKeys = () => ["ca.key", "sa.key"].map(pkiFile);
@@ -271,7 +280,8 @@ export function scenarios(site: Site): Scenario[] {
         await test.clusterOk("config", "scheduler", oneProfile);
       },
       command: ["config", "scheduler", files.scheduler],
-      check: async () => assert.equal((await spec()).schedulerProfiles.length, 2),
+      afterStart: assertProfilesRun,
+      check: async () => assert.equal(await assertProfilesRun(), 2),
     },
     {
       title: "kubeconfig --merge",
@@ -342,6 +352,7 @@ export function scenarios(site: Site): Scenario[] {
     {
       title: "backup restore when empty",
       before: does(["down"]),
+      creates: true,
       command: ["backup", "restore", files.backup],
       goesBack: true,
       check: assertWhole,
@@ -412,6 +423,15 @@ export function scenarios(site: Site): Scenario[] {
     onMember("remove", 2),
     onMember("replace", 3),
     { title: "recover", before: async () => recover[2] = await firstMember(), command: recover, check: assertWhole },
+    {
+      title: "recover when stopped",
+      async before() {
+        recover[2] = await firstMember();
+        await test.clusterOk("stop");
+      },
+      command: recover,
+      check: assertWhole,
+    },
     makesImage("image tag", "app:1", "app:2"),
     makesImage("image load", files.archive, "--tag", "app:2"),
     makesImage("image build", files.context, "--no-cache", "--tag", "app:2"),
