@@ -6,7 +6,7 @@ const isLaunchersChild = () => Deno.env.get("SAUROPOD_LAUNCHER_PID") === String(
 
 /**
  * Sends this process a SIGTERM once its launcher is gone, because that cannot forward a SIGKILL. The command would
- * otherwise go on to delete or replace data. Call it before loading the verbs, since the launcher may be killed meanwhile.
+ * otherwise go on to delete or replace data. Call it before loading the verbs, which takes a while.
  */
 export function endWithLauncher(): void {
   if (!isLaunchersChild()) return;

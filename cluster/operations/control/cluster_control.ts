@@ -1,10 +1,10 @@
 import { utf8 } from "../../../base/bytes.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { CliError, exitCode, failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
+import { failedError, notReadyError, readTextIfPresent } from "../../system/mod.ts";
 import { clusterPaths } from "../../directory/mod.ts";
-import type { ClusterSpec, Instance } from "../../model/mod.ts";
-import type { FaultTable } from "../../host/faults/mod.ts";
+import { type ClusterSpec, type Instance, instancesOf } from "../../model/mod.ts";
+import { type FaultTable, lostNodesOf, type NodeLoss } from "../../host/faults/mod.ts";
 import type { ControlResponse } from "../../host/supervisor/mod.ts";
 
 const readyPollMs = 50;
@@ -31,19 +31,29 @@ export interface ClusterControl {
   inDirectory<T>(work: () => Promise<T>): Promise<T>;
 }
 
+/** Waits for the named components to become ready, and returns those that have not by the timeout. */
+async function pollComponents(
+  control: ClusterControl,
+  wanted: readonly string[],
+  timeoutMs: number,
+): Promise<readonly string[]> {
+  let missing = wanted;
+  await poll(control.platform, { timeoutMs, intervalMs: readyPollMs }, async () => {
+    const { components } = await control.status();
+    missing = wanted.filter((name) => !components.some((each) => each.name === name && each.ready));
+    return missing.length === 0;
+  });
+  return missing;
+}
+
 /** Waits for the named components to become ready. @throws CliError on timeout */
 export async function waitForComponents(
   control: ClusterControl,
   wanted: readonly string[],
   timeoutMs: number,
 ): Promise<void> {
-  let missing = wanted;
-  const isReady = await poll(control.platform, { timeoutMs, intervalMs: readyPollMs }, async () => {
-    const { components } = await control.status();
-    missing = wanted.filter((name) => !components.some((each) => each.name === name && each.ready));
-    return missing.length === 0;
-  });
-  if (isReady) return;
+  const missing = await pollComponents(control, wanted, timeoutMs);
+  if (missing.length === 0) return;
   throw notReadyError(`Not ready in time: ${missing.join(", ")}`, {
     hint: `see deno task cluster logs ${missing[0]} --name ${(await control.readSpec()).name}; more time: --wait 120s`,
   });
@@ -53,6 +63,11 @@ export async function waitForComponents(
 export async function restartComponent(control: ClusterControl, component: string, waitMs: number): Promise<void> {
   await control.replace(component);
   await waitForComponents(control, [component], waitMs);
+}
+
+/** Returns the nodes that cannot become Ready until an injected fault ends, such as a new one in a zone that is off. */
+export async function nodesLostToFaults(control: ClusterControl): Promise<Map<string, NodeLoss>> {
+  return lostNodesOf(await control.faults(), instancesOf(await control.readSpec()));
 }
 
 function readRestartMarks(control: ClusterControl): Promise<string[] | null> {
@@ -76,27 +91,23 @@ export async function unmarkForRestart(control: ClusterControl, components: read
   await writeProgressRecord(control, clusterPaths.staleComponents, left);
 }
 
-/**
- * Restarts the components recorded by {@linkcode markForRestart}, if any, and reloads the supervisor.
- * @param warn is told of a kubelet that does not become ready
- * @throws CliError
- */
-export async function applySpec(
-  control: ClusterControl,
-  waitMs: number,
-  warn: (line: string) => void = () => {},
-): Promise<void> {
+/** Restarts the components recorded by {@linkcode markForRestart}, if any, and reloads the supervisor. @throws CliError */
+export async function applySpec(control: ClusterControl, waitMs: number): Promise<void> {
   const stale = await readRestartMarks(control);
   if (stale === null) return;
+  const instances = new Map(control.processesOf(await control.readSpec()).map((each) => [each.name, each]));
   // A component that has left the spec since is not restarted, because the reload stops it.
-  const kinds = new Map(control.processesOf(await control.readSpec()).map(({ name, kind }) => [name, kind]));
-  for (const name of stale.filter((each) => kinds.has(each))) {
-    await restartComponent(control, name, waitMs).catch((error) => {
-      // A kubelet that stays down must not block the next command, which may be the removal of its node.
-      const isTimeout = error instanceof CliError && error.code === exitCode.notReady;
-      if (!isTimeout || kinds.get(name) !== "kubelet") throw error;
-      warn(`${name} was restarted and is not ready; going on without it`);
-    });
+  for (const { name, kind, worker } of stale.flatMap((each) => instances.get(each) ?? [])) {
+    if (kind !== "kubelet") {
+      await restartComponent(control, name, waitMs);
+      continue;
+    }
+    // A kubelet that stays down must not block the next command, which may be the removal of its node.
+    await control.replace(name);
+    const isLost = (await nodesLostToFaults(control)).has(worker?.node ?? "");
+    if (isLost || (await pollComponents(control, [name], waitMs)).length > 0) {
+      control.platform.log.error("a restarted kubelet is not ready; going on without it", { component: name });
+    }
   }
   await control.reload();
   await control.platform.disk.remove(`${control.directory}/${clusterPaths.staleComponents}`);

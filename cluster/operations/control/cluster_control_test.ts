@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { clusterPaths, parseSpec } from "../../directory/mod.ts";
+import { noFaults } from "../../host/faults/mod.ts";
+import { notReadyError } from "../../system/mod.ts";
 import { processesOf } from "../../model/mod.ts";
 import { specText } from "../../testing.ts";
 import { applySpec, type ClusterControl, markForRestart, readOperationProgress } from "./cluster_control.ts";
@@ -12,17 +14,18 @@ async function apply(marks: readonly string[], status = async () => ({ component
   const warnings: string[] = [];
   // The cast is safe, because `applySpec` uses only these members.
   const control = {
-    platform: world.host("h").platform,
+    platform: { ...world.host("h").platform, log: { error: (line: string) => warnings.push(line) } },
     directory: "/a",
     processesOf,
     readSpec: async () => parseSpec(specText("a"), "spec"),
     status,
     replace: async (name: string) => void replaced.push(name),
     reload: async () => {},
+    faults: async () => noFaults,
   } as unknown as ClusterControl;
   for (const mark of marks) await world.complete(markForRestart(control, [mark]));
   const fails = await world.complete(
-    applySpec(control, 1_000, (line) => warnings.push(line)).then(() => false, () => true),
+    applySpec(control, 1_000).then(() => false, () => true),
   );
   const left = await world.complete(readOperationProgress(control, clusterPaths.staleComponents));
   return { fails, replaced, left, warnings: warnings.length };
@@ -44,7 +47,7 @@ Deno.test("a marked kubelet that stays down blocks no later command, unlike a pa
 });
 
 Deno.test("a kubelet keeps its mark if the supervisor fails during its restart", async () => {
-  const { fails, left } = await apply(["kubelet-worker-1"], () => Promise.reject(new Error("connection refused")));
+  const { fails, left } = await apply(["kubelet-worker-1"], () => Promise.reject(notReadyError("It does not run")));
   assert.deepEqual({ fails, left }, { fails: true, left: ["kubelet-worker-1"] });
 });
 

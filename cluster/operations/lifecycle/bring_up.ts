@@ -347,7 +347,7 @@ export async function resumeClusterLocked(
   } else {
     requireMembership(spec);
     if (isRootless(spec)) await launchPortForwarder(spec, platform);
-    await applySpec(createLiveControl(name, platform), options.waitMs, warn);
+    await applySpec(createLiveControl(name, platform), options.waitMs);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []

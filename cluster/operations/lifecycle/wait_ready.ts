@@ -7,6 +7,7 @@ import type { RestClient } from "../../../client/types.ts";
 import { type ClusterSpec, definitionOf, isReady, isStandby, processesOf } from "../../model/mod.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
 import { CliError, failedError, notReadyError } from "../../system/mod.ts";
+import { requireSpec } from "../../directory/mod.ts";
 import { failureDetails, queryStatus, storeAlarmProblems } from "../control/mod.ts";
 import { memberProblems } from "../../host/store/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
@@ -142,11 +143,11 @@ async function waitForComponents(
   platform: Platform,
 ): Promise<void> {
   const announced = new Set<string>();
-  const wanted = new Set(
-    processesOf(spec).filter((each) =>
+  const wantedOf = (current: ClusterSpec) =>
+    processesOf(current).filter((each) =>
       definitionOf(each).wave !== "late" && !(options.defersStandbys && isStandby(each))
-    ).map(({ name }) => name),
-  );
+    ).map(({ name }) => name);
+  let wanted = wantedOf(spec);
   for (let whileReady = 0, answeredAt = platform.clock.monotonic();;) {
     const status = await queryStatus(spec.name, platform, { whileReady });
     const components = status?.components ?? [];
@@ -162,7 +163,12 @@ async function waitForComponents(
       const elapsedMs = platform.clock.monotonic() - startedAt;
       options.onProgress({ kind: "ready", name: component.name, detail: component.address, elapsedMs });
     }
-    if (components.filter((each) => each.ready && wanted.has(each.name)).length === wanted.size) return;
+    const isReadyByName = new Map(components.map(({ name, ready }) => [name, ready]));
+    // A member that the store had removed before an interruption leaves the spec only once it has started.
+    if (components.length > 0 && !wanted.every((name) => isReadyByName.has(name))) {
+      wanted = wantedOf(await requireSpec(spec.name, platform.disk));
+    }
+    if (wanted.every((name) => isReadyByName.get(name))) return;
     await requireUsableMembers(spec, components);
     const failedComponent = components.find((each) => !each.ready && each.restarts >= restartsMax);
     if (failedComponent !== undefined || platform.clock.monotonic() > deadline) {

@@ -90,10 +90,10 @@ async function joinMember(
   const steps = stepsToJoin(membershipOf(await store.membership.list()), member, learner ? "learner" : "voter");
   // The member's process must run between the two steps, because it is promoted only once it has caught up.
   if (steps[0]?.action === "add") await performStep(store, steps[0]);
-  const expandedSpec = await control.changeSpec((spec) =>
-    withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next }))
+  const expandedSpec = await changeMembers(
+    control,
+    (spec) => withMembers(spec, ({ numbers, next }) => ({ numbers: [...new Set([...numbers, number])], next })),
   );
-  await control.reload();
   const memberProcesses = control.processesOf(expandedSpec).filter((each) =>
     components[each.kind].per === "store member" && each.number === number
   );
@@ -135,8 +135,7 @@ export async function replaceMember(control: ClusterControl, name: string, waitM
     if (learner) await leaveStore(store, name);
     await joinMember(control, store, number, { learner, waitMs });
     await leaveStore(store, name);
-    await control.changeSpec(withoutMember(name));
-    await control.reload();
+    await changeMembers(control, withoutMember(name));
     await record({ number, learner, done: true });
     return storeMemberName(number);
   });
@@ -174,10 +173,18 @@ export async function removeMember(control: ClusterControl, name: string): Promi
     (store, spec) =>
       storeMembers(spec).map(storeMemberName).includes(name) ? leaveStore(store, name) : store.membership.remove(name),
   );
-  await applySpec(control, defaultWaitMs); // Finish any earlier interrupted change.
+  await changeMembers(control, withoutMember(name));
+}
+
+/** Changes the spec's members and reloads the supervisor. The empty mark lets `start` do that after an interruption. */
+async function changeMembers(
+  control: ClusterControl,
+  change: (spec: ClusterSpec) => ClusterSpec,
+): Promise<ClusterSpec> {
   await markForRestart(control, []);
-  await control.changeSpec(withoutMember(name));
+  const changed = await control.changeSpec(change);
   await applySpec(control, defaultWaitMs);
+  return changed;
 }
 
 async function leaveStore(store: Store, name: string): Promise<void> {

@@ -16,18 +16,12 @@ import {
   type WorkerOptions,
 } from "../../model/mod.ts";
 import { prepareMounts, withAbsoluteMounts, withResolvedMounts } from "../../host/runtime/mod.ts";
-import { markForRestart } from "../control/mod.ts";
+import { markForRestart, nodesLostToFaults } from "../control/mod.ts";
 import { deleteRemovedNode } from "../control/portable.ts";
 import { checkNodeCounts, checkShape } from "../lifecycle/mod.ts";
 import { drain, listPodsOnNodes } from "./drain.ts";
 import { freeWorkerNumbers } from "./free_workers.ts";
-import {
-  applySpecChange,
-  nodesLostToFaults,
-  type ReconfigureContext,
-  requireFirstMachine,
-  requireReconfigurable,
-} from "./reshaping.ts";
+import { applySpecChange, type ReconfigureContext, requireFirstMachine, requireReconfigurable } from "./reshaping.ts";
 import { waitFor } from "./wait_for.ts";
 
 /** Adds and removes this machine's nodes while the cluster runs. */

@@ -7,11 +7,11 @@ import {
   type ClusterControl,
   createLiveControl,
   markForRestart,
+  nodesLostToFaults,
   storeAlarmProblems,
   waitForComponents,
 } from "../control/mod.ts";
-import { lostNodesOf, type NodeLoss } from "../../host/faults/mod.ts";
-import { type ClusterSpec, instancesOf } from "../../model/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
 
 /** The context of a change to a running cluster. Any change can be interrupted, and is finished by repeating it. */
 export interface ReconfigureContext extends ClusterControl {
@@ -30,7 +30,7 @@ export async function reconfigureCluster<T>(
 ): Promise<T> {
   const control = createLiveControl(name, options.platform);
   return await withReconfigureLock(control, async () => {
-    await applySpec(control, options.waitMs, options.report); // Finish any earlier interrupted change.
+    await applySpec(control, options.waitMs); // Finish any earlier interrupted change.
     const spec = await control.readSpec();
     const client = options.client ?? adminClient(spec, control.platform);
     return await change({ ...options, ...control, spec, client }).catch(async (cause) => {
@@ -72,8 +72,15 @@ export function requireFirstMachine({ spec }: ReconfigureContext): void {
   });
 }
 
-/** Updates the spec, reconciles the processes with it, and waits until the new ones are ready. */
-export async function applySpecChange(reshaping: ReconfigureContext, fields: Partial<ClusterSpec>): Promise<void> {
+/**
+ * Updates the spec, reconciles the processes with it, and waits until the new ones are ready.
+ * @param readers the components that read these fields only at startup, and are restarted one at a time
+ */
+export async function applySpecChange(
+  reshaping: ReconfigureContext,
+  fields: Partial<ClusterSpec>,
+  readers: readonly string[] = [],
+): Promise<void> {
   const { processesOf, waitMs } = reshaping;
   const before = await reshaping.readSpec();
   await reshaping.issueCertificates({ ...before, ...fields });
@@ -81,7 +88,7 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
   const { hollowNodes = before.hollowNodes } = fields;
   const isResized = hollowNodes !== before.hollowNodes && Math.min(before.hollowNodes, hollowNodes) > 0;
   const stale = before.allInOne === true ? ["all-in-one"] : isResized ? ["hollow-nodes"] : [];
-  await markForRestart(reshaping, stale);
+  await markForRestart(reshaping, [...stale, ...readers]);
   if (before.allInOne === true) reshaping.report("restarting the all-in-one process; pods keep running");
   const after = await reshaping.changeSpec((spec) => ({ ...spec, ...fields }));
   await applySpec(reshaping, waitMs);
@@ -91,9 +98,4 @@ export async function applySpecChange(reshaping: ReconfigureContext, fields: Par
     !existingNames.has(name) && !lost.has(worker?.node ?? "")
   );
   await waitForComponents(reshaping, added.map(({ name }) => name), waitMs);
-}
-
-/** Returns the nodes that cannot become Ready until an injected fault ends, such as a new one in a zone that is off. */
-export async function nodesLostToFaults(control: ClusterControl): Promise<Map<string, NodeLoss>> {
-  return lostNodesOf(await control.faults(), instancesOf(await control.readSpec()));
 }

@@ -1,5 +1,4 @@
 import type { ProfileSettings } from "../../../scheduler/mod.ts";
-import { restartComponent } from "../control/mod.ts";
 import { otherMachines, processesOf } from "../../model/mod.ts";
 import { requireScheduler } from "../../options/mod.ts";
 import { applySpecChange, type ReconfigureContext, requireReconfigurable } from "./reshaping.ts";
@@ -9,13 +8,11 @@ export async function configureSchedulers(
   reshaping: ReconfigureContext,
   schedulerProfiles: readonly ProfileSettings[],
 ): Promise<void> {
-  const { spec, waitMs, report } = reshaping;
+  const { spec, report } = reshaping;
   requireScheduler(spec);
   await requireReconfigurable(reshaping);
-  await applySpecChange(reshaping, { schedulerProfiles });
-  for (const { name, kind } of processesOf(spec)) {
-    if (kind === "scheduler") await restartComponent(reshaping, name, waitMs);
-  }
+  const schedulers = processesOf(spec).filter(({ kind }) => kind === "scheduler").map(({ name }) => name);
+  await applySpecChange(reshaping, { schedulerProfiles }, schedulers);
   report(`profiles: ${schedulerProfiles.map(({ schedulerName }) => schedulerName).join(", ")}`);
   const others = otherMachines(spec).map(({ name }) => name);
   if (others.length > 0) report(`only on this machine: run the same command on ${others.join(", ")}`);
