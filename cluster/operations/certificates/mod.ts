@@ -5,6 +5,7 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes } from "../../../api/resources.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import { forgetUnfinished, recordUnfinished } from "../../directory/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import {
   beginOverlap,
@@ -26,6 +27,8 @@ import { type ReconfigureContext, replaceComponents, rollAddOns } from "../resha
 import { waitForCachedTokens } from "./cached_tokens.ts";
 import { publishTrust } from "./published.ts";
 
+const verb = "certificates rotate";
+
 /** @returns whether the former keys are still trusted @throws CliError */
 export async function rotateCertificates(
   context: ReconfigureContext,
@@ -35,6 +38,11 @@ export async function rotateCertificates(
   const site = { root, disk, warn };
   // The administrator's certificate changes, so each step has a client of its own.
   const current = () => ({ ...context, client: adminClient(spec, platform) });
+  // The overlap is also where a rotation without the flag ends, so only a record tells that more was asked for.
+  const recordIntentToDrop = async () => {
+    const repetition = `${verb} --drop-old-keys --name ${spec.name}`;
+    if (dropsOldKeys) await recordUnfinished(root, { verb, repetition }, disk);
+  };
   await rollRotationForward(site);
   let step = await readRotationStep(root, disk);
   await requireRotatable(current());
@@ -55,6 +63,7 @@ export async function rotateCertificates(
     await publishTrust(current(), warn);
     // Add-ons read the CAs only when they start.
     if (spec.storeOnly !== true) await rollAddOns(current());
+    await recordIntentToDrop();
     await beginOverlap(site, switchedAtMs);
     report("components, kubeconfigs and tokens use the new keys");
     step = "overlap";
@@ -69,6 +78,7 @@ export async function rotateCertificates(
   await restartComponents(current());
   await publishTrust(current(), warn);
   if (spec.storeOnly !== true) await rollAddOns(current());
+  await forgetUnfinished(root, verb, disk);
   await endRotation(site);
   report("the former keys, and all that they signed, are refused");
   return false;
