@@ -98,12 +98,14 @@ export async function applySpec(control: ClusterControl, waitMs: number): Promis
   const instances = new Map(control.processesOf(await control.readSpec()).map((each) => [each.name, each]));
   // A component that has left the spec since is not restarted, because the reload stops it.
   for (const { name, kind, worker } of stale.flatMap((each) => instances.get(each) ?? [])) {
+    await control.replace(name);
+    // A component that a fault keeps off starts with the new spec when the fault ends.
+    if ((await control.status()).components.some((each) => each.name === name && each.state === "off")) continue;
     if (kind !== "kubelet") {
-      await restartComponent(control, name, waitMs);
+      await waitForComponents(control, [name], waitMs);
       continue;
     }
     // A kubelet that stays down must not block the next command, which may be the removal of its node.
-    await control.replace(name);
     const isLost = (await nodesLostToFaults(control)).has(worker?.node ?? "");
     if (isLost || (await pollComponents(control, [name], waitMs)).length > 0) {
       control.platform.log.error("a restarted kubelet is not ready; going on without it", { component: name });

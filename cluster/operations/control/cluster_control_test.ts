@@ -8,7 +8,7 @@ import { specText } from "../../testing.ts";
 import { applySpec, type ClusterControl, markForRestart, readOperationProgress } from "./cluster_control.ts";
 
 /** Returns the components that are restarted for `marks`, of which none becomes ready, and the marks that stay. */
-async function apply(marks: readonly string[], status = async () => ({ components: [] })) {
+async function apply(marks: readonly string[], status = async () => ({ components: new Array<object>() })) {
   const world = createWorld({ seed: 1 });
   const replaced: string[] = [];
   const warnings: string[] = [];
@@ -49,6 +49,14 @@ Deno.test("a marked kubelet that stays down blocks no later command, unlike a pa
 Deno.test("a kubelet keeps its mark if the supervisor fails during its restart", async () => {
   const { fails, left } = await apply(["kubelet-worker-1"], () => Promise.reject(notReadyError("It does not run")));
   assert.deepEqual({ fails, left }, { fails: true, left: ["kubelet-worker-1"] });
+});
+
+Deno.test("a marked component that a fault keeps off blocks no later command", async () => {
+  const { fails, left } = await apply(
+    ["scheduler-0"],
+    async () => ({ components: [{ name: "scheduler-0", state: "off" }] }),
+  );
+  assert.deepEqual({ fails, left }, { fails: false, left: null });
 });
 
 Deno.test("a mark adds to the earlier ones, once", async () => {

@@ -167,6 +167,7 @@ export async function hasQuorum(control: ClusterControl): Promise<boolean> {
 /** Removes a member and stops its process and gateway. Its data stays on disk. */
 export async function removeMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
+  await applySpec(control, defaultWaitMs); // Finish any earlier interrupted change.
   // A name that is not in the spec goes directly to the store, which rejects it if it is unknown there too.
   await withMembership(
     control,
