@@ -5,6 +5,7 @@ const portAdd = defineClusterVerb({
   name: "add",
   summary: "forward ports of this machine to a Service's NodePort or a pod's hostPort",
   onWorkers: true,
+  recordedAs: "port add",
   takes: {
     mappings: { help: "[ADDRESS:][HOSTPORT:]NODEPORT[/udp]; without HOSTPORT, a free one is taken", many: true },
   },
@@ -36,6 +37,7 @@ const portRemove = defineClusterVerb({
   summary: "remove port mappings and close their connections",
   onWorkers: true,
   destroys: true,
+  recordedAs: "port remove",
   takes: { ports: { help: "[ADDRESS:]HOSTPORT[/udp], as port list shows it", many: true } },
   run: async (cluster, { ports }) => (await import("../port.ts")).portRemove(cluster, ports),
 });

@@ -31,6 +31,8 @@ export interface Scenario {
   readonly isCumulative?: true;
   /** The command creates the fixture's cluster, so that `start` alone may have nothing to start. */
   readonly creates?: true;
+  /** A problem that `status` reports before the command, and that the command removes. */
+  readonly cures?: string;
   /** The command fails even if nothing disturbs it. */
   readonly fails?: true;
   /** The command restores an earlier state, which kills the containers and drops the latest writes. */
@@ -155,7 +157,7 @@ export class Site implements AsyncDisposable {
       this.#note(args, code, `${stderr}${problems.map(({ cause }) => cause).join("\n")} ${unready ?? ""}`);
       isFine = code === 0;
       const isStopped = components?.every(({ pid }) => pid === null) ?? explainingError.test(stderr);
-      return isFine || isStopped || problems.some(({ check }) => explainingChecks.includes(check));
+      return isFine || isStopped || problems.some(({ check }) => [...explainingChecks, scenario.cures].includes(check));
     }, 120_000);
     if (!isFine || await this.#observe(scenario, machine) === stateBefore) return false;
     await scenario.check().catch((cause) => {

@@ -97,6 +97,7 @@ export function machineScenarios(site: Site): Scenario[] {
       await machine().losePower(false);
     },
     command: ["machine", "remove", name],
+    cures: "machines",
     check: assertGone,
   }];
 }

@@ -103,6 +103,30 @@ export function scenarios(site: Site): Scenario[] {
     await test.ok("delete", "pod/probe");
     return profiles.length;
   }
+  const hostPort = 18_080;
+  /** Asserts that the port is open exactly if the spec maps it. @returns whether it is */
+  async function isPortMapped(): Promise<boolean> {
+    const connected = Deno.connect({ hostname: "127.0.0.1", port: hostPort });
+    const isOpen = await connected.then((connection) => (connection.close(), true), () => false);
+    assert.equal(isOpen, (await spec()).ports?.length === 1, "the port and the spec differ");
+    return isOpen;
+  }
+  const portAdd = ["port", "add", `${hostPort}:30080`];
+  const portRemove = ["port", "remove", String(hostPort)];
+  /** Only a cluster with real containers maps ports, and it has a network of its own. */
+  const portScenarios: Scenario[] = !site.hasContainers ? [] : [{
+    title: "port add",
+    before: () => test.cluster(portRemove),
+    command: portAdd,
+    afterStart: isPortMapped,
+    check: async () => assert.ok(await isPortMapped()),
+  }, {
+    title: "port remove",
+    before: does(portAdd),
+    command: portRemove,
+    afterStart: isPortMapped,
+    check: async () => assert.ok(!await isPortMapped()),
+  }];
   let formerKeys: string[] = [];
   const pkiFile = (name: string) => Deno.readTextFileSync(`${test.home}/clusters/default/pki/${name}`);
   const signingKeys = () => ["ca.key", "sa.key"].map(pkiFile);
@@ -283,6 +307,7 @@ export function scenarios(site: Site): Scenario[] {
       afterStart: assertProfilesRun,
       check: async () => assert.equal(await assertProfilesRun(), 2),
     },
+    ...portScenarios,
     {
       title: "kubeconfig --merge",
       before: () => writeText(disk, test.kubeconfig, ownKubeconfig),

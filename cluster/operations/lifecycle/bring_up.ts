@@ -64,6 +64,7 @@ import {
 } from "../../model/mod.ts";
 import {
   allowPodTraffic,
+  applyPortMappings,
   type FirewallProblem,
   reservePortBlock,
   reserveSlice,
@@ -322,7 +323,8 @@ export async function resumeClusterLocked(
     await prepareProgram(name, options, platform);
     await adoptOrphans(spec, orphans, platform);
   }
-  if (!isSupervised && orphans === null) {
+  const isColdStart = !isSupervised && orphans === null;
+  if (isColdStart) {
     if (runningClustersOf(name).own.length > 0) warn("Stopping what is left of the cluster's processes and containers");
     await stopProcesses(name, platform, containerGraceMs);
     await requireOwnAddress(spec, options, platform);
@@ -347,7 +349,6 @@ export async function resumeClusterLocked(
   } else {
     requireMembership(spec);
     if (isRootless(spec)) await launchPortForwarder(spec, platform);
-    await applySpec(createLiveControl(name, platform), options.waitMs);
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
@@ -356,7 +357,13 @@ export async function resumeClusterLocked(
   const ready = withNodeLeasesRenewed(
     nodes,
     withClient,
-    () => waitReadyOrAlarmed(spec, startedAt, options, withClient),
+    async () => {
+      if (!isColdStart) await applySpec(createLiveControl(name, platform), options.waitMs);
+      await waitReadyOrAlarmed(spec, startedAt, options, withClient);
+      // An interrupted `port add` or `port remove` may have changed only the spec. A process that does not respond yet
+      // reads the spec as it starts.
+      if (!isColdStart && spec.ports !== undefined) await applyPortMappings(spec, platform).catch(() => {});
+    },
   );
   const firewall = allowPodTraffic(spec, platform);
   await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: creation !== null }, platform);

@@ -45,6 +45,8 @@ export async function removeMappings(
   using _lock = await lockLifecycle(name, platform);
   const spec = await requireSpec(name, platform.disk);
   const { ports = [] } = spec;
+  // An interrupted removal may have changed only the spec, and its repetition is refused below.
+  if (spec.ports !== undefined) await mappingFailures(spec, platform).catch(() => {});
   const removed = new Set(choose(ports));
   await setMappings(spec, ports.filter((mapping) => !removed.has(mapping)), platform).catch(async (error) => {
     // The ports are still open, so restore their mappings in the spec.
