@@ -6,6 +6,7 @@ const portAdd = defineClusterVerb({
   summary: "forward ports of this machine to a Service's NodePort or a pod's hostPort",
   onWorkers: true,
   recordedAs: "port add",
+  addsEachTime: true,
   takes: {
     mappings: { help: "[ADDRESS:][HOSTPORT:]NODEPORT[/udp]; without HOSTPORT, a free one is taken", many: true },
   },

@@ -88,19 +88,17 @@ const supervisor = startSupervisor({
   },
   relink: () => links.reconcile(),
   onMemberRemoved: ({ name }) => {
-    // A full disk may refuse the write, and the member does not start again to report its removal a second time.
-    void poll(platform, { timeoutMs: Infinity, intervalMs: 5_000 }, async () => {
-      try {
-        // Imported lazily, because membership changes are rare.
-        const { withoutMember } = await import("../operations/reshape/member_list.ts");
-        await changeSpec(Deno.cwd(), withoutMember(name));
-        await supervisor.reload();
-        return true;
-      } catch (error) {
-        platform.log.error("cannot remove a former store member from the spec", { name, error: String(error) });
-        return false;
-      }
-    });
+    function logFailure(error: unknown): null {
+      platform.log.error("cannot remove a former store member from the spec", { name, error: String(error) });
+      return null;
+    }
+    // Imported lazily, because membership changes are rare.
+    void import("../operations/reshape/member_list.ts").then(async ({ withoutMember }) => {
+      // A full disk may refuse the write, and the member does not start again to report its removal a second time.
+      const write = () => changeSpec(Deno.cwd(), withoutMember(name)).catch(logFailure);
+      await poll(platform, { timeoutMs: Infinity, intervalMs: 5_000 }, write);
+      await supervisor.reload();
+    }).catch(logFailure);
   },
   async onEnded(instance) {
     // Imported lazily, because most supervisors never see a leader exit.

@@ -38,11 +38,6 @@ export async function rotateCertificates(
   const site = { root, disk, warn };
   // The administrator's certificate changes, so each step has a client of its own.
   const current = () => ({ ...context, client: adminClient(spec, platform) });
-  // The overlap is also where a rotation without the flag ends, so only a record tells that more was asked for.
-  const recordIntentToDrop = async () => {
-    const repetition = `${verb} --drop-old-keys --name ${spec.name}`;
-    if (dropsOldKeys) await recordUnfinished(root, { verb, repetition }, disk);
-  };
   await rollRotationForward(site);
   let step = await readRotationStep(root, disk);
   await requireRotatable(current());
@@ -63,7 +58,10 @@ export async function rotateCertificates(
     await publishTrust(current(), warn);
     // Add-ons read the CAs only when they start.
     if (spec.storeOnly !== true) await rollAddOns(current());
-    await recordIntentToDrop();
+    // The overlap is also where a rotation without the flag ends, so only a record tells that more was asked for.
+    const repetition = `${verb} --drop-old-keys --name ${spec.name}`;
+    if (dropsOldKeys) await recordUnfinished(root, { verb, repetition, isMandatory: true }, disk);
+    else await forgetUnfinished(root, verb, disk);
     await beginOverlap(site, switchedAtMs);
     report("components, kubeconfigs and tokens use the new keys");
     step = "overlap";

@@ -1,3 +1,4 @@
+import { errorMessage } from "../../../base/errors.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { applyAddOns } from "../../host/addons/mod.ts";
@@ -360,9 +361,8 @@ export async function resumeClusterLocked(
     async () => {
       if (!isColdStart) await applySpec(createLiveControl(name, platform), options.waitMs);
       await waitReadyOrAlarmed(spec, startedAt, options, withClient);
-      // An interrupted `port add` or `port remove` may have changed only the spec. A process that does not respond yet
-      // reads the spec as it starts.
-      if (!isColdStart && spec.ports !== undefined) await applyPortMappings(spec, platform).catch(() => {});
+      // An interrupted `port add` or `port remove` may have changed only the spec.
+      if (!isColdStart && spec.ports !== undefined) await reapplyPortMappings(spec, warn, platform);
     },
   );
   const firewall = allowPodTraffic(spec, platform);
@@ -375,6 +375,16 @@ export async function resumeClusterLocked(
   );
   if (creation !== null) await finishCreation(spec, creation, withClient);
   return spec;
+}
+
+/** A mapping that is not served is only a warning, as at a cold start. */
+async function reapplyPortMappings(spec: ClusterSpec, warn: (line: string) => void, platform: Platform): Promise<void> {
+  try {
+    const failures = Object.entries(await applyPortMappings(spec, platform));
+    for (const [end, failure] of failures) warn(`Cannot listen on ${end}: ${failure}`);
+  } catch (error) {
+    warn(`Cannot check the port mappings: ${errorMessage(error)}`);
+  }
 }
 
 async function withPortBlock(spec: ClusterSpec, firstPort: number, options: BringUpOptions): Promise<ClusterSpec> {

@@ -167,12 +167,13 @@ export async function hasQuorum(control: ClusterControl): Promise<boolean> {
 /** Removes a member and stops its process and gateway. Its data stays on disk. */
 export async function removeMember(control: ClusterControl, name: string): Promise<void> {
   requireOneMachine(await control.readSpec());
-  await applySpec(control, defaultWaitMs); // Finish any earlier interrupted change.
+  const isInSpec = storeMembers(await control.readSpec()).map(storeMemberName).includes(name);
+  // An interrupted removal may have changed only the spec, and its repetition is refused below.
+  if (!isInSpec) await applySpec(control, defaultWaitMs);
   // A name that is not in the spec goes directly to the store, which rejects it if it is unknown there too.
   await withMembership(
     control,
-    (store, spec) =>
-      storeMembers(spec).map(storeMemberName).includes(name) ? leaveStore(store, name) : store.membership.remove(name),
+    (store) => isInSpec ? leaveStore(store, name) : store.membership.remove(name),
   );
   await changeMembers(control, withoutMember(name));
 }

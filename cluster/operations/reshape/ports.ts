@@ -46,7 +46,7 @@ export async function removeMappings(
   const spec = await requireSpec(name, platform.disk);
   const { ports = [] } = spec;
   // An interrupted removal may have changed only the spec, and its repetition is refused below.
-  if (spec.ports !== undefined) await mappingFailures(spec, platform).catch(() => {});
+  if (spec.ports !== undefined) await mappingFailures(spec, platform);
   const removed = new Set(choose(ports));
   await setMappings(spec, ports.filter((mapping) => !removed.has(mapping)), platform).catch(async (error) => {
     // The ports are still open, so restore their mappings in the spec.
