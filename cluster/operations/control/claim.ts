@@ -3,6 +3,7 @@ import { type Disk, DiskError, type Platform } from "../../../platform/mod.ts";
 import {
   clusterPaths,
   dataDirectory,
+  homeDirectory,
   lockLifecycle,
   markerFiles,
   requireUnusedName,
@@ -68,6 +69,7 @@ export async function removeDirectory(name: string, platform: Platform): Promise
   for (const marker of markerFiles) await platform.disk.remove(`${directory}/${marker}`);
   // Not recursive, because a new cluster may have claimed the name once the lock file was removed.
   await platform.disk.remove(directory).catch(() => {});
+  await platform.disk.syncDirectory(homeDirectory()).catch(() => {});
 }
 
 async function emptyDirectory(directory: string, platform: Platform): Promise<void> {

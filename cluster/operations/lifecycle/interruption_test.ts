@@ -95,7 +95,8 @@ Deno.test("a cluster removal killed at any step leaves the whole cluster, or lef
   killAtEachStep({
     prepare: ({ disk }) => fill(disk, root, "old"),
     act: (platform) => markRemoved("a", platform.disk).then(() => removeDirectory("a", platform)),
-    async check(platform) {
+    async check(platform, hasFinished) {
+      if (hasFinished) assert.equal(await directoryState("a", platform.disk), "absent");
       if (await directoryState("a", platform.disk) !== "cluster") {
         using _lock = await claimDirectory("a", async () => {}, platform);
         assert.deepEqual(await platform.disk.list(root), [clusterPaths.creation, clusterPaths.lifecycleLock]);
