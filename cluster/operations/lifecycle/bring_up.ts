@@ -1,11 +1,11 @@
 import { errorMessage } from "../../../base/errors.ts";
-import { poll } from "../../../platform/async/mod.ts";
+import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { applyAddOns } from "../../host/addons/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { finishDataSwap, removeRestoreLeftovers } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
-import { CliError, failedError, type FileLock, notReadyError, scaleDeadlines } from "../../system/mod.ts";
+import { CliError, exitCode, failedError, type FileLock, notReadyError, scaleDeadlines } from "../../system/mod.ts";
 import {
   adoptOrphans,
   applySpec,
@@ -145,8 +145,17 @@ async function create(
   let lock: FileLock | undefined;
   let rollbackPromise: Promise<void> | undefined;
   let firewall: Promise<FirewallProblem | null> | undefined;
+  let currentStep: Promise<unknown> = Promise.resolve();
+  /** Runs a step that makes files or processes. Ctrl-C can start the rollback at any time, and no step may outlast it. */
+  function step<T>(work: () => Promise<T>): Promise<T> {
+    if (rollbackPromise !== undefined) throw new CliError(exitCode.interrupted, "Interrupted");
+    const result = work();
+    currentStep = result.catch(() => {});
+    return result;
+  }
   const undo = () =>
     rollbackPromise ??= (async () => {
+      await raceTimeout(platform.timers, takeOverMs, currentStep, () => {});
       await firewall?.catch(() => {}); // It would add links and rules after their removal.
       if (await lock?.isCurrent()) await removeClusterLocked(name, platform);
     })();
@@ -164,12 +173,12 @@ async function create(
   let spec: ClusterSpec;
   let withClient: PlatformWithClient;
   try {
-    spec = await prepare({ directory, hold: (reservation) => resources.use(reservation) });
-    await options.seed?.(spec);
-    await writeCreationProgress(name, { step: "start", nodes, objects }, platform.disk);
-    await prepareProgram(name, options, platform);
-    await launchSupervisor(spec, platform, options);
-    firewall = allowPodTraffic(spec, platform);
+    spec = await step(() => prepare({ directory, hold: (reservation) => resources.use(reservation) }));
+    await step(async () => await options.seed?.(spec));
+    await step(() => writeCreationProgress(name, { step: "start", nodes, objects }, platform.disk));
+    await step(() => prepareProgram(name, options, platform));
+    await step(() => launchSupervisor(spec, platform, options));
+    firewall = step(() => allowPodTraffic(spec, platform));
     withClient = { ...platform, client: adminClient(spec, platform) };
     const ready = waitReady(spec, startedAt, options, withClient);
     await requirePodTraffic(spec, { ...options, firewall, ready, startedAt, isNew: true }, platform);
@@ -177,7 +186,9 @@ async function create(
       warnAboutHost(spec, options, platform),
       hasTaints || applyBootstrap(spec, { nodes, objects: [] }, withClient),
     ]);
-    await publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, withClient);
+    await step(() =>
+      publish(spec, { isNew: true, merge: options.mergeKubeconfig, waitMs: options.waitMs }, withClient)
+    );
   } catch (error) {
     // A failure of the clean-up must not hide the original error. `down` tries again.
     if (!options.retain) await undo().catch(() => {});
@@ -450,7 +461,12 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = await deregister(name, spec, platform);
   await stopProcesses(name, platform);
-  const problems = await removeKubeconfig(name);
+  let problems = await removeKubeconfig(name);
+  if (problems.length > 0) {
+    // The disk may be full. Of the cluster's files, the second try still needs those that identify its context.
+    await platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+    problems = await removeKubeconfig(name);
+  }
   await removeData(name, platform);
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
