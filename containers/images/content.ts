@@ -129,8 +129,8 @@ export class ContentStore {
       },
       finish: async () => {
         const digest = digestOf(hash);
-        // Only small blobs need an fsync here: for layers, the unpacker syncs the whole file system.
-        if (sizeBytes <= maxDocumentBytes) await file.sync();
+        // The unpacker's sync does not suffice, because a layer that is already unpacked is not unpacked again.
+        await file.sync();
         file.close();
         await disk.rename(path, this.blobPath(digest));
         return { digest, sizeBytes };
