@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import {
   createMissingVolumes,
   readRestoredStore,
@@ -97,6 +98,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const restored = await withCliErrors(() => readRestoredStore(saved, { spec, root }, platform));
   const former = await withCliErrors(() => reseedStore(platform.disk, root, restored.state));
   for (const directory of former) await platform.disk.remove(directory, { recursive: true });
+  for (const parent of new Set(former.map((each) => dirname(each)))) await platform.disk.syncDirectory(parent);
   await complete(spec, restored);
   announce(restored);
   printProgress(`Next: deno task cluster start --name ${spec.name}`);

@@ -1,5 +1,6 @@
 import { dirname, resolve } from "node:path";
 import {
+  hostPlatform,
   identifyProcess,
   isAlive,
   makeCallersDirectory,
@@ -34,7 +35,10 @@ export async function withKubeconfigLock<T>(path: string, body: () => Promise<T>
   try {
     return await body();
   } finally {
-    if (isLocked) await Deno.remove(lock).catch(() => {});
+    // A lock that came back after a loss of power would block kubectl's changes.
+    if (isLocked) {
+      await Deno.remove(lock).then(() => hostPlatform.disk.syncDirectory(resolve(dirname(lock)))).catch(() => {});
+    }
   }
 }
 

@@ -140,7 +140,8 @@ export async function removeRestoreLeftovers(
   platform: Platform,
 ): Promise<void> {
   const { work } = pathsOf(name);
-  await removeTree(work, platform).catch((error) => {
+  if (await platform.disk.stat(work) === null) return;
+  await removeTree(work, platform).then(() => platform.disk.syncDirectory(dataDirectory(name))).catch((error) => {
     onProgress({ kind: "log", line: `The replaced data stay in ${work}: ${errorMessage(error)}` });
   });
 }
