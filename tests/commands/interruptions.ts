@@ -176,6 +176,10 @@ export class Site implements AsyncDisposable {
     // A command that has reported success is not repeated, so all that it wrote must have been synced.
     const repeat = async () => first.code === 0 || isCumulative ? null : await this.#run(machine, command);
     const again = await repeat();
+    // A `leave` that has begun to delete the cluster's data names `down` as the way to finish.
+    if (command[0] === "leave" && again?.stderr.includes(`down --name ${cluster} finishes`)) {
+      succeeded(await this.#run(machine, ["down", "--name", cluster]));
+    }
     const hasSpec = (name: string) => exists(`${machine.test.home}/clusters/${name}/cluster.json`);
     const clusters = restartsMachine ? [...Deno.readDirSync(`${machine.test.home}/clusters`)].map((it) => it.name) : [];
     const isLeftStopped = leavesStopped(command);

@@ -158,6 +158,8 @@ export function scenarios(site: Site): Scenario[] {
     }
     await test.cluster(command);
   }
+  const hasHubAccount = async () =>
+    /karmada-outsider/.test(await inOther("get", "serviceaccounts,clusterrolebindings", "-A"));
   const federated = { cluster: "hub", status: ["federation", "status"] } as const;
 
   return [
@@ -426,7 +428,10 @@ export function scenarios(site: Site): Scenario[] {
       ...federated,
       before: () => withOutsider(federationLeave),
       command: federationJoin,
-      check: async () => assert.match(await test.clusterOk("federation", "status"), /outsider +Ready/),
+      async check() {
+        assert.match(await test.clusterOk("federation", "status"), /outsider +Ready/);
+        assert.ok(await hasHubAccount());
+      },
     },
     {
       title: "federation leave",
@@ -435,7 +440,7 @@ export function scenarios(site: Site): Scenario[] {
       command: federationLeave,
       async check() {
         assert.doesNotMatch(await test.clusterOk("federation", "status"), /outsider/);
-        assert.doesNotMatch(await inOther("get", "serviceaccounts,clusterrolebindings", "-A"), /federation/);
+        await test.until("the hub's account is gone", async () => !await hasHubAccount());
       },
     },
     {
