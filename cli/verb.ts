@@ -110,7 +110,7 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
      * interruption. Repeating it finishes it, unless it adds something each time.
      */
     readonly recordedAs?: string | ((given: ParsedInput<F, A>) => string);
-    readonly addsEachTime?: true;
+    readonly addsEachTime?: true | ((given: ParsedInput<F, A>) => boolean);
     run(cluster: ClusterSpec, given: ParsedInput<F, A>): Promise<ExitStatus>;
   },
 ): Verb {
@@ -133,7 +133,8 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
       }
       const change = () => run(cluster, given as ParsedInput<F, A>);
       if (recordedAs === undefined) return await change();
-      const repetition = addsEachTime ? null : ownArguments();
+      const isCumulative = addsEachTime === true || addsEachTime?.(given as ParsedInput<F, A>);
+      const repetition = isCumulative ? null : ownArguments();
       const verb = typeof recordedAs === "string" ? recordedAs : recordedAs(given as ParsedInput<F, A>);
       const site = { directory: dataDirectory(cluster.name), disk: hostPlatform.disk };
       return await withUnfinishedRecord(site, { verb, repetition }, change);

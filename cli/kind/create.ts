@@ -1,4 +1,5 @@
 /** Implements `kind create cluster`, which is `up` with kind's defaults, names and messages. */
+import { directoryState, readCreationProgress } from "../../cluster/directory/mod.ts";
 import { createCluster, readManifests } from "../../cluster/operations/lifecycle/mod.ts";
 import { controlPlaneRole } from "../../cluster/compat/config/mod.ts";
 import { defaultOrigin, hasOwnPodNetwork, resizeNodeList } from "../../cluster/model/mod.ts";
@@ -40,12 +41,24 @@ export async function create(flags: CreateFlags): Promise<void> {
   }
 }
 
+/** Refuses in kind's words. What an interrupted creation left before it started anything is no obstacle. */
+async function requireNoCluster(kindName: string): Promise<void> {
+  const existing = await findKindCluster(kindName);
+  if (existing === null) return;
+  const { disk } = cliPlatform();
+  if (await directoryState(existing.name, disk) === "discardable") return;
+  const isUnfinished = await readCreationProgress(existing.name, disk) !== null;
+  throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`, {
+    hint: isUnfinished
+      ? `its creation has not finished: deno task cluster start --name ${existing.name} finishes it`
+      : undefined,
+  });
+}
+
 async function createAsKind(flags: CreateFlags): Promise<void> {
   useKubeconfig(flags.kubeconfig);
   const { record, kindName } = await configure(flags);
-  if (await findKindCluster(kindName) !== null) {
-    throw failedError(`node(s) already exist for a cluster with the name "${kindName}"`);
-  }
+  await requireNoCluster(kindName);
   printProgress(`Creating cluster "${kindName}" ...`);
   // The cast is safe, because each value came from its flag's parser.
   const given = record.values as UpFlags;

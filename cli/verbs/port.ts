@@ -6,7 +6,8 @@ const portAdd = defineClusterVerb({
   summary: "forward ports of this machine to a Service's NodePort or a pod's hostPort",
   onWorkers: true,
   recordedAs: "port add",
-  addsEachTime: true,
+  // A mapping without a host port takes another free one at each run.
+  addsEachTime: ({ mappings }) => mappings.some((text) => !/(^|:)[1-9][\d-]*:\d/.test(text)),
   takes: {
     mappings: { help: "[ADDRESS:][HOSTPORT:]NODEPORT[/udp]; without HOSTPORT, a free one is taken", many: true },
   },

@@ -225,7 +225,12 @@ export async function federationDown(
   using _lock = await lockFederation(name, waitMs);
   const clusters = await findRemovable(name, platform);
   const hub = clusters.find((each) => each.name === name)?.spec;
-  if (hub) await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
+  if (hub) {
+    // The record goes with the hub. Until then it explains members that are stopped or gone.
+    const command = { verb: "federation down", repetition: `federation down --name ${name}` };
+    await recordUnfinished(dataDirectory(name), command, platform.disk).catch(() => {});
+    await removeJoinedAccounts(hub, clusters.flatMap(({ spec }) => spec ?? []), onNote, platform);
+  }
   const failures = await forEachCluster(clusters.map(({ name, spec }) => ({
     name,
     async run() {

@@ -123,6 +123,8 @@ export async function joinCluster(
   options: CreateOptions,
   platform: Platform,
 ): Promise<ClusterSpec> {
+  // This comes first, because the Node of an interrupted join would make the name look taken by another machine.
+  await requireUnusedName(checkClusterName(request.name), platform.disk);
   // Imported lazily, like all multi-machine code.
   const { provisionJoiningMachine } = await import("../machines/mod.ts");
   const mergeKubeconfig = request.certificateKey !== undefined;
@@ -146,9 +148,12 @@ async function create(
   let rollbackPromise: Promise<void> | undefined;
   let firewall: Promise<FirewallProblem | null> | undefined;
   let currentStep: Promise<unknown> = Promise.resolve();
+  function requireUninterrupted(): void {
+    if (rollbackPromise !== undefined) throw new CliError(exitCode.interrupted, "Interrupted");
+  }
   /** Runs a step that makes files or processes. Ctrl-C can start the rollback at any time, and no step may outlast it. */
   function step<T>(work: () => Promise<T>): Promise<T> {
-    if (rollbackPromise !== undefined) throw new CliError(exitCode.interrupted, "Interrupted");
+    requireUninterrupted();
     const result = work();
     currentStep = result.catch(() => {});
     return result;
@@ -194,7 +199,12 @@ async function create(
     if (!options.retain) await undo().catch(() => {});
     throw error;
   }
-  await finishCreation(spec, { nodes: hasTaints ? nodes : [], objects }, withClient);
+  try {
+    await step(() => finishCreation(spec, { nodes: hasTaints ? nodes : [], objects }, withClient));
+  } finally {
+    await rollbackPromise; // The process exits once this returns, which must not cut a rollback short.
+  }
+  requireUninterrupted();
   return spec;
 }
 
