@@ -6,7 +6,7 @@ import type { Prng } from "../../../../base/prng.ts";
 import { hold, object, release, terminating } from "../manifests.ts";
 import { create, patch, remove } from "../scenario.ts";
 import { barePod, brokenTaint, move, storyPodSpec, tolerating } from "./cast.ts";
-import { becomes, outOfService } from "./node_steps.ts";
+import { becomes, outOfService, podGcTimers } from "./node_steps.ts";
 import { type Move, rest, type Setting, type StoryStep, wait } from "./story.ts";
 
 const tolerant = { tolerations: [{ operator: "Exists" }] };
@@ -24,7 +24,10 @@ const untilPodGcCheck: StoryStep[] = [
 function kinds(random: Prng, setting: Setting): Record<string, readonly [StoryStep[], StoryStep[]]> {
   const lostPod = [create(barePod("p", tolerant)), rest(), ...becomes("a", "silent", setting)];
   const unknown = { status: { conditions: [{ type: "Ready", status: "Unknown" }] } };
-  const betweenChecks = [...untilPodGcCheck, wait(3_000 + random.int(10_000))];
+  const phaseMs = 3_000 + random.int(10_000);
+  // The marker may arm a timer in the right phase. After a period without work, a collector must know the phase itself.
+  const idleMs = random.int(2) * podGcTimers.periodMs;
+  const betweenChecks = [...untilPodGcCheck, wait(idleMs + phaseMs)];
   return {
     "a silent node becomes unknown": [
       // The report of the status is the node's last heartbeat.
