@@ -12,13 +12,28 @@ export const infeasibleCpu = "9";
 const zones = ["a", "b"] as const;
 const storageClassName = "local";
 
+/**
+ * A `mixed` history has every kind of change. In a `contended` one, pods of rising priority compete for one or two nodes
+ * while their victims are slow to end, so that pods wait for what only a nomination holds. It is short, because a later
+ * event may wake a pod and so hide that an earlier one did not.
+ */
+export type HistoryKind = "mixed" | "contended";
+
 export class Events {
+  /** The number of times that `next` is to be called. */
+  readonly count: number;
+  readonly #kind: HistoryKind;
   readonly #api: FakeApi;
   readonly #random: Prng;
   readonly #note: (line: string) => void;
   #names = 0;
+  #topPriority = 0;
+  /** This constraint keeps contenders apart. Each has a plugin of its own that decides which events wake a pod. */
+  #exclusive: "port" | "anti-affinity" | undefined;
 
-  constructor(api: FakeApi, random: Prng, note: (line: string) => void) {
+  constructor(kind: HistoryKind, api: FakeApi, random: Prng, note: (line: string) => void) {
+    this.count = kind === "mixed" ? 40 : 4 + random.int(7);
+    this.#kind = kind;
     this.#api = api;
     this.#random = random;
     this.#note = note;
@@ -28,10 +43,18 @@ export class Events {
     const fields = { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" };
     await this.#create(resources.storageClasses, { metadata: { name: storageClassName }, ...fields });
     for (const name of ["default", "other"]) await this.#create(resources.namespaces, { metadata: { name } });
-    for (let i = this.#random.int(3); i >= 0; i--) await this.#addNode();
+    const nodeCount = choose(this.#random, this.#kind === "mixed" ? [1, 2, 3] : [1, 1, 2]);
+    for (let i = 0; i < nodeCount; i++) await this.#addNode();
+    if (this.#kind === "mixed") return;
+    // The nodes start full, so that the first large contender already has to preempt.
+    for (const { metadata: { name: nodeName = "" } = {}, status } of this.#api.objects<Node>(resources.nodes)) {
+      const requests = { cpu: `${status?.allocatable?.["cpu"]}` };
+      await this.#create(resources.pods, pod(`p${this.#names++}`, { requests, spec: { nodeName, priority: 0 } }));
+    }
   }
 
   async next(): Promise<void> {
+    if (this.#kind === "contended" && this.#random.int(8) > 0) return await this.#addContender();
     const draw = this.#random.int(20);
     if (draw < 10) await this.#addPod();
     else if (draw < 15) await this.#changePod();
@@ -160,6 +183,26 @@ export class Events {
       made.spec.volumes = [{ name: "v", persistentVolumeClaim: { claimName } }];
     }
     await this.#create(resources.pods, made);
+  }
+
+  /** Adds a pod that needs a whole node and outranks all before it, or one that needs no CPU and mostly outranks few. */
+  async #addContender(): Promise<void> {
+    const random = this.#random;
+    const isLarge = random.int(3) > 0;
+    const nodeCpu = Number(this.#any<Node>(resources.nodes)?.status?.allocatable?.["cpu"] ?? 1);
+    const requests = { cpu: `${isLarge ? nodeCpu : 0}` };
+    this.#exclusive ??= choose(random, ["port", "anti-affinity"] as const);
+    const exclusive = isLarge && random.int(2) === 0 ? "nothing" : this.#exclusive;
+    const ports = exclusive === "port" ? [{ containerPort: 80, hostPort: 80 }] : [];
+    const labels = { app: exclusive };
+    const apart = [{ labelSelector: { matchLabels: labels }, topologyKey: hostLabel }];
+    const spec: Partial<PodSpec> = {
+      priority: isLarge || random.int(4) === 0 ? ++this.#topPriority : random.int(2),
+      containers: [{ name: "c", ports, resources: { requests } }],
+      ...exclusive === "anti-affinity" &&
+        { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: apart } } },
+    };
+    await this.#create(resources.pods, pod(`p${this.#names++}`, { spec, labels }));
   }
 
   async #changePod(): Promise<void> {

@@ -10,20 +10,22 @@ import type { RestClient } from "../../../client/mod.ts";
 import type { FakeApi } from "../../../client/testing.ts";
 import { setUp } from "../../../scheduler/test_cluster.ts";
 import { choose } from "../../../scheduler/testing.ts";
-import { Events, hostLabel, infeasibleCpu } from "./events.ts";
+import { Events, type HistoryKind, hostLabel, infeasibleCpu } from "./events.ts";
 
 export class SchedulingFailure extends Error {
   override readonly name = "SchedulingFailure";
 }
 
-export interface SchedulingReport {
-  readonly seed: number;
+interface HistoryReport {
   readonly bound: number;
   readonly pending: number;
   readonly preempted: number;
 }
 
-const eventCount = 40;
+export interface SchedulingReport extends Readonly<Record<HistoryKind, HistoryReport>> {
+  readonly seed: number;
+}
+
 /** This outlasts the longest back-off. All of a seed ends before the retry of every pod after five minutes. */
 const restMs = 12_000;
 const maxTimersAtRest = 10;
@@ -67,16 +69,26 @@ export async function runSchedulingSeed(
   seed: number,
   { onLog }: { onLog?: (line: string) => void } = {},
 ): Promise<SchedulingReport> {
+  return { seed, mixed: await play("mixed", seed, onLog), contended: await play("contended", seed, onLog) };
+}
+
+async function play(kind: HistoryKind, seed: number, onLog?: (line: string) => void): Promise<HistoryReport> {
   const random = prng(seed);
   const { time, api, start, stop } = setUp();
   const note = (line: string) => onLog?.(`${Math.round(time.monotonic())} ${line}`);
-  const events = new Events(api, random.fork(), note);
+  const events = new Events(kind, api, random.fork(), note);
   const failures: string[] = [];
   /** A node may shrink during a bind, so a bind is judged by the most that its node has had. */
   const mostCpu = new Map<string, number>();
   let isFaulty = true;
   let preempted = 0;
   let firedTimers = 0;
+
+  function recordCpu(): void {
+    for (const { metadata: { name = "" } = {}, status } of api.objects<Node>(resources.nodes)) {
+      mostCpu.set(name, Math.max(mostCpu.get(name) ?? 0, Number(status?.allocatable?.["cpu"])));
+    }
+  }
 
   async function late<T>(call: () => Promise<T>): Promise<T> {
     if (!isFaulty) return await call();
@@ -98,7 +110,8 @@ export async function runSchedulingSeed(
       late(() => {
         note(`the scheduler preempts ${name}`);
         preempted++;
-        return api.client.delete(info, name, namespace, { ...options, gracePeriodSeconds: choose(random, [0, 30]) });
+        const gracePeriodSeconds = kind === "mixed" ? choose(random, [0, 30]) : 30;
+        return api.client.delete(info, name, namespace, { ...options, gracePeriodSeconds });
       }),
   };
   const counting = {
@@ -110,15 +123,15 @@ export async function runSchedulingSeed(
       }),
   };
 
+  note(`a ${kind} history begins`);
   await events.begin();
+  recordCpu();
   const first = start("first", { timers }, { client, timers: counting });
-  for (let i = 0; i < eventCount; i++) {
+  for (let i = 0; i < events.count; i++) {
     await events.next();
-    for (const { metadata: { name = "" } = {}, status } of api.objects<Node>(resources.nodes)) {
-      mostCpu.set(name, Math.max(mostCpu.get(name) ?? 0, Number(status?.allocatable?.["cpu"])));
-    }
+    recordCpu();
     await time.advance(choose(random, [0, 2, 100, 700]));
-    await events.catchUp();
+    if (kind === "mixed" || random.int(4) === 0) await events.catchUp();
   }
   isFaulty = false;
   let places: string[] = [];
@@ -146,5 +159,5 @@ export async function runSchedulingSeed(
   await stop(fresh);
   if (failures.length > 0) throw new SchedulingFailure(`${failures[0]}; deno task sim --scheduling --seed ${seed}`);
   const pending = places.filter((each) => each.endsWith("no node")).length;
-  return { seed, bound: places.length - pending, pending, preempted };
+  return { bound: places.length - pending, pending, preempted };
 }
