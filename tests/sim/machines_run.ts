@@ -9,7 +9,8 @@ import type { RestClient } from "../../client/mod.ts";
 import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster/sim/mod.ts";
 import { checkHistory, historyOf } from "./cluster_checks.ts";
 import { ClusterFailure } from "./cluster_run.ts";
-import { deployment } from "./cluster_story.ts";
+import { deployment, podsOf } from "./cluster_story.ts";
+import { checkContainers, startTolerantPods } from "./container_checks.ts";
 import { checkRestart } from "./restart_check.ts";
 
 export interface MachinesReport {
@@ -60,7 +61,9 @@ class MachineLosses {
 
   async round(): Promise<void> {
     const { chaos, clock, client } = this.#cluster;
+    await startTolerantPods(this.#cluster, `round-${this.faults.length}`);
     await clock.advance(this.#random.int(2_000));
+    const podsBefore = await podsOf(this.#cluster);
     const lost = this.#victims();
     const isCut = this.#random.int(2) === 0;
     const forMs = 500 + this.#random.int(faultMsMax);
@@ -79,6 +82,8 @@ class MachineLosses {
     for (const name of processes) await chaos.restart(name);
     await this.#converge();
     await this.#check(lost.map(nodeOf));
+    const wrong = await checkContainers(this.#cluster, podsBefore, isCut ? [] : lost.map(nodeOf));
+    if (wrong.length > 0) throw new Error(wrong.join("; "));
   }
 
   /** Mostly one machine, and then one that leads something. Sometimes the quorum goes too. */
