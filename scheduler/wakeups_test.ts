@@ -7,9 +7,6 @@ import { setUp } from "./test_cluster.ts";
 
 Deno.test("a preemptor is tried again for a victim that ends while the others are being evicted", async () => {
   const { time, api, start, stop, addNode, addPod, where } = setUp();
-  const withPort = (
-    cpu: string,
-  ) => [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }], resources: { requests: { cpu } } }];
   await addNode("n");
   await addPod("port", { spec: { nodeName: "n", containers: withPort("1") } });
   await addPod("cpu", { requests: { cpu: "3" }, spec: { nodeName: "n" } });
@@ -56,11 +53,12 @@ Deno.test("the loop sleeps while all its binds hang, and goes on when they end",
   await stop(scheduler);
 });
 
+function withPort(cpu: string) {
+  return [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }], resources: { requests: { cpu } } }];
+}
+
 Deno.test("a pod that only a nomination kept off a node is tried again when a more important pod displaces that", async () => {
   const { time, api, start, stop, addNode, addPod, where } = setUp();
-  const withPort = (
-    cpu: string,
-  ) => [{ name: "c", ports: [{ containerPort: 80, hostPort: 80 }], resources: { requests: { cpu } } }];
   await addNode("n");
   await addPod("victim", { requests: { cpu: "3" }, spec: { nodeName: "n" } });
   const scheduler = start();
@@ -74,5 +72,24 @@ Deno.test("a pod that only a nomination kept off a node is tried again when a mo
   await api.client.delete(resources.pods, "victim", "default", { gracePeriodSeconds: 0 });
   await time.advance(10_000);
   assert.deepEqual([await where("high"), await where("small")], ["n", "n"]);
+  await stop(scheduler);
+});
+
+Deno.test("a pod that waits for its victim may preempt again once that is gone, also if only a host port rejects it", async () => {
+  const { time, api, start, stop, addNode, addPod, getPod } = setUp();
+  await addNode("n");
+  await addPod("victim", { requests: { cpu: "3" }, spec: { nodeName: "n" } });
+  const scheduler = start();
+  await addPod("middle", { spec: { priority: 10, containers: withPort("3") } });
+  await time.advance(2_000);
+  await addPod("high", { spec: { priority: 20, containers: withPort("0") } });
+  await time.advance(1_000);
+  await addPod("small", { spec: { nodeName: "m", priority: 0, containers: withPort("0") } });
+  await time.advance(1_000);
+  await addNode("m");
+  await time.advance(15_000);
+  await api.client.delete(resources.pods, "victim", "default", { gracePeriodSeconds: 0 });
+  await time.advance(10_000);
+  assert.ok((await getPod("small")).metadata?.deletionTimestamp, "the pod on the other node is preempted");
   await stop(scheduler);
 });

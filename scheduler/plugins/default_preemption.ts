@@ -17,6 +17,8 @@ import type { Listers } from "../core/listers.ts";
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { nodeResourcesFit } from "./node_resources_fit.ts";
 
+const awaitsVictims = "a terminating pod on the nominated node";
+
 const notHelpful = "Preemption is not helpful for scheduling";
 const noVictims = "No preemption victims found for incoming pod";
 /** A sentinel for a node rejected by resource totals alone. Getting the messages requires running the filters. */
@@ -38,14 +40,17 @@ interface Candidate {
 
 /** Frees resources by preempting the fewest and least important pods. It respects disruption budgets if possible. */
 export function defaultPreemption(args: DefaultPreemptionArgs = {}, features = defaultFeatures): Plugin {
+  const name = "DefaultPreemption";
   const triesSmallNodes = !features.has("preemptionSkipsSmallNodes");
   return {
-    name: "DefaultPreemption",
+    name,
+    // A pod that waits for its victims may preempt again once they are gone, whichever plugins rejected it.
+    hint: (_pod, event) => event.kind === "AssignedPodDelete",
     postFilter(attempt) {
       const ineligibility = ineligibilityReason(attempt);
-      return ineligibility === null
-        ? search(attempt, args, triesSmallNodes)
-        : { kind: "wait", message: `preemption: not eligible due to ${ineligibility}.` };
+      if (ineligibility === null) return search(attempt, args, triesSmallNodes);
+      const obstacles = ineligibility === awaitsVictims ? [name] : [];
+      return { kind: "wait", message: `preemption: not eligible due to ${ineligibility}.`, obstacles };
     },
   };
 }
@@ -60,7 +65,7 @@ function ineligibilityReason({ filterRunner, evaluation }: FailedAttempt): strin
     nomination?.victims.includes(other.uid) ||
     (other.priority < pod.priority && other.isTerminating &&
       podCondition(other.pod, "DisruptionTarget")?.reason === preemptionReason);
-  return node.pods.values().some(isTerminating) ? "a terminating pod on the nominated node" : null;
+  return node.pods.values().some(isTerminating) ? awaitsVictims : null;
 }
 
 /** @param triesSmallNodes whether a node is eligible even if the pod exceeds its allocatable resources */
