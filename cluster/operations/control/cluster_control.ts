@@ -70,7 +70,8 @@ export async function nodesLostToFaults(control: ClusterControl): Promise<Map<st
   return lostNodesOf(await control.faults(), instancesOf(await control.readSpec()));
 }
 
-function readRestartMarks(control: ClusterControl): Promise<string[] | null> {
+/** Returns the components that {@linkcode markForRestart} has recorded, or null if no change is pending. */
+export function readRestartMarks(control: ClusterControl): Promise<string[] | null> {
   return readOperationProgress<string[]>(control, clusterPaths.staleComponents);
 }
 

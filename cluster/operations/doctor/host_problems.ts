@@ -11,7 +11,9 @@ import { adminClient } from "../../host/access/mod.ts";
 import { clusterPaths, dataDirectory, describeUnfinished, listUnfinished } from "../../directory/mod.ts";
 import {
   backupProblem,
+  createLiveControl,
   isPortForwarderRunning,
+  readRestartMarks,
   runningClustersOf,
   storeAlarmProblems,
   type SupervisorStatus,
@@ -104,10 +106,10 @@ export async function hostProblems(
   return found.filter((each) => each !== null);
 }
 
-/** Returns what the components' states do not show: a supervisor that has died or is stopping, or a dead forwarder. */
+/** Returns what the components' states do not show: a supervisor that has died, is stopping or is taking over, or a dead forwarder. */
 export async function processProblem(spec: ClusterSpec, status: SupervisorStatus | null): Promise<HostProblem | null> {
   if (status === null) return supervisorProblem(spec);
-  if (!status.isStopping) return await forwarderProblem(spec);
+  if (!status.isStopping) return await forwarderProblem(spec) ?? await adoptionProblem(spec, status);
   const cure = `deno task cluster start --name ${spec.name} waits for that, and starts it again`;
   return { check: "unfinished", cause: "The cluster is stopping", cure };
 }
@@ -180,6 +182,14 @@ function supervisorProblem({ name }: ClusterSpec): HostProblem | null {
       `Processes of the cluster still run, but its supervisor has ended or cannot be reached at ${clusterPaths.control}`,
     cure: `deno task cluster start --name ${name}`,
   };
+}
+
+/** The components of a dead supervisor that are of another version do not report to the new one until `start` restarts them. */
+async function adoptionProblem({ name }: ClusterSpec, { components }: SupervisorStatus): Promise<HostProblem | null> {
+  const silent = components.filter(({ inherited, ready }) => inherited && !ready);
+  const marks = silent.length === 0 ? null : await readRestartMarks(createLiveControl(name)).catch(() => null);
+  if (!silent.some((each) => marks?.includes(each.name))) return null;
+  return { check: "unfinished", ...describeUnfinished(name, { verb: "start", repetition: null }) };
 }
 
 /** A rootless cluster's components are ready in their own network, whether or not anything forwards to them. */
