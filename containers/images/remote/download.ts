@@ -48,8 +48,8 @@ export async function downloadBlob(parts: DownloadDeps, options: DownloadOptions
         `unexpected commit digest ${found}, expected ${digest}: the registry sent something else`,
       );
     }
-    // A config that a power failure has torn would fail every later pull. Layers are synced when they are unpacked.
-    if (size <= maxDocumentBytes) await file.sync();
+    // A blob that a power failure has torn would not be fetched again, and a layer may be unpacked already.
+    await file.sync();
   } catch (error) {
     // The disk is full, so free the space taken by the partial blob.
     if (error instanceof DiskError && error.kind === "noSpace") await file.truncate(0);
