@@ -18,7 +18,7 @@ import { adminClient } from "../../host/access/mod.ts";
 import { failedError, notReadyError, scaledTimeout } from "../../system/mod.ts";
 import { queryStatus } from "../control/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
-import { federationCommand } from "../../directory/mod.ts";
+import { dataDirectory, federationCommand, listUnfinished } from "../../directory/mod.ts";
 
 const responseMs = 10_000;
 const compareNatural = new Intl.Collator("en", { numeric: true }).compare;
@@ -41,8 +41,12 @@ export async function withHubClient<T>(
   use: (client: RestClient) => Promise<T>,
 ): Promise<T> {
   if (await queryStatus(hub.name, platform) === null) {
+    const unfinished = await listUnfinished(dataDirectory(hub.name), platform.disk);
+    const isGoing = unfinished.some(({ verb }) => verb === "federation down");
     throw notReadyError(`The hub "${hub.name}" does not run`, {
-      hint: `${federationCommand(hub.name, "up")} starts it`,
+      hint: isGoing
+        ? `its removal has not finished: ${federationCommand(hub.name, "down")} finishes it`
+        : `${federationCommand(hub.name, "up")} starts it`,
     });
   }
   return await use(adminClient(hub, platform)).catch(rethrowAsCliError(`The hub "${hub.name}"`));
