@@ -99,7 +99,7 @@ export type PostFilterResult =
   | {
     readonly kind: "wait" | "again" | "none";
     readonly message: string;
-    /** The plugins that reject a node even without its possible victims, so that their events may help too. */
+    /** Further plugins whose events may help, such as those that reject a node even without its possible victims. */
     readonly obstacles?: readonly string[];
   };
 
