@@ -2,7 +2,7 @@ import type { Archives, Hash } from "../../../platform/archives.ts";
 import { type Disk, DiskError, type DiskFile, type Timers } from "../../../platform/mod.ts";
 import type { Descriptor } from "../documents.ts";
 import { digestOf } from "../digest.ts";
-import { downloadStallMs, maxDocumentBytes, maxStalledDownloads, readChunkBytes } from "../limits.ts";
+import { downloadStallMs, maxStalledDownloads, readChunkBytes } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
 export interface DownloadDeps {
