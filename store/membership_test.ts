@@ -257,3 +257,19 @@ Deno.test("a client configured with only the original members finds an added mem
   narrow.close();
   await crowd.stop();
 });
+
+Deno.test("the last of two members leads alone after a loss of power that follows the other's removal at once", async () => {
+  for (let seed = 1; seed <= 4; seed++) {
+    const crowd = new Crowd(seed);
+    const first = ["m1", "m2"].map((id) => placeOf(id));
+    for (const { id } of first) await crowd.start(id, first);
+    await crowd.put("k1");
+    const [last, removed] = seed % 2 === 0 ? ["m1", "m2"] as const : ["m2", "m1"] as const;
+    await crowd.settle(crowd.store.membership.remove(removed));
+    for (const { id } of first) crowd.world.host(id).crash({ keepDisk: false });
+    crowd.running.clear();
+    await crowd.start(last, first);
+    assert.deepEqual(await crowd.keys(), ["k1"]);
+    await crowd.stop();
+  }
+});
