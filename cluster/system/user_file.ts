@@ -84,9 +84,13 @@ export async function writeUserFile(path: string, content: ReadableStream<Uint8A
 /** Checks, before long work, that its output file can be written. It changes nothing. @throws CliError */
 export async function requireWritableFile(path: string): Promise<void> {
   try {
-    const present = await Deno.stat(path).catch(() => null);
+    const present = await Deno.stat(path).catch((error) =>
+      error instanceof Deno.errors.NotFound ? null : Promise.reject(error)
+    );
     if (present === null) {
-      await Deno.writeFile(path, new Uint8Array(), { createNew: true }).then(() => Deno.remove(path));
+      // The probe has another name, because a kill would leave an empty file that is taken for the output.
+      const probe = path.replace(/[^/]*$/, `.probe-${crypto.randomUUID()}`);
+      await Deno.writeFile(probe, new Uint8Array(), { createNew: true }).then(() => Deno.remove(probe));
     } else if (present.isFile || present.isDirectory) (await Deno.open(path, { append: true })).close();
   } catch (cause) {
     throw usageError(`Cannot write ${path}: ${systemFailure(cause).reason}`, { cause });
