@@ -396,6 +396,7 @@ export function scenarios(site: Site): Scenario[] {
       title: "kind delete cluster",
       before: does(["kind", "create", "cluster", ...other]),
       command: ["kind", "delete", "cluster", ...other],
+      cluster: "kind-other",
       async check() {
         assert.doesNotMatch(await test.clusterOk("kind", "get", "clusters"), /other/);
         for (const file of ["kubeconfig", "clusters/slices.json"]) {
