@@ -5,7 +5,15 @@ import { applyAddOns } from "../../host/addons/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { finishDataSwap, removeRestoreLeftovers } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
-import { CliError, exitCode, failedError, type FileLock, notReadyError, scaleDeadlines } from "../../system/mod.ts";
+import {
+  CliError,
+  exitCode,
+  failedError,
+  type FileLock,
+  isDiskFull,
+  notReadyError,
+  scaleDeadlines,
+} from "../../system/mod.ts";
 import {
   adoptOrphans,
   applySpec,
@@ -470,11 +478,17 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = await deregister(name, spec, platform);
-  await stopProcesses(name, platform);
+  // Unmounting and changing the kubeconfig need a little space, and the cluster's other files, but not its logs.
+  const makeRoom = () =>
+    platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+  await stopProcesses(name, platform).catch(async (error) => {
+    if (!isDiskFull(error)) throw error;
+    await makeRoom();
+    await stopProcesses(name, platform);
+  });
   let problems = await removeKubeconfig(name);
   if (problems.length > 0) {
-    // The disk may be full. Of the cluster's files, the second try still needs those that identify its context.
-    await platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+    await makeRoom();
     problems = await removeKubeconfig(name);
   }
   await removeData(name, platform);
