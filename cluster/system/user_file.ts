@@ -88,6 +88,7 @@ export async function requireWritableFile(path: string): Promise<void> {
       error instanceof Deno.errors.NotFound ? null : Promise.reject(error)
     );
     if (present === null) {
+      if (await Deno.lstat(path).then(() => true, () => false)) throw new Error("it is a link to nothing");
       // The probe has another name, because a kill would leave an empty file that is taken for the output.
       const probe = path.replace(/[^/]*$/, `.probe-${crypto.randomUUID()}`);
       await Deno.writeFile(probe, new Uint8Array(), { createNew: true }).then(() => Deno.remove(probe));

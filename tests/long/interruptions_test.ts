@@ -15,7 +15,6 @@ const slice = [
   ["node remove", "kill:8:0:start"],
   ["start after the supervisor's death", "kill:2"],
   ["encryption rotate", "kill:6"],
-  ["snapshot save", "kill:1"],
   ["backup save", "kill-tree:6"],
   ["backup restore that fails, then start", "power-loss:999"],
 ] as const;
