@@ -62,7 +62,7 @@ export function createMembership(
       }
       await replica.change([{ kind: "remove", id }], encodeDirectoryChange(replica.members()));
       // Members save their commit index only with the next entry. Without one, the last member would wait for the removed
-      // one's vote after a crash. The removal has happened even if this entry fails, and a new leader appends its own.
+      // one's vote after a crash. The removal has happened even if this entry fails.
       if (!isLearner) await replica.change([], encodeDirectoryChange(replica.members())).catch(() => {});
     },
     promote: async (id) => {
