@@ -27,7 +27,11 @@ export function machineScenarios(site: Site): Scenario[] {
       await test.clusterOk(...args);
     },
   };
-  const isPresent = () => exists(`${machine().test.home}/clusters/${name}`);
+  /** A kill just before the end of a removal leaves an empty directory, which is no cluster. */
+  function isPresent(): boolean {
+    const directory = `${machine().test.home}/clusters/${name}`;
+    return exists(directory) && [...Deno.readDirSync(directory)].length > 0;
+  }
   const nodes = () => test.ok("get", "nodes", "--no-headers");
   const memberCount = async () => JSON.parse((await test.cluster(["member", "list", "-o", "json"])).stdout).length;
 
