@@ -6,6 +6,7 @@ import { ApiError } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { callHttps } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
+import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { unsealEncryptionConfig, writeEncryptionConfig } from "./key_distribution.ts";
@@ -80,6 +81,14 @@ export async function provisionJoiningMachine(
   let published = await fetchRosterFrom(server, tokenClient).catch((error) =>
     error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
   );
+  // The rollback of a failed join only asks for the machine's removal, and its Node stays Ready until that is done.
+  const isLeaving = () => published?.roster.machines.some((each) => each.name === nodeName && each.state === "leaving");
+  if (isLeaving()) {
+    await poll(platform, { timeoutMs: waitMs, intervalMs: 250 }, async () => {
+      published = await fetchRosterFrom(server, tokenClient);
+      return !isLeaving();
+    });
+  }
   const address = await sourceAddressFor(server);
   const candidate = { name: nodeName, address };
   if (keys === null) requireNoControlPlane(published, nodeName);
