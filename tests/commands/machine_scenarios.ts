@@ -1,6 +1,7 @@
 /** The verbs that add, remove and move a second machine. They need {@linkcode canEmulateMachines}. */
 import assert from "node:assert/strict";
 import { machineAddressAnnotation } from "../../api/volume_binding.ts";
+import { clusterPaths } from "../../cluster/directory/mod.ts";
 import { exists } from "../../cluster/system/files.ts";
 import { type Machine, subnet } from "../../experiments/engine/subjects/machines.ts";
 import { makeNetwork } from "../machines/network.ts";
@@ -27,10 +28,11 @@ export function machineScenarios(site: Site): Scenario[] {
       await test.clusterOk(...args);
     },
   };
-  /** A kill just before the end of a removal leaves an empty directory, which is no cluster. */
+  /** A kill just before the end of a removal leaves a directory with at most the empty lock file, which is no cluster. */
   function isPresent(): boolean {
     const directory = `${machine().test.home}/clusters/${name}`;
-    return exists(directory) && [...Deno.readDirSync(directory)].length > 0;
+    return exists(directory) &&
+      [...Deno.readDirSync(directory)].some((entry) => entry.name !== clusterPaths.lifecycleLock);
   }
   const nodes = () => test.ok("get", "nodes", "--no-headers");
   const memberCount = async () => JSON.parse((await test.cluster(["member", "list", "-o", "json"])).stdout).length;
