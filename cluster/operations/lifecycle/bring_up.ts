@@ -481,8 +481,10 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // Unmounting and changing the kubeconfig need a little space, and the cluster's other files, but not its logs.
   const makeRoom = () =>
     platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+  const isInPlace = directoryProblemOf(name) === null;
   await stopProcesses(name, platform).catch(async (error) => {
-    if (!isDiskFull(error)) throw error;
+    // Only the processes knew where a moved directory is, so a second try would miss its mounts.
+    if (!isDiskFull(error) || !isInPlace) throw error;
     await makeRoom();
     await stopProcesses(name, platform);
   });

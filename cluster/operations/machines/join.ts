@@ -83,11 +83,14 @@ export async function provisionJoiningMachine(
   );
   // The rollback of a failed join only asks for the machine's removal, and its Node stays Ready until that is done.
   const isLeaving = () => published?.roster.machines.some((each) => each.name === nodeName && each.state === "leaving");
-  if (isLeaving()) {
-    await poll(platform, { timeoutMs: waitMs, intervalMs: 250 }, async () => {
+  if (keys !== null && isLeaving()) {
+    const isDropped = await poll(platform, { timeoutMs: waitMs, intervalMs: 250 }, async () => {
       published = await fetchRosterFrom(server, tokenClient);
       return !isLeaving();
     });
+    if (!isDropped) {
+      throw notReadyError(`The cluster has not yet removed the machine ${nodeName}`, { hint: "try again later" });
+    }
   }
   const address = await sourceAddressFor(server);
   const candidate = { name: nodeName, address };
