@@ -1,6 +1,7 @@
 import { deepStrictEqual as deepEqual, match, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import { createDisk } from "../../../platform/deno/disk.ts";
 import { createTimers } from "../../../platform/deno/clock.ts";
+import { until } from "../../../platform/deno/test_wait.ts";
 import { cpuQuotaMicros, cpuShares, cpuWeight, hugePageFileSize } from "./conversions.ts";
 import { cgroupMounts, componentsCgroup, writeCgroupFile } from "./hierarchies.ts";
 import { type Cgroup, type CgroupDeps, CgroupError, openCgroups, podCgroup, qosResources } from "./mod.ts";
@@ -236,8 +237,11 @@ Deno.test(onThisMachine, async (t) => {
     const reader = child.stdout.getReader();
     await reader.read();
     equal((await group.pids()).length >= 1, true);
-    const stats = await group.stats();
-    ok((stats.cpuNanoseconds ?? 0) > 0 && (stats.memoryUsageBytes ?? 0) > 0 && (stats.pids ?? 0) > 0);
+    // The shell's earlier use stays with its former cgroup, so this one counts only once it has gone on to start `sleep`.
+    await until(async () => {
+      const stats = await group.stats();
+      return (stats.cpuNanoseconds ?? 0) > 0 && (stats.memoryUsageBytes ?? 0) > 4096 && (stats.pids ?? 0) > 0;
+    }, { description: "the cgroup counts CPU time, memory and processes" });
     await rejects(group.update({ memoryLimitBytes: 4096 }), /Cannot limit the memory of .* to 4096 bytes: it uses \d+/);
     await group.update({ memoryLimitBytes: 64 * 1024 ** 2 });
     await group.update({ memoryLimitBytes: 16 * 1024 ** 2, cpuLimitMillis: 100 });
