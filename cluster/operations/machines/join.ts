@@ -83,7 +83,7 @@ export async function provisionJoiningMachine(
   );
   // The rollback of a failed join only asks for the machine's removal, and its Node stays Ready until that is done.
   const isLeaving = () => published?.roster.machines.some((each) => each.name === nodeName && each.state === "leaving");
-  if (keys !== null && isLeaving()) {
+  if (isLeaving()) {
     const isDropped = await poll(platform, { timeoutMs: waitMs, intervalMs: 250 }, async () => {
       published = await fetchRosterFrom(server, tokenClient);
       return !isLeaving();
