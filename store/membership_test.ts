@@ -17,9 +17,10 @@ class Crowd {
   readonly world: World;
   readonly running = new Map<string, Member>();
   readonly store: Store;
+  readonly logLines: string[] = [];
 
   constructor(seed: number) {
-    this.world = createWorld({ seed });
+    this.world = createWorld({ seed, logLevel: "info", logSink: (line) => this.logLines.push(line) });
     const endpoints = names.map((id) => placeOf(id).clientAddress);
     this.store = connectStore({ endpoints, requestTimeoutMs: 5_000 }, this.world.host("client").platform);
   }
@@ -118,6 +119,17 @@ Deno.test("a live cluster grows from 1 to 3 to 5 members and shrinks to 3, its l
   assert.deepEqual((await crowd.voters()).length, 3);
   assert.deepEqual(await crowd.keys(), written);
   await crowd.converged();
+  await crowd.stop();
+});
+
+Deno.test("the remaining member logs the removal of a voter once", async () => {
+  const crowd = new Crowd(1);
+  await crowd.start("m1", [placeOf("m1")]);
+  await crowd.grow("m2");
+  await crowd.converged();
+  crowd.logLines.length = 0;
+  await crowd.shrink("m2");
+  assert.equal(crowd.logLines.filter((line) => line.includes('"component":"m1","msg":"members changed"')).length, 1);
   await crowd.stop();
 });
 

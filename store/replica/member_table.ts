@@ -93,7 +93,11 @@ export class MemberTable {
     if (moved !== null && index > this.#restoredIndex) this.#configuredAddresses.delete(moved);
     this.meet(state.transport);
     const now = this.#directory.configuration;
-    state.deps.log.info("members changed", { voters: now.voters.join(" "), learners: now.learners.join(" ") });
+    const voters = now.voters.join(" ");
+    const learners = now.learners.join(" ");
+    // The entry that follows a voter's removal changes nothing.
+    const hasChanged = moved !== null || voters !== before.voters.join(" ") || learners !== before.learners.join(" ");
+    if (hasChanged) state.deps.log.info("members changed", { voters, learners });
     if (membersOf(now).includes(this.#id)) this.#leavingTick = null;
     else if (membersOf(before).includes(this.#id)) this.#leavingTick = state.tick + state.requestTicks;
   }
