@@ -57,8 +57,22 @@ export class SyscallListRunner {
       await this.#runIn(list, this.newDirectory());
     } catch (error) {
       if (!(error instanceof DiskError && error.kind === "noSpace")) throw error;
-      // The disk is full, but containers must still be killed and cleaned up, so fall back to /dev/shm.
-      await this.#runIn(list, `/dev/shm/sauropod-${crypto.randomUUID()}`);
+      await this.#runWithoutDisk(list, error);
+    }
+  }
+
+  /** Runs a list from /dev/shm, because containers must still be killed and cleaned up when the disk is full. */
+  async #runWithoutDisk(list: readonly Call[], diskError: DiskError): Promise<void> {
+    const directory = `/dev/shm/sauropod-${crypto.randomUUID()}`;
+    // A boot program that is already on the disk is preferred, since /dev/shm may be mounted noexec.
+    if (await this.#ensureProgram().then(() => true, () => false)) return await this.#runIn(list, directory);
+    const runner = new SyscallListRunner(this.#platform, directory, this.#processor);
+    try {
+      await runner.#runIn(list, runner.newDirectory());
+    } catch (error) {
+      throw error instanceof ProcessError ? diskError : error;
+    } finally {
+      await this.#platform.disk.remove(directory, { recursive: true });
     }
   }
 

@@ -29,6 +29,22 @@ containerTest("a container's final output is kept even beyond the output size li
   equal(stdout.length, 20_005);
 });
 
+containerTest("a launcher that first runs on a full disk can still unmount", async (world) => {
+  const small = `${world.directory}/small`;
+  const mounted = `${world.directory}/mounted`;
+  try {
+    for (const directory of [small, mounted]) {
+      Deno.mkdirSync(directory);
+      await world.launcher.mountMemory(directory, { sizeBytes: 256 * 1024, mode: 0o700 });
+    }
+    await Deno.writeFile(`${small}/filler`, new Uint8Array(1 << 20)).catch(() => {});
+    await openLauncher(small).unmount(mounted);
+    equal((await world.launcher.below(mounted)).length, 0);
+  } finally {
+    await world.launcher.unmount(small, mounted);
+  }
+});
+
 containerTest("a container can be killed when the launcher's disk is full", async (world) => {
   const small = `${world.directory}/small`;
   Deno.mkdirSync(small);

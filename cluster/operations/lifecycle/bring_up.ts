@@ -159,7 +159,10 @@ async function create(
   function requireUninterrupted(): void {
     if (rollbackPromise !== undefined) throw new CliError(exitCode.interrupted, "Interrupted");
   }
-  /** Runs a step that makes files or processes. Ctrl-C can start the rollback at any time, and no step may outlast it. */
+  /**
+   * Runs a step that makes files or processes. Ctrl-C can start the rollback at any time. That lets no further step begin,
+   * and waits `takeOverMs` for the current one, which may hang.
+   */
   function step<T>(work: () => Promise<T>): Promise<T> {
     requireUninterrupted();
     const result = work();
@@ -478,7 +481,7 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = await deregister(name, spec, platform);
-  // Unmounting and changing the kubeconfig need a little space, and the cluster's other files, but not its logs.
+  // Changing the kubeconfig needs a little space, and so does unmounting where /dev/shm is noexec. Neither needs the logs.
   const makeRoom = () =>
     platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
   const isInPlace = directoryProblemOf(name) === null;
