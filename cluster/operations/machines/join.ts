@@ -6,7 +6,6 @@ import { ApiError } from "../../../client/mod.ts";
 import type { RestClient } from "../../../client/types.ts";
 import { callHttps } from "../../../platform/deno/mod.ts";
 import { writeText } from "../../../platform/files.ts";
-import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { chooseRuntime, type RuntimeChoice } from "../../host/runtime/mod.ts";
 import { unsealEncryptionConfig, writeEncryptionConfig } from "./key_distribution.ts";
@@ -33,7 +32,7 @@ import { discoverCa, type JoinTarget, requireClockSkewWithin, unknownTokenError 
 import { fetchRosterFrom, prepareNewStoreMembers, withRoster } from "./follower.ts";
 import { directClient, type PublishedRoster } from "./roster_object.ts";
 import { fetchKeys, installKeys } from "./shared_keys.ts";
-import { awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
+import { awaitFormerMachine, awaitPodCidr, makeNode, requireFreeName, setVxlan, workerNumberOf } from "./node.ts";
 import { tokenText } from "./token.ts";
 import { joinConfigMap, joinedMachineSpec, parseJoinData, type SharedSpec } from "./join_objects.ts";
 import { describeMtuLimit, findMtuLimit } from "./path_mtu.ts";
@@ -78,20 +77,11 @@ export async function provisionJoiningMachine(
   requireFixedAddress(server, shared);
   const keys = certificateKey === undefined ? null : await fetchKeys(tokenClient, token, certificateKey);
   // Older clusters do not allow the token to read the roster.
-  let published = await fetchRosterFrom(server, tokenClient).catch((error) =>
-    error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
-  );
-  // The rollback of a failed join only asks for the machine's removal, and its Node stays Ready until that is done.
-  const isLeaving = () => published?.roster.machines.some((each) => each.name === nodeName && each.state === "leaving");
-  if (isLeaving()) {
-    const isDropped = await poll(platform, { timeoutMs: waitMs, intervalMs: 250 }, async () => {
-      published = await fetchRosterFrom(server, tokenClient);
-      return !isLeaving();
-    });
-    if (!isDropped) {
-      throw notReadyError(`The cluster has not yet removed the machine ${nodeName}`, { hint: "try again later" });
-    }
-  }
+  const fetchRoster = () =>
+    fetchRosterFrom(server, tokenClient).catch((error) =>
+      error instanceof ApiError && error.code === 403 ? null : Promise.reject(error)
+    );
+  let published = await awaitFormerMachine(tokenClient, { name: nodeName, waitMs }, fetchRoster, platform);
   const address = await sourceAddressFor(server);
   const candidate = { name: nodeName, address };
   if (keys === null) requireNoControlPlane(published, nodeName);

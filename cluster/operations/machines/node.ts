@@ -8,21 +8,47 @@ import type { Platform } from "../../../platform/mod.ts";
 import { failedError, notReadyError } from "../../system/portable.ts";
 import { isReady, joinTimeoutAnnotation, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import type { PublishedRoster } from "./roster_object.ts";
 
 type NodeObject = Node & KubeObject;
 
 /** Manages a joined machine's Node, from its creation to its removal. */
 
 const pollIntervalMs = 100;
+const removalPollMs = 250;
 const madeWithinMs = 5_000;
 const rangeWithinMs = 15_000;
 
+function findNode(client: RestClient, name: string): Promise<NodeObject | null> {
+  return client.get<NodeObject>(nodes, name).catch((error) => isNotFound(error) ? null : Promise.reject(error));
+}
+
+/**
+ * Waits until the cluster has removed a leaving machine of this name. The rollback of a failed join only asks for that,
+ * and the Node stays Ready until it is done.
+ * @param fetchRoster returns null if the joining machine may not read the roster
+ * @returns the roster as it is then @throws {CliError}
+ */
+export async function awaitFormerMachine(
+  client: RestClient,
+  { name, waitMs }: { readonly name: string; readonly waitMs: number },
+  fetchRoster: () => Promise<PublishedRoster | null>,
+  time: Pick<Platform, "clock" | "timers">,
+): Promise<PublishedRoster | null> {
+  const result = await poll(time, { timeoutMs: waitMs, intervalMs: removalPollMs }, async () => {
+    const published = await fetchRoster();
+    if (published?.roster.machines.some((each) => each.name === name && each.state === "leaving")) return false;
+    const annotations = (await findNode(client, name))?.metadata?.annotations ?? {};
+    // The machine controller removes only the Nodes of joined machines.
+    return !(leavingAnnotation in annotations && machineAddressAnnotation in annotations) && { published };
+  });
+  if (result !== undefined) return result.published;
+  throw notReadyError(`The cluster has not yet removed the machine ${name}`, { hint: "try again later" });
+}
+
 /** Checks that the name is free. As in kubeadm, a NotReady Node's name may be reused. @throws {CliError} */
 export async function requireFreeName(client: RestClient, name: string): Promise<void> {
-  const node = await client.get<NodeObject>(nodes, name).catch((error) => {
-    if (isNotFound(error)) return null;
-    throw error;
-  });
+  const node = await findNode(client, name);
   // The names of the first machine's workers are never reusable.
   const hasJoined = node?.metadata?.annotations?.[machineAddressAnnotation] !== undefined;
   if (node === null || (hasJoined && !isReady(node))) return;
