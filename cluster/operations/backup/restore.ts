@@ -10,6 +10,7 @@ import { defaultWaitMs, failedError, notReadyError, usageError } from "../../sys
 import { claimDirectory, queryStatus, removeRoutes, stopProcesses } from "../control/mod.ts";
 import {
   checkClusterName,
+  clusterPaths,
   dataDirectory,
   directoryState,
   ensureHome,
@@ -27,6 +28,7 @@ import {
   discardStaging,
   finishDataSwap,
   type ImageName,
+  isRestoreUnfinished,
   removeClusterLocked,
   removeRestoreLeftovers,
   requestImageNames,
@@ -151,6 +153,10 @@ async function restoreInPlace(backup: Backup, options: RestoreOptions, platform:
     report("The restored cluster did not start: going back to the data from before");
     await stop();
     await revertDataSwap(name, platform);
+    if (await isRestoreUnfinished(name, platform.disk)) {
+      const work = `${dataDirectory(name)}/${clusterPaths.restore}`;
+      report(`These are the data of an earlier, interrupted restore. What that replaced is in ${work}, until start`);
+    }
     await resumeFormer();
     throw error;
   }

@@ -5,6 +5,7 @@
  * - `staging/` is being filled, and can be discarded.
  * - Renaming it to `incoming/` commits. From then on, the next holder of the lifecycle lock finishes the swap.
  * - `outgoing/` keeps the replaced data until the cluster has started. Renaming it to `incoming/` rolls back.
+ * - `earlier-ID/` is the `outgoing/` of an interrupted restore, which stays unfinished if a later one is rolled back.
  */
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
@@ -95,9 +96,10 @@ export async function revertDataSwap(name: string, platform: Platform): Promise<
 
 /** Whether a restore has committed or has taken the names of images, and the cluster has not started since. */
 export async function isRestoreUnfinished(name: string, disk: Disk): Promise<boolean> {
-  const { root, incoming, outgoing } = pathsOf(name);
-  const paths = [incoming, outgoing, `${root}/${clusterPaths.imageNames}`];
-  return (await Promise.all(paths.map((path) => exists(disk, path)))).includes(true);
+  const { root, work } = pathsOf(name);
+  const entries = await listDirectory(work, disk) ?? [];
+  return entries.some((entry) => /^(incoming$|outgoing$|earlier-)/.test(entry)) ||
+    await exists(disk, `${root}/${clusterPaths.imageNames}`);
 }
 
 /** Finishes a committed exchange, and gives the data in place their images. The caller holds the lifecycle lock. */

@@ -18,6 +18,7 @@ import {
   commitStaging,
   createStagingDirectory,
   finishDataSwap,
+  isRestoreUnfinished,
   removeRestoreLeftovers,
   revertDataSwap,
 } from "./exchange.ts";
@@ -80,6 +81,20 @@ Deno.test("a restore's rollback killed at any step leaves all old data or all ne
       assert.equal(await clusterIn(platform.disk, `${root}/${clusterPaths.restore}/outgoing`), "old");
     },
   }));
+
+Deno.test("an interrupted restore stays unfinished after its repetition has been rolled back", async () => {
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("host");
+  async function restoreTwice(): Promise<boolean> {
+    await stage(platform);
+    await commitStaging("a", platform);
+    await fill(platform.disk, await createStagingDirectory("a", platform), "new");
+    await commitStaging("a", platform);
+    await revertDataSwap("a", platform);
+    return await isRestoreUnfinished("a", platform.disk);
+  }
+  assert.ok(await world.complete(restoreTwice()), "the next start would delete the old data without a warning");
+});
 
 Deno.test("a restore's clean-up killed at any step leaves the restored data intact", () =>
   killAtEachStep({
