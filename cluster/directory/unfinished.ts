@@ -30,6 +30,9 @@ export interface UnfinishedCommand {
   readonly isDamaged?: boolean;
 }
 
+/** Once one of these has told the cluster, that removes the machine by itself, and `start` does not bring it back. */
+const departures: readonly string[] = ["leave", "down"];
+
 function pathOf(directory: string, verb: string): string {
   return `${directory}/${clusterPaths.unfinished}/${verb.replaceAll(" ", "-")}.json`;
 }
@@ -103,7 +106,8 @@ export function describeUnfinished(
       cure: `repeat it if it was interrupted, or deno task cluster ${start} drops the record`,
     };
   }
-  const otherwise = isMandatory || repetition === null ? "" : `, and ${start} goes on without it`;
+  const mayBeDropped = !isMandatory && repetition !== null && !departures.includes(verb);
+  const otherwise = mayBeDropped ? `, and ${start} goes on without it` : "";
   return {
     cause: `The command "${verb}" has not finished`,
     cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${otherwise}`,

@@ -101,7 +101,7 @@ export interface CreateOptions extends BringUpOptions {
   readonly bootstrap?: BootstrapConfig;
 }
 
-/** `stop` and `down` wait this long for another command, and then go ahead: a command that hangs must not block them. */
+/** `stop`, `down` and a rollback wait this long for other work, and then go ahead: work that hangs must not block them. */
 const takeOverMs = 10_000;
 /** The grace period between SIGTERM and SIGKILL for the containers that no kubelet has stopped. */
 export const containerGraceMs = 3_000;
@@ -161,7 +161,7 @@ async function create(
   }
   /**
    * Runs a step that makes files or processes. Ctrl-C can start the rollback at any time. That lets no further step begin,
-   * and waits `takeOverMs` for the current one, which may hang.
+   * and waits at most `takeOverMs` for the current one, which may hang.
    */
   function step<T>(work: () => Promise<T>): Promise<T> {
     requireUninterrupted();
@@ -453,6 +453,8 @@ export async function stopCluster(
 ): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   await stopProcesses(name, platform, graceMs, podGraceMs);
+  // `stop`, then `down` deletes a machine's data regardless of the other machines, also after an interrupted `down`.
+  await forgetUnfinished(dataDirectory(name), "down", platform.disk);
 }
 
 /**
@@ -481,7 +483,7 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   const notDeregistered = await deregister(name, spec, platform);
-  // Changing the kubeconfig needs a little space, and so does unmounting where /dev/shm is noexec. Neither needs the logs.
+  // Stopping and changing the kubeconfig may need a little space, and the cluster's other files, but not its logs.
   const makeRoom = () =>
     platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
   const isInPlace = directoryProblemOf(name) === null;

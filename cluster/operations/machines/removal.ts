@@ -11,7 +11,7 @@ import {
   scaledTimeout,
   usageError,
 } from "../../system/mod.ts";
-import { clusterPaths } from "../../directory/mod.ts";
+import { clusterPaths, listUnfinished, withUnfinishedRecord } from "../../directory/mod.ts";
 import type { MachineControl } from "./control.ts";
 import {
   apiAddressOf,
@@ -60,7 +60,8 @@ export async function removeMachine(control: MachineControl, name: string, waitM
   const overview = await readMachinesOverview(control);
   if (overview.leader === null) {
     throw notReadyError(`Cannot remove ${name}: the store has no quorum`, {
-      hint: "start the other machines; if most of them are lost: deno task cluster recover",
+      hint: `run deno task cluster start --name ${spec.name} on each stopped machine; ` +
+        "if most machines are lost: deno task cluster recover",
     });
   }
   const alive = machines.filter(({ members }) => members.some(({ number }) => overview.up.has(`store-${number}`)));
@@ -109,10 +110,14 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   }
   await refreshRoster(control);
   if ((await control.readSpec()).isRemoved) return null;
-  if ((await readMachinesOverview(control)).leader === null) {
-    return `${notNotified}, or recover if the store has no quorum`;
-  }
-  await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch((cause) => {
+  const site = { directory: control.directory, disk: control.platform.disk };
+  const hasQuorum = (await readMachinesOverview(control)).leader !== null;
+  // After an interruption this machine may still have the store's only voter, and its user has not chosen to lose that.
+  const wasInterrupted = (await listUnfinished(site.directory, site.disk)).some(({ verb }) => verb === "down");
+  if (!hasQuorum && !wasInterrupted) return `${notNotified}, or recover if the store has no quorum`;
+  const remove = () => removeMachine(control, own.name, scaledTimeout(defaultWaitMs));
+  const command = { verb: "down", repetition: `down --name ${spec.name}` };
+  await withUnfinishedRecord(site, command, remove).catch((cause) => {
     if (!(cause instanceof CliError)) throw cause;
     const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;
     throw new CliError(cause.code, cause.message, { hint, cause });

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { nodes } from "../../../api/resources.ts";
+import { writeText } from "../../../platform/files.ts";
+import { clusterPaths } from "../../directory/mod.ts";
 import { leavingAnnotation } from "../../model/mod.ts";
 import { machine } from "../../testing.ts";
 import { FakeCluster, joinedWorker, nodeOf, onMachines, operationTest, threeMachines } from "../testing.ts";
@@ -51,6 +53,17 @@ operationTest(
     Deno.removeSync(`${cluster.directory}/pki/admin.key`);
     assert.match(await deregisterMachine(cluster.context) ?? "", /remove a$/);
     assert.equal(await statesOf(cluster), "a ready, b ready, c ready");
+  },
+);
+
+operationTest(
+  "an interrupted down is not finished without a quorum, since this machine may have the only voter",
+  threeMachines,
+  async ({ context, directory, platform: { disk } }) => {
+    await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
+    const record = JSON.stringify({ verb: "down", repetition: "down" });
+    await writeText(disk, `${directory}/${clusterPaths.unfinished}/down.json`, record);
+    await assert.rejects(deregisterMachine(context), { hint: /^nothing was deleted; .*start.*stop, then down$/ });
   },
 );
 
