@@ -72,7 +72,8 @@ export async function removeDirectory(name: string, platform: Platform): Promise
   await platform.disk.syncDirectory(homeDirectory()).catch(() => {});
 }
 
-async function emptyDirectory(directory: string, platform: Platform): Promise<void> {
+/** Removes all of a cluster's files but those that mark its state. */
+export async function emptyDirectory(directory: string, platform: Platform): Promise<void> {
   for (const entry of await listDirectory(directory, platform.disk) ?? []) {
     if (!markerFiles.includes(entry)) await removeTree(`${directory}/${entry}`, platform);
   }

@@ -44,7 +44,7 @@ import {
   withDeadline,
 } from "../../system/mod.ts";
 import { issueMissingCertificates } from "../../host/pki/mod.ts";
-import { markRemoved, removeDirectory, removeTree } from "./claim.ts";
+import { emptyDirectory, markRemoved, removeDirectory, removeTree } from "./claim.ts";
 import {
   type ClusterSpec,
   engineFlags,
@@ -418,6 +418,8 @@ export async function removeRoutes(name: string, platform: Platform): Promise<vo
 export async function removeData(name: string, platform: Platform): Promise<void> {
   await removeRoutes(name, platform);
   await markRemoved(name, platform.disk);
+  // The files go first, because a full disk would have no room for the new registry of addresses.
+  await emptyDirectory(dataDirectory(name), platform);
   await releaseSlice(name);
   await removeDirectory(name, platform);
   await cleanUp("the temporary files of a killed restore", removeRevisionLeftovers(platform.disk), platform);
