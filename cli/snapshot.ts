@@ -12,7 +12,14 @@ import { failedError, requireWritableFile, toAbsolutePath } from "../cluster/sys
 import { withStore } from "../cluster/operations/reshape/mod.ts";
 import { type BackupSummary, readBackup, saveBackup, StoreError } from "../store/mod.ts";
 import { DiskError } from "../platform/mod.ts";
-import { clusterNames, dataDirectory, lockLifecycle, readSpec } from "../cluster/directory/mod.ts";
+import {
+  clusterNames,
+  dataDirectory,
+  lockLifecycle,
+  ownArguments,
+  readSpec,
+  withUnfinishedRecord,
+} from "../cluster/directory/mod.ts";
 import { createLiveControl, queryStatus, requireRunning, stopProcesses } from "../cluster/operations/control/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { type ClusterSpec, hasPodNetwork, serviceCidr } from "../cluster/model/mod.ts";
@@ -96,10 +103,13 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const root = dataDirectory(spec.name);
   const saved = { path, directory: await savedDirectory(summary) };
   const restored = await withCliErrors(() => readRestoredStore(saved, { spec, root }, platform));
-  const former = await withCliErrors(() => reseedStore(platform.disk, root, restored.state));
-  for (const directory of former) await platform.disk.remove(directory, { recursive: true });
-  for (const parent of new Set(former.map((each) => dirname(each)))) await platform.disk.syncDirectory(parent);
-  await complete(spec, restored);
+  const { disk } = platform;
+  const command = { verb: "snapshot restore", repetition: ownArguments() };
+  await withUnfinishedRecord({ directory: root, disk }, command, async () => {
+    const former = await withCliErrors(() => reseedStore(disk, root, restored.state, () => complete(spec, restored)));
+    for (const directory of former) await disk.remove(directory, { recursive: true });
+    for (const parent of new Set(former.map((each) => dirname(each)))) await disk.syncDirectory(parent);
+  });
   announce(restored);
   printProgress(`Next: deno task cluster start --name ${spec.name}`);
 }

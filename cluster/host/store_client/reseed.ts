@@ -8,9 +8,15 @@ import { installStagedData, stagedDirectory, stagingPrefix, storeIdOf } from "./
 /**
  * Reseeds every member of a stopped cluster with `state` under a new store ID. The new directories are staged first,
  * and writing the ID to the spec is the commit point. After a later crash, each member installs its own directory.
+ * @param beforeCommit makes what the new state needs beside the store. It runs once `state` has been read.
  * @returns the directories that the old data was moved to
  */
-export async function reseedStore(disk: Disk, root: string, state: SeedState): Promise<string[]> {
+export async function reseedStore(
+  disk: Disk,
+  root: string,
+  state: SeedState,
+  beforeCommit?: () => Promise<void>,
+): Promise<string[]> {
   const specPath = `${root}/${clusterPaths.spec}`;
   const spec = parseSpec(fromUtf8(await disk.readFile(specPath)), specPath);
   const memberIds = storeMembers(spec).map(storeMemberName);
@@ -23,6 +29,7 @@ export async function reseedStore(disk: Disk, root: string, state: SeedState): P
       const dataDirectory = stagedDirectory(root, storeId, id);
       await seedMember({ clusterId: storeId, id, memberIds, dataDirectory }, state, disk);
     }
+    await beforeCommit?.();
   } catch (error) {
     await removeStaging(disk, root);
     throw error;

@@ -1,4 +1,5 @@
 /** The restore steps that snapshots and backups share, which turn a saved store into the members' initial state. */
+import { dirname } from "node:path";
 import { isControllerEnabled } from "../../../api/controller_names.ts";
 import { UnreadableValueError } from "../../../apiserver/mod.ts";
 import { createLocalVolumes } from "../../../controllers/mod.ts";
@@ -93,6 +94,11 @@ export async function createMissingVolumes(
   for (const path of own.filter((each) => each !== "")) {
     await disk.mkdir(`${root}/${clusterPaths.volumes}/${path}`);
     await disk.setMode(`${root}/${clusterPaths.volumes}/${path}`, 0o777); // Containers may run as any user.
+    // Nothing creates the directories again, so they must survive a loss of power.
+    for (let each = `${clusterPaths.volumes}/${path}`; each !== "."; each = dirname(each)) {
+      await disk.syncDirectory(`${root}/${each}`);
+    }
+    await disk.syncDirectory(root);
   }
   const noteFor = (names: readonly string[], sentence: string) =>
     names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
