@@ -41,6 +41,11 @@ export async function rotateCertificates(
   await rollRotationForward(site);
   let step = await readRotationStep(root, disk);
   await requireRotatable(current());
+  // A rotation without the flag goes through the same steps up to the overlap, so only a record tells that more was asked for.
+  if (dropsOldKeys && step !== "overlap") {
+    const repetition = `${verb} --drop-old-keys --name ${spec.name}`;
+    await recordUnfinished(root, { verb, repetition, isMandatory: true }, disk);
+  }
   if (step === null || (step === "overlap" && !dropsOldKeys)) {
     await trustNewKeys(site, spec.name);
     step = "trust";
@@ -58,10 +63,7 @@ export async function rotateCertificates(
     await publishTrust(current(), warn);
     // Add-ons read the CAs only when they start.
     if (spec.storeOnly !== true) await rollAddOns(current());
-    // The overlap is also where a rotation without the flag ends, so only a record tells that more was asked for.
-    const repetition = `${verb} --drop-old-keys --name ${spec.name}`;
-    if (dropsOldKeys) await recordUnfinished(root, { verb, repetition, isMandatory: true }, disk);
-    else await forgetUnfinished(root, verb, disk);
+    if (!dropsOldKeys) await forgetUnfinished(root, verb, disk);
     await beginOverlap(site, switchedAtMs);
     report("components, kubeconfigs and tokens use the new keys");
     step = "overlap";

@@ -157,6 +157,9 @@ async function rotationProblem({ name }: ClusterSpec, { disk }: Platform): Promi
   try {
     const step = await readRotationStep(dataDirectory(name), disk);
     if (step === null || step === "overlap") return null;
+    // A record has the command's own flags, and is reported with the other unfinished commands.
+    const records = await listUnfinished(dataDirectory(name), disk);
+    if (records.some(({ verb }) => verb === "certificates rotate")) return null;
     const cure = `if that command was interrupted, ${command} finishes it`;
     return { check: "certificates", cause: "The replacement of the cluster's keys has not finished", cure };
   } catch (error) {
