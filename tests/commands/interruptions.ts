@@ -45,6 +45,8 @@ export interface Scenario {
   readonly meanwhile?: () => Promise<unknown>;
   /** Asserts what must hold if `start` alone has followed an interruption. */
   readonly afterStart?: () => Promise<unknown>;
+  /** Asserts what `check` must leave open because an interruption may decide it either way. */
+  readonly ifUndisturbed?: () => Promise<unknown>;
   /** Asserts that the command has had its whole effect. */
   readonly check: () => Promise<unknown>;
   /** Back to the fixture's state. */
@@ -132,6 +134,7 @@ export class Site implements AsyncDisposable {
     } else if (scenario.fails) await this.#start(machine, cluster);
 
     if (!isFinishedByItself) await scenario.check();
+    if (disturbance === null) await scenario.ifUndisturbed?.();
     if (cluster !== "default" && !tryRead(test.kubeconfig)?.match(/^current-context: sauropod-default$/m)) {
       await test.clusterOk("kubeconfig", "--merge", "--name", "default");
     }
@@ -200,6 +203,7 @@ export class Site implements AsyncDisposable {
     );
     const names = (await this.machine.test.ok("get", "nodes", "-o", "name")).split("\n").filter(Boolean);
     assert.ok(names.length >= workers + hollowNodes, `after start, the Nodes are only ${names}`);
+    await assertIntact(this.machine.test);
     await afterStart?.();
     if (leavesStopped(command)) succeeded(await this.#run(this.machine, ["stop"]));
   }

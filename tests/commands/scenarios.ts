@@ -147,6 +147,24 @@ export function scenarios(site: Site): Scenario[] {
     await site.assertRunsVersion(isLater ? "v2" : "v1");
     return !isLater;
   }
+  const formerSnapshot = `${test.home}/inputs/former.snap`;
+  /** Saves a snapshot with a volume whose directory is then deleted, so that a restore has to make it again. */
+  async function saveWithFormerVolume(): Promise<void> {
+    const manifest = `${test.home}/inputs/former.json`;
+    const metadata = { name: "former", annotations: { "volume.kubernetes.io/selected-node": "worker-1" } };
+    const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Mi" } } };
+    await writeText(
+      disk,
+      manifest,
+      JSON.stringify({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata, spec: claim }),
+    );
+    await test.ok("apply", "-f", manifest);
+    await test.ok("wait", "--for=jsonpath={.status.phase}=Bound", "pvc/former");
+    await disk.remove(formerSnapshot);
+    await test.clusterOk("snapshot", "save", formerSnapshot);
+    await test.ok("delete", "pvc/former");
+    await test.until("its volume is gone", async () => !/former/.test(await test.ok("get", "persistentvolumes")));
+  }
   const restoring = { before: goOnAfterBackup, progress: async () => exists(laterFile), goesBack: true } as const;
   let execWriter: Promise<unknown> = Promise.resolve();
   const outsiderKubeconfig = `${test.home}/clusters/other/kubeconfig`;
@@ -270,6 +288,7 @@ export function scenarios(site: Site): Scenario[] {
       title: "node add",
       command: ["node", "add"],
       isCumulative: true,
+      ifUndisturbed: () => assertWhole({ workers: 2 }),
       check: assertWhole,
     },
     { ...scale("workers", "workers", 2, 1, 1), title: "node remove", command: ["node", "remove", "worker-2"] },
@@ -326,11 +345,13 @@ export function scenarios(site: Site): Scenario[] {
     {
       title: "snapshot restore --replace",
       async before() {
+        await saveWithFormerVolume();
         await test.kubectl(["create", "configmap", "later"]);
         await test.clusterOk("stop");
       },
-      command: ["snapshot", "restore", "--replace", files.snapshot],
+      command: ["snapshot", "restore", "--replace", formerSnapshot],
       goesBack: true,
+      afterStart: async () => assert.doesNotMatch((await test.cluster(["status"])).stdout, /claim default\/former/),
       async check() {
         await test.clusterOk("start");
         assert.doesNotMatch(await test.ok("get", "configmaps"), /later/);
@@ -374,6 +395,7 @@ export function scenarios(site: Site): Scenario[] {
       command: ["backup", "restore", files.backup, "--wait", "1ms"],
       fails: true,
       isCumulative: true,
+      ifUndisturbed: async () => assert.ok(!await isRestored(), "the failed restore was not rolled back"),
       check: isRestored,
     },
     {
@@ -448,7 +470,10 @@ export function scenarios(site: Site): Scenario[] {
       title: "member add",
       before: does(["scale", "control-planes", "1"]),
       command: ["member", "add"],
-      check: assertWhole,
+      async check() {
+        await assertWhole();
+        assert.match(await test.clusterOk("member", "list"), /^store-.*^store-/ms);
+      },
       after: does(["scale", "control-planes", "1"]),
     },
     onMember("remove", 2),
