@@ -124,15 +124,31 @@ export async function writeKubeconfigText(path: string, text: string): Promise<v
       await Deno.rename(temporary, target);
       await hostPlatform.disk.syncDirectory(dirname(target));
     } catch (error) {
-      await Deno.remove(temporary).catch(() => {});
       // Do not fall back to an in-place write for a new file or on a full disk.
-      if (info === null || isDiskFull(error)) throw error;
-      await Deno.writeFile(target, bytes, { create: false });
-      await withFile(hostPlatform.disk, target, {}, (file) => file.sync());
+      if (info === null || isDiskFull(error)) {
+        await Deno.remove(temporary).catch(() => {});
+        throw error;
+      }
+      await overwrite(target, bytes, info.size);
+      // Until now this was the only complete copy.
+      await Deno.remove(temporary).catch(() => {});
     }
   } catch (cause) {
     throw cannotEditError(path, systemFailure(cause).reason, cause, "make it writable");
   }
+}
+
+/** Writes a file in place without emptying it first. It grows before its text changes, so a full disk damages nothing. */
+async function overwrite(path: string, bytes: Uint8Array, formerSize: number): Promise<void> {
+  await withFile(hostPlatform.disk, path, {}, async (file) => {
+    await file.writeAt(formerSize, bytes.subarray(formerSize)).catch(async (error) => {
+      await file.truncate(formerSize);
+      throw error;
+    });
+    await file.writeAt(0, bytes);
+    await file.truncate(bytes.length);
+    await file.sync();
+  });
 }
 
 async function preserveOwner(path: string, { uid, gid }: Deno.FileInfo): Promise<void> {

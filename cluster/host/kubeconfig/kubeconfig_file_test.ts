@@ -77,6 +77,17 @@ Deno.test("writeKubeconfig() follows a symbolic link and keeps permissions; remo
   assert.deepEqual(home.names(), ["config", "dotfiles"]);
 });
 
+Deno.test("a hard-linked kubeconfig grows and shrinks in place, under both of its names", async () => {
+  await using home = new Home("config");
+  home.write("config", theirs);
+  Deno.linkSync(`${home.path}/config`, `${home.path}/other`);
+  await writeKubeconfig(spec, { merge: true });
+  assert.ok(has(home.read("other")));
+  assert.deepEqual(await removeKubeconfig("x"), []);
+  assert.equal(home.read("other"), theirs);
+  assert.deepEqual(home.names(), ["config", "other"]);
+});
+
 Deno.test("the first existing file in KUBECONFIG gets the context, and removal restores every file", async () => {
   await using home = new Home("a", "b", "c");
   home.write("b", theirs);
