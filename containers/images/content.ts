@@ -69,7 +69,10 @@ export class ContentStore {
   }
 
   async hasLayer(diffId: Digest): Promise<boolean> {
-    return await this.#deps.disk.stat(`${this.layerPath(diffId)}.json`) !== null;
+    const { disk } = this.#deps;
+    // An interrupted unpacking or sweep can leave the report without its directory.
+    return await disk.stat(`${this.layerPath(diffId)}.json`) !== null &&
+      await disk.stat(this.layerPath(diffId)) !== null;
   }
 
   /** Returns whether any layer is unpacked, under any ID mapping: all mappings share one catalog. */

@@ -26,3 +26,18 @@ Deno.test("a large blob that has its name is whole after a loss of power, even i
     assert.ok(found.length === bytes.length && !found.includes(0), `seed ${seed}`);
   }
 });
+
+Deno.test("a layer is absent if an interruption has left only its report", async () => {
+  const world = createWorld({ seed: 1 });
+  const { platform } = world.host("host");
+  // The cast is safe, because looking for a layer needs neither the locks nor the unpacker.
+  const store = new ContentStore({ ...platform, archives, layers: "layers" } as unknown as ContentStoreDeps, "/images");
+  const diffId = `sha256:${"a".repeat(64)}` as const;
+  await world.complete((async () => {
+    await store.prepare();
+    await platform.disk.writeFileAtomic(`${store.layerPath(diffId)}.json`, new Uint8Array(1));
+    assert.ok(!await store.hasLayer(diffId));
+    await platform.disk.mkdir(store.layerPath(diffId));
+    assert.ok(await store.hasLayer(diffId));
+  })());
+});
