@@ -35,6 +35,7 @@ export {
   writeCreationProgress,
 } from "./state.ts";
 export {
+  departures,
   describeUnfinished,
   forgetUnfinished,
   listUnfinished,

@@ -31,7 +31,7 @@ export interface UnfinishedCommand {
 }
 
 /** Once one of these has told the cluster, that removes the machine by itself, and `start` does not bring it back. */
-const departures: readonly string[] = ["leave", "down"];
+export const departures: readonly string[] = ["leave", "down"];
 
 function pathOf(directory: string, verb: string): string {
   return `${directory}/${clusterPaths.unfinished}/${verb.replaceAll(" ", "-")}.json`;

@@ -1,9 +1,11 @@
 /** The verbs that add, remove and move a second machine. They need {@linkcode canEmulateMachines}. */
 import assert from "node:assert/strict";
+import { X509Certificate } from "node:crypto";
 import { machineAddressAnnotation } from "../../api/volume_binding.ts";
 import { clusterPaths } from "../../cluster/directory/mod.ts";
 import { exists } from "../../cluster/system/files.ts";
 import { type Machine, subnet } from "../../experiments/engine/subjects/machines.ts";
+import { run, succeeded } from "../e2e/harness.ts";
 import { makeNetwork } from "../machines/network.ts";
 import type { Scenario, Site } from "./interruptions.ts";
 import { TestMachine } from "./machine.ts";
@@ -94,7 +96,28 @@ export function machineScenarios(site: Site): Scenario[] {
     }];
   };
 
+  const firstDirectory = `${test.home}/clusters/default`;
+  const firstAddress = (): string => JSON.parse(Deno.readTextFileSync(`${firstDirectory}/cluster.json`)).listen;
+  async function assertServesItsAddress(): Promise<void> {
+    const certificate = new X509Certificate(await Deno.readTextFile(`${firstDirectory}/pki/apiserver.crt`));
+    assert.ok(certificate.checkIP(firstAddress()), "the apiserver's certificate is for another address");
+  }
+  const moveFirst = ["machine", "address", ""];
+
   return [...ofRole("a worker", [], 1), ...ofRole("a control plane", ["--control-plane"], 2), {
+    title: "machine address of a machine that keeps its former one",
+    fixture,
+    async before() {
+      succeeded(await run("ip", ["address", "replace", `${subnet}.253/24`, "dev", "switch"]));
+      moveFirst[2] = `${subnet}.${firstAddress().endsWith(".254") ? 253 : 254}`;
+    },
+    command: moveFirst,
+    afterStart: assertServesItsAddress,
+    async check() {
+      assert.equal(firstAddress(), moveFirst[2]);
+      await assertServesItsAddress();
+    },
+  }, {
     title: "machine remove",
     fixture,
     async before() {

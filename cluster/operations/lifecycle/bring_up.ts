@@ -42,6 +42,7 @@ import {
   checkClusterName,
   clusterPaths,
   dataDirectory,
+  departures,
   describeUnfinished,
   directoryState,
   ensureHome,
@@ -83,6 +84,7 @@ import {
 import { requirePodTraffic } from "./pod_traffic.ts";
 import { provisionCluster, type UpRequest } from "./provision.ts";
 import {
+  issueMissingCertificates,
   reissueEmptyCertificates,
   renewCertificates,
   requireIntactPki,
@@ -296,6 +298,10 @@ export async function resumeCluster(name: string, options: BringUpOptions, platf
   using _lock = await lockLifecycle(name, platform);
   await finishDataSwap(name, platform);
   await resumeAbandonedWriters(dataDirectory(name)); // A supervisor of an earlier release does not.
+  // A change of addresses issues the certificates for the new ones before it changes the spec.
+  if ((await listUnfinished(dataDirectory(name), platform.disk)).some(({ verb }) => verb === "machine address")) {
+    await issueMissingCertificates(await requireSpec(name, platform.disk));
+  }
   const spec = await resumeClusterLocked(name, options, platform);
   await removeRestoreLeftovers(name, options, platform);
   await reportUnfinished(name, options, platform);
@@ -453,8 +459,8 @@ export async function stopCluster(
 ): Promise<void> {
   using _lock = await lockLifecycle(name, platform, takeOverMs).catch(() => null);
   await stopProcesses(name, platform, graceMs, podGraceMs);
-  // `stop`, then `down` deletes a machine's data regardless of the other machines, also after an interrupted `down`.
-  await forgetUnfinished(dataDirectory(name), "down", platform.disk);
+  // `stop`, then `down` deletes a machine's data regardless of the other machines, also after an interruption.
+  for (const verb of departures) await forgetUnfinished(dataDirectory(name), verb, platform.disk).catch(() => {});
 }
 
 /**
@@ -482,17 +488,15 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   const spec = await readSpec(name, platform.disk).catch(() => null);
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
-  const notDeregistered = await deregister(name, spec, platform);
-  // Stopping and changing the kubeconfig may need a little space, and the cluster's other files, but not its logs.
+  // The following steps may need a little space, and the cluster's other files, but not its logs.
   const makeRoom = () =>
     platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+  // Only the processes knew where a moved directory is, so a second try would miss its mounts.
   const isInPlace = directoryProblemOf(name) === null;
-  await stopProcesses(name, platform).catch(async (error) => {
-    // Only the processes knew where a moved directory is, so a second try would miss its mounts.
-    if (!isDiskFull(error) || !isInPlace) throw error;
-    await makeRoom();
-    await stopProcesses(name, platform);
-  });
+  const withRoom = <T>(work: () => Promise<T>) =>
+    work().catch((error) => isDiskFull(error) && isInPlace ? makeRoom().then(work) : Promise.reject(error));
+  const notDeregistered = await withRoom(() => deregister(name, spec, platform));
+  await withRoom(() => stopProcesses(name, platform));
   let problems = await removeKubeconfig(name);
   if (problems.length > 0) {
     await makeRoom();

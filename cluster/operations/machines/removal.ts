@@ -5,13 +5,14 @@ import { adminTls, readTlsIdentity } from "../../host/access/mod.ts";
 import {
   CliError,
   defaultWaitMs,
+  exitCode,
   failedError,
   notReadyError,
   readTextIfPresent,
   scaledTimeout,
   usageError,
 } from "../../system/mod.ts";
-import { clusterPaths, listUnfinished, withUnfinishedRecord } from "../../directory/mod.ts";
+import { clusterPaths, departures, forgetUnfinished, listUnfinished, recordUnfinished } from "../../directory/mod.ts";
 import type { MachineControl } from "./control.ts";
 import {
   apiAddressOf,
@@ -110,15 +111,18 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   }
   await refreshRoster(control);
   if ((await control.readSpec()).isRemoved) return null;
-  const site = { directory: control.directory, disk: control.platform.disk };
-  const hasQuorum = (await readMachinesOverview(control)).leader !== null;
+  const { directory, platform: { disk } } = control;
   // After an interruption this machine may still have the store's only voter, and its user has not chosen to lose that.
-  const wasInterrupted = (await listUnfinished(site.directory, site.disk)).some(({ verb }) => verb === "down");
-  if (!hasQuorum && !wasInterrupted) return `${notNotified}, or recover if the store has no quorum`;
-  const remove = () => removeMachine(control, own.name, scaledTimeout(defaultWaitMs));
-  const command = { verb: "down", repetition: `down --name ${spec.name}` };
-  await withUnfinishedRecord(site, command, remove).catch((cause) => {
+  const unfinished = await listUnfinished(directory, disk).catch(() => []);
+  const hasBegun = unfinished.some(({ verb }) => departures.includes(verb));
+  if (!hasBegun && (await readMachinesOverview(control)).leader === null) {
+    return `${notNotified}, or recover if the store has no quorum`;
+  }
+  await recordUnfinished(directory, { verb: "down", repetition: `down --name ${spec.name}` }, disk).catch(() => {});
+  await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch(async (cause) => {
     if (!(cause instanceof CliError)) throw cause;
+    // A removal that has run out of time goes on, but one that was refused has not begun.
+    if (cause.code !== exitCode.notReady) await forgetUnfinished(directory, "down", disk).catch(() => {});
     const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;
     throw new CliError(cause.code, cause.message, { hint, cause });
   });

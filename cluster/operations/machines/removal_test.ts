@@ -57,13 +57,17 @@ operationTest(
 );
 
 operationTest(
-  "an interrupted down is not finished without a quorum, since this machine may have the only voter",
+  "an interrupted down or leave is not finished without a quorum, since this machine may have the only voter",
   threeMachines,
   async ({ context, directory, platform: { disk } }) => {
     await disk.mkdir(`${directory}/${clusterPaths.unfinished}`);
-    const record = JSON.stringify({ verb: "down", repetition: "down" });
-    await writeText(disk, `${directory}/${clusterPaths.unfinished}/down.json`, record);
-    await assert.rejects(deregisterMachine(context), { hint: /^nothing was deleted; .*start.*stop, then down$/ });
+    for (const verb of ["leave", "down"]) {
+      const path = `${directory}/${clusterPaths.unfinished}/${verb}.json`;
+      await writeText(disk, path, JSON.stringify({ verb, repetition: verb }));
+      await assert.rejects(deregisterMachine(context), { hint: /^nothing was deleted; .*start.*stop, then down$/ });
+      assert.ok(await disk.stat(path), "the refusal has ended the record");
+      await disk.remove(path);
+    }
   },
 );
 
