@@ -135,9 +135,13 @@ function isScaledDownByUser(situation: PlacementContext, next: Assignment, membe
   const { previous, members } = situation;
   const before = effectiveReplicas(previous, member);
   const after = effectiveReplicas(next, member);
-  if (after < before) return after >= replicasLeftByUser(situation, member);
-  const hasFinished = members.find(({ name }) => name === member)?.healthyAt === after;
-  return previous.claims?.scaledDown?.includes(member) === true && !hasFinished;
+  const { order = [], failoverOrder = [], scaledDown = [] } = previous.claims ?? {};
+  const healthyAt = members.find(({ name }) => name === member)?.healthyAt;
+  if (after >= before) return scaledDown.includes(member) && healthyAt !== after;
+  // The member would delete the claims of all pods that it stops, also of those that an unfinished move has left there.
+  const hasIdleClaims = [order, failoverOrder].some((each) => replicasIn(each.flat(), member) > before);
+  if (hasIdleClaims && healthyAt !== before && !scaledDown.includes(member)) return false;
+  return after >= replicasLeftByUser(situation, member);
 }
 
 /** Returns the replicas that the member would run if nothing but the template's count had changed. */

@@ -37,6 +37,8 @@ interface Member {
   readonly claims: Map<number, Claim>;
   /** The user has scaled away the replicas from this ordinal on. */
   scaledTo: number;
+  /** The user's scale-downs began at no more replicas than these. A move has stopped the replicas beyond them. */
+  scaledFrom: number;
 }
 
 /** All that a backup of the hub has. */
@@ -76,6 +78,7 @@ class Federation {
     set: undefined,
     claims: new Map(),
     scaledTo: Infinity,
+    scaledFrom: 0,
   }]));
   readonly #retention: object;
 
@@ -121,6 +124,8 @@ class Federation {
     return () => {
       this.hub = structuredClone(hub);
       for (const { each, scaledTo } of pending) each.scaledTo = Math.min(each.scaledTo, scaledTo);
+      // The hub no longer knows how many replicas its members have run.
+      for (const each of this.members.values()) each.scaledFrom = Infinity;
     };
   }
 
@@ -195,10 +200,12 @@ class Federation {
       each.claims.set(ordinal, claim);
     }
     for (let ordinal = replicasIn(each.set); ordinal < before && deletes(each.set, "whenScaled"); ordinal++) {
-      ok(ordinal >= each.scaledTo, `the claim ${name}-${ordinal} was deleted unasked`);
+      ok(ordinal >= each.scaledTo && ordinal < each.scaledFrom, `the claim ${name}-${ordinal} was deleted unasked`);
       each.claims.delete(ordinal);
     }
-    if (replicasIn(each.set) <= each.scaledTo) each.scaledTo = Infinity;
+    if (replicasIn(each.set) > each.scaledTo) return;
+    each.scaledTo = Infinity;
+    if (each.scaledFrom !== Infinity) each.scaledFrom = 0;
   }
 }
 
@@ -324,7 +331,10 @@ function scale(federation: Federation, replicas: number): void {
   for (const [name, each] of members) {
     const share = Math.min(replicas, hub.works.get(name)?.spec.replicas ?? 0);
     const earlierShare = before.get(name)?.spec.replicas ?? 0;
-    if (share < earlierShare) each.scaledTo = Math.min(each.scaledTo, share);
+    if (share < earlierShare) {
+      each.scaledTo = Math.min(each.scaledTo, share);
+      each.scaledFrom = Math.max(each.scaledFrom, earlierShare);
+    }
     const work = hub.works.get(name);
     if (share >= earlierShare || !deletes(work && manifestOf(work), "whenScaled")) continue;
     for (const [ordinal, claim] of each.claims) claim.isWanted &&= ordinal < share;
@@ -493,6 +503,14 @@ Deno.test("a replica that is scaled away while its failback is cancelled returns
   live(lifeOf("Retain", 1, fail, scaleTo(0), noFailover, heal, scaleTo(1)));
   live(lifeOf("Retain", 1, fail, { ...fail, name: "b" }, scaleTo(0), noFailback, heal, scaleTo(1)));
   live(lifeOf("Retain", 2, { ...fail, name: "b" }, scaleTo(1), noFailback, heal, scaleTo(2)));
+});
+
+Deno.test("a scale-down keeps the claims of replicas that a move has yet to stop", () => {
+  const staticWeightList = ["b", "c"].map((name) => ({ targetCluster: { clusterNames: [name] }, weight: 1 }));
+  live({
+    ...lifeOf("Delete", 2, { ...fail, name: "b" }, scaleTo(3), noFailover, scaleTo(4), scaleTo(0)),
+    placement: { replicaScheduling: { weightPreference: { staticWeightList } }, spreadConstraints: [{ maxGroups: 2 }] },
+  });
 });
 
 Deno.test("a replica does not fail back to a claim that its member was too late to create", () => {
