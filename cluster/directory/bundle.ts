@@ -52,12 +52,15 @@ export function findBundledEntry(program: Program, name: string): string | null 
 
 export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 
-/** Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if the sources must be run instead. */
+/**
+ * Locks the bundle of {@linkcode envtestEntries} until disposal. Returns null if bundling is turned off.
+ * @throws the reason why the bundle cannot be made
+ */
 export async function lockEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
   const isBuilt = await makeNamed(program, "-envtest", [
     (program, into) => bundleEntries(program, envtestEntries, into),
-  ]).catch(() => false);
+  ]);
   const directory = isBuilt ? bundleOf(program, "-envtest") : null;
   if (directory === null || !exists(directory)) return null;
   const handle = lockBundle(directory);
@@ -65,7 +68,7 @@ export async function lockEnvtestBundle(program: Program): Promise<Disposable & 
 }
 
 async function makeNamed(program: Program, suffix: string, wanted: readonly Part[]): Promise<boolean> {
-  const target = bundleOf(program, suffix);
+  const target = scanForBundle(program, suffix);
   if (target === null) return false;
   if (exists(target)) return true;
   // Skip bundling under sudo, because root-owned files would block the checkout's owner.
@@ -120,19 +123,24 @@ export class EntryFileResolver implements Disposable {
   }
 }
 
-/** Returns the bundle directory for the current sources, which may not exist yet, or null if bundling is off. */
+/** Like {@linkcode scanForBundle}, but also returns null if the scan fails, as it can while the sources change. */
 function bundleOf(program: Program, suffix = ""): string | null {
+  try {
+    return scanForBundle(program, suffix);
+  } catch {
+    return null;
+  }
+}
+
+/** Returns the bundle directory for the current sources, which may not exist yet, or null if bundling is off. */
+function scanForBundle(program: Program, suffix: string): string | null {
   // Profiling needs the sources, because profiles identify functions by file.
   if (Deno.env.has("SAUROPOD_PROFILE") || Deno.env.get("SAUROPOD_BUNDLE") === "0") return null;
   if (isCompiled()) return program.file(packagedBundle);
   // Skip the scan in a process just started from a bundle, because its parent has just done it.
   if (suffix === "" && ownBundle !== null && performance.now() < freshMs) return ownBundle;
   const lines = [Deno.version.deno];
-  try {
-    for (const [path, { size, mtime }] of scanSources(program)) lines.push(`${path} ${size} ${mtime?.getTime()}`);
-  } catch {
-    return null; // The sources changed during the scan.
-  }
+  for (const [path, { size, mtime }] of scanSources(program)) lines.push(`${path} ${size} ${mtime?.getTime()}`);
   return program.file(`${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`);
 }
 

@@ -65,6 +65,12 @@ Deno.test("the cached JavaScript bundle is reused while the sources are unchange
   assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
 });
 
+Deno.test("sources that cannot be listed are a failure to bundle, and not a choice to run without one", async () => {
+  using program = smallCheckout();
+  Deno.symlinkSync("absent.ts", program.file("cli/dangling.ts"));
+  await assert.rejects(makeBundle(program), /dangling\.ts/);
+});
+
 Deno.test("a bundle is minified and ASCII only, and a stack trace still names its functions", async () => {
   using program = smallCheckout();
   program.say(`describeStack();

@@ -1,7 +1,8 @@
+import { errorMessage } from "../../../base/errors.ts";
 import { shellWord } from "../../../base/shell.ts";
 import { isCompiled } from "../../../platform/program/mod.ts";
 import { buildIdFile, copyDirectory, linkOrCopy, lockEnvtestBundle, ownProgram } from "../../directory/mod.ts";
-import { usageError } from "../../system/mod.ts";
+import { syncTree, usageError } from "../../system/mod.ts";
 import { engineFlags, type EnvtestMode, envtestModeEnvVar, envtestVersionEnvVar } from "../../model/mod.ts";
 
 /** The second line of every generated script. A file without it is never overwritten. */
@@ -31,7 +32,10 @@ export interface Assets extends Disposable {
 export async function writeAssets(directory: string, options: AssetOptions): Promise<Assets> {
   for (const name of programs) await requireGeneratedFile(`${directory}/${name}`);
   await Deno.mkdir(directory, { recursive: true });
-  const bundleLock = await lockEnvtestBundle(ownProgram);
+  const bundleLock = await lockEnvtestBundle(ownProgram).catch((error) => {
+    console.error(`Cannot bundle the stand-ins, so they start slower and need this checkout: ${errorMessage(error)}`);
+    return null;
+  });
   let deno = ownProgram.deno;
   let bundle = bundleLock?.directory;
   if (options.isSelfContained && bundle !== undefined) {
@@ -105,6 +109,7 @@ async function copyProgram(source: string, parent: string): Promise<{ deno: stri
     try {
       await copyDirectory(source, unfinished);
       if (isCompiled()) await linkOrCopy(ownProgram.deno, `${unfinished}/deno`);
+      await syncTree(unfinished);
       // A concurrent command may have created the bundle first.
       await Deno.rename(unfinished, bundle).catch(() => Deno.stat(bundle));
     } finally {
