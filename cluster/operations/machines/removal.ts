@@ -81,9 +81,15 @@ export async function removeMachine(control: MachineControl, name: string, waitM
     return published?.roster.machines.every(({ id }) => id !== machine.id) && published;
   });
   if (isRemoved !== undefined) return void await adoptRoster(control, isRemoved);
+  if (machine.id === spec.machineId) await recordDeparture(spec, control);
   throw notReadyError(`The removal of ${name} has begun, and has not finished in time`, {
     hint: "it goes on by itself; deno task cluster status shows it, and logs machines says what it waits for",
   });
+}
+
+/** Keeps a later `down` from deleting this machine's data before the cluster has removed it. */
+async function recordDeparture({ name }: ClusterSpec, { directory, platform }: MachineControl): Promise<void> {
+  await recordUnfinished(directory, { verb: "down", repetition: `down --name ${name}` }, platform.disk).catch(() => {});
 }
 
 /**
@@ -118,7 +124,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   if (!hasBegun && (await readMachinesOverview(control)).leader === null) {
     return `${notNotified}, or recover if the store has no quorum`;
   }
-  await recordUnfinished(directory, { verb: "down", repetition: `down --name ${spec.name}` }, disk).catch(() => {});
+  await recordDeparture(spec, control);
   await removeMachine(control, own.name, scaledTimeout(defaultWaitMs)).catch(async (cause) => {
     if (!(cause instanceof CliError)) throw cause;
     // A removal that has run out of time goes on, but one that was refused has not begun.

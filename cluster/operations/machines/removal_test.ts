@@ -72,6 +72,17 @@ operationTest(
 );
 
 operationTest(
+  "a leave that has run out of time leaves the record that guards the data from down",
+  threeMachines,
+  async (cluster) => {
+    await cluster.startStore();
+    await cluster.platform.timers.sleep(5_000); // Every member has heard from the leader by then.
+    await assert.rejects(removeMachine(cluster.context, "a", 0), /has begun/);
+    assert.ok(await cluster.platform.disk.stat(`${cluster.directory}/${clusterPaths.unfinished}/down.json`));
+  },
+);
+
+operationTest(
   "a machine that is still joining withdraws through a ready one",
   onMachines(machine("b", [1], { state: "joining" }), machine("a", [0])),
   async (cluster) => {
