@@ -235,11 +235,20 @@ export async function launchSupervisor(
     wrap: (command) => inCgroup(isRootless(spec) ? inNamespaces(command) : command),
     isThere: async () => await queryStatus(name, platform) !== null,
   }, platform);
-  const supervisor = parseProcess(await readTextIfPresent(`${directory}/${clusterPaths.supervisorPid}`, platform.disk));
-  if (!isRootless(spec) || supervisor === null) return;
+  if (!isRootless(spec)) return;
   // pasta and slirp4netns attach by the supervisor's PID, so they must restart along with it.
   await stopRecordedProcesses(name, [clusterPaths.userNetworkingPid]);
-  await startUserNetworking(name, supervisor.pid, await markerEnvironment(spec, platform.disk));
+  await launchUserNetworking(spec, platform);
+}
+
+/** Starts a rootless cluster's user-mode network stack for its supervisor, unless one runs already. */
+export async function launchUserNetworking(spec: ClusterSpec, { disk }: Platform): Promise<void> {
+  const { name } = spec;
+  const supervisor = parseProcess(
+    await readTextIfPresent(`${dataDirectory(name)}/${clusterPaths.supervisorPid}`, disk),
+  );
+  if (supervisor === null || await isRecordedRunning(name, clusterPaths.userNetworkingPid)) return;
+  await startUserNetworking(name, supervisor.pid, await markerEnvironment(spec, disk));
 }
 
 export async function stopRecordedProcesses(name: string, files: readonly string[]): Promise<void> {
@@ -263,13 +272,14 @@ export async function launchPortForwarder(spec: ClusterSpec, platform: Platform)
   const directory = dataDirectory(name);
   if (await isPortForwarderRunning(name)) return;
   const { ids } = await findIdMappings();
-  const gateProcess = await launch({
+  await launch({
     spec,
     what: "gate",
     wrap: (command) => wrapInSystemdScope(name, "gate", wrapInRestartLoop(inUserNamespace(command, ids))),
+    // Without its record, an interrupted command's shell would run beside the one of its repetition.
+    onSpawned: (shell) => recordProcess(`${directory}/${clusterPaths.forwarderRespawnPid}`, shell),
     isThere: () => isRecordedRunning(name, clusterPaths.forwarderPid),
   }, platform);
-  await recordProcess(`${directory}/${clusterPaths.forwarderRespawnPid}`, gateProcess);
 }
 
 interface Launch {
@@ -278,14 +288,13 @@ interface Launch {
   readonly what: "supervisor" | "gate";
   readonly flags?: readonly string[];
   readonly wrap: (command: Command) => Command | Promise<Command>;
+  /** Receives the process, or the respawn shell that wraps it, before it has started up. */
+  readonly onSpawned?: (process: ProcessId | null) => Promise<void>;
   readonly isThere: () => Promise<boolean>;
 }
 
-/** Starts a detached process. @return its ID, or that of the respawn shell that wraps it */
-async function launch(
-  { spec, what, flags = [], wrap, isThere }: Launch,
-  platform: Platform,
-): Promise<ProcessId | null> {
+/** Starts a detached process, and waits until it is there. */
+async function launch({ spec, what, flags = [], wrap, onSpawned, isThere }: Launch, platform: Platform): Promise<void> {
   const { name } = spec;
   const directory = dataDirectory(name);
   const program = await installProgram(name);
@@ -294,6 +303,7 @@ async function launch(
   const command = await wrap(denoRunCommand(program, [engineFlags], entries.of(what), directory, ...flags));
   const child = spawnDetached(command, log, { env: await markerEnvironment(spec, platform.disk) });
   child.unref();
+  await onSpawned?.(identifyProcess(child.pid));
   const options = { timeoutMs: scaledTimeout(supervisorStartMs), intervalMs: 10 };
   const outcome = await poll(
     platform,
@@ -301,7 +311,6 @@ async function launch(
     async () => await isThere() ? "started" : identifyProcess(child.pid) === null && "ended",
   );
   if (outcome !== "started") throw failedError(`The ${what} did not start`, { hint: `see ${log}` });
-  return identifyProcess(child.pid);
 }
 
 /**

@@ -26,6 +26,7 @@ import {
   hostWarnings,
   launchPortForwarder,
   launchSupervisor,
+  launchUserNetworking,
   queryStatus,
   removeData,
   removeRoutes,
@@ -387,7 +388,10 @@ export async function resumeClusterLocked(
     await forgetUnfinished(dataDirectory(name), "upgrade", platform.disk); // Every process is of this version now.
   } else {
     requireMembership(spec);
-    if (isRootless(spec)) await launchPortForwarder(spec, platform);
+    if (isRootless(spec)) {
+      await launchPortForwarder(spec, platform);
+      await launchUserNetworking(spec, platform);
+    }
   }
   const nodes = processesOf(spec).flatMap(({ kind, worker }) =>
     components[kind].renewsNodeLease ? worker?.node ?? [] : []
@@ -489,8 +493,7 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   // The following steps may need a little space, and the cluster's other files, but not its logs.
-  const makeRoom = () =>
-    platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
+  const makeRoom = () => emptyLogs(name, platform).catch(() => {});
   // Only the processes knew where a moved directory is, so a second try would miss its mounts.
   const isInPlace = directoryProblemOf(name) === null;
   const withRoom = <T>(work: () => Promise<T>) =>
@@ -504,6 +507,15 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   }
   await removeData(name, platform);
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
+}
+
+/** The files stay, because running components hold them open, and a refused removal leaves those running. */
+async function emptyLogs(name: string, { disk }: Platform): Promise<void> {
+  const directory = `${dataDirectory(name)}/${clusterPaths.logs}`;
+  for (const file of await disk.list(directory)) {
+    if ((await disk.inspect(`${directory}/${file}`))?.kind !== "file") continue;
+    (await disk.open(`${directory}/${file}`, { truncate: true })).close();
+  }
 }
 
 /** Tells the other machines that this one leaves. @returns what the user has to do if they cannot be told */
