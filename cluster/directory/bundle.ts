@@ -73,7 +73,7 @@ async function makeNamed(program: Program, suffix: string, wanted: readonly Part
   if (exists(target)) return true;
   // Skip bundling under sudo, because root-owned files would block the checkout's owner.
   if (Deno.statSync(program.file("")).uid !== Deno.uid()) {
-    throw new Error(`${program.file("")} belongs to another user, whose own \`up\` makes the bundle`);
+    throw new Error(`${program.file("")} belongs to another user, who makes the bundle by running this command`);
   }
   const tempDirectory = program.file(`${cache}/${crypto.randomUUID()}.entry`);
   try {

@@ -272,6 +272,18 @@ asRootInOwnNetwork(import.meta.url, () => {
           },
         );
 
+        await t.step(
+          "start records the gate's restart loop first, and begins a network stack that is missing",
+          async () => {
+            const path = (file: string) => `${home}/.sauropod/default/run/${file}.pid`;
+            const writtenAt = async (file: string) => Number((await Deno.stat(path(file))).mtime);
+            assert.ok(await writtenAt("gate-keeper") < await writtenAt("gate"), "an interruption would lose the loop");
+            await Deno.remove(path("way-out"));
+            await cluster("start");
+            await Deno.stat(path("way-out"));
+          },
+        );
+
         await t.step("the rootless cluster works again after stop and start", async () => {
           await cluster("stop");
           assert.deepEqual(await processesOfUser(), []);

@@ -493,7 +493,7 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   // The following steps may need a little space, and the cluster's other files, but not its logs.
-  const makeRoom = () => emptyLogs(name, platform).catch(() => {});
+  const makeRoom = () => removeLogs(name, platform).catch(() => {});
   // Only the processes knew where a moved directory is, so a second try would miss its mounts.
   const isInPlace = directoryProblemOf(name) === null;
   const withRoom = <T>(work: () => Promise<T>) =>
@@ -509,13 +509,12 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
 }
 
-/** The files stay, because running components hold them open, and a refused removal leaves those running. */
-async function emptyLogs(name: string, { disk }: Platform): Promise<void> {
+async function removeLogs(name: string, { disk }: Platform): Promise<void> {
   const directory = `${dataDirectory(name)}/${clusterPaths.logs}`;
-  for (const file of await disk.list(directory)) {
-    if ((await disk.inspect(`${directory}/${file}`))?.kind !== "file") continue;
-    (await disk.open(`${directory}/${file}`, { truncate: true })).close();
-  }
+  if (await disk.stat(directory) === null) return;
+  await disk.remove(directory, { recursive: true });
+  // A removal that is refused leaves the cluster running, and no component restarts without this directory.
+  await disk.mkdir(directory);
 }
 
 /** Tells the other machines that this one leaves. @returns what the user has to do if they cannot be told */
