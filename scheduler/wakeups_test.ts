@@ -93,3 +93,29 @@ Deno.test("a pod that waits for its victim may preempt again once that is gone, 
   assert.ok((await getPod("small")).metadata?.deletionTimestamp, "the pod on the other node is preempted");
   await stop(scheduler);
 });
+
+const nodeChanges = [
+  { change: "cordoned", patch: { spec: { unschedulable: true } }, nominated: "m" },
+  { change: "tainted", patch: { spec: { taints: [{ key: "t", effect: "NoSchedule" }] } }, nominated: "m" },
+  { change: "relabelled", patch: { metadata: { labels: { pool: null } } }, nominated: "n" },
+];
+
+// The expected nodes are those of Kubernetes 1.34, where a controller taints a cordoned node.
+for (const { change, patch, nominated } of nodeChanges) {
+  Deno.test(`a pod that waits for its victim on n is nominated to ${nominated} after n is ${change}`, async () => {
+    const { time, api, start, stop, addNode, addPod, getPod } = setUp();
+    const labels = { pool: "a" };
+    for (const [priority, name] of ["n", "m"].entries()) {
+      await addNode(name, { labels });
+      await addPod(`on-${name}`, { requests: { cpu: "3" }, spec: { nodeName: name, priority } });
+    }
+    const scheduler = start();
+    await addPod("high", { requests: { cpu: "3" }, spec: { priority: 10, nodeSelector: labels } });
+    await time.advance(15_000);
+    assert.equal((await getPod("high")).status?.nominatedNodeName, "n");
+    await api.client.patch(resources.nodes, { name: "n" }, "merge", patch);
+    await time.advance(15_000);
+    assert.equal((await getPod("high")).status?.nominatedNodeName, nominated);
+    await stop(scheduler);
+  });
+}

@@ -46,7 +46,14 @@ export class ClusterView {
     }
     this.#callbacks.nodeFreed?.(name);
     if (old === undefined) this.#queue.wakeFor({ kind: "NodeAdd", node }, now);
-    else if (nodeChanged(old, node)) this.#queue.wakeFor({ kind: "NodeUpdate", old, node }, now);
+    else if (nodeChanged(old, node)) {
+      // As in Kubernetes, which taints a cordoned node, a taint lets its nominated pods preempt elsewhere at once. New labels
+      // or sizes do not.
+      if (!same(old.spec, node.spec)) {
+        for (const { uid } of this.snapshot.nominations.on(name)) this.#queue.activate(uid);
+      }
+      this.#queue.wakeFor({ kind: "NodeUpdate", old, node }, now);
+    }
   }
 
   removeNode(name: string, now: number): void {

@@ -10,14 +10,16 @@ export const hostLabel = "kubernetes.io/hostname";
 /** No node has this many CPUs. */
 export const infeasibleCpu = "9";
 const zones = ["a", "b"] as const;
+const nodeCounts = { mixed: [1, 2, 3], contended: [1, 1, 2], stalled: [2, 3] } as const;
 const storageClassName = "local";
 
 /**
  * A `mixed` history has every kind of change. In a `contended` one, pods of rising priority compete for one or two nodes
  * while their victims are slow to end, so that pods wait for what only a nomination holds. It is short, because a later
- * event may wake a pod and so hide that an earlier one did not.
+ * event may wake a pod and so hide that an earlier one did not. A `stalled` one is contended on more nodes, which are
+ * tainted, cordoned and moved between zones, and its victims never end. After other changes of a node, kube-scheduler too waits for them.
  */
-export type HistoryKind = "mixed" | "contended";
+export type HistoryKind = "mixed" | "contended" | "stalled";
 
 export class Events {
   /** The number of times that `next` is to be called. */
@@ -43,7 +45,7 @@ export class Events {
     const fields = { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" };
     await this.#create(resources.storageClasses, { metadata: { name: storageClassName }, ...fields });
     for (const name of ["default", "other"]) await this.#create(resources.namespaces, { metadata: { name } });
-    const nodeCount = choose(this.#random, this.#kind === "mixed" ? [1, 2, 3] : [1, 1, 2]);
+    const nodeCount = choose(this.#random, nodeCounts[this.#kind]);
     for (let i = 0; i < nodeCount; i++) await this.#addNode();
     if (this.#kind === "mixed") return;
     // The nodes start full, so that the first large contender already has to preempt.
@@ -54,6 +56,7 @@ export class Events {
   }
 
   async next(): Promise<void> {
+    if (this.#kind === "stalled") return await (this.#random.int(2) === 0 ? this.#changeNode() : this.#addContender());
     if (this.#kind === "contended" && this.#random.int(8) > 0) return await this.#addContender();
     const draw = this.#random.int(20);
     if (draw < 10) await this.#addPod();
@@ -65,7 +68,8 @@ export class Events {
 
   /** Ends some terminating pods, and binds some reserved volumes. Returns whether any were waiting. */
   async catchUp(): Promise<boolean> {
-    const ending = this.#api.objects<Pod>(resources.pods).filter(({ metadata }) => metadata?.deletionTimestamp);
+    const ending = this.#api.objects<Pod>(resources.pods)
+      .filter(({ metadata }) => metadata?.deletionTimestamp && this.#kind !== "stalled");
     const reserved = this.#api.objects<PersistentVolume>(resources.persistentVolumes)
       .filter(({ spec, status }) => spec?.claimRef !== undefined && status?.phase !== "Bound");
     for (const each of ending) if (this.#random.int(3) === 0) await this.#delete(resources.pods, each, 0);
@@ -113,7 +117,7 @@ export class Events {
     const random = this.#random;
     const chosen = this.#any<Node>(resources.nodes);
     if (chosen === undefined) return;
-    const draw = random.int(6);
+    const draw = this.#kind === "stalled" ? 2 : random.int(6);
     if (draw === 0) return await this.#delete(resources.nodes, chosen, 0);
     if (draw === 1) {
       return await this.#patch(

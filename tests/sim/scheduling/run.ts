@@ -69,7 +69,12 @@ export async function runSchedulingSeed(
   seed: number,
   { onLog }: { onLog?: (line: string) => void } = {},
 ): Promise<SchedulingReport> {
-  return { seed, mixed: await play("mixed", seed, onLog), contended: await play("contended", seed, onLog) };
+  return {
+    seed,
+    mixed: await play("mixed", seed, onLog),
+    contended: await play("contended", seed, onLog),
+    stalled: await play("stalled", seed, onLog),
+  };
 }
 
 async function play(kind: HistoryKind, seed: number, onLog?: (line: string) => void): Promise<HistoryReport> {
