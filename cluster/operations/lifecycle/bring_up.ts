@@ -493,12 +493,15 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   // For a copy, remove only the data. Its membership and context belong to the original.
   if (runningClustersOf(name).original !== null) return await removeData(name, platform).then(() => []);
   // The following steps may need a little space, and the cluster's other files, but not its logs.
-  const makeRoom = () => removeLogs(name, platform).catch(() => {});
+  const makeRoom = () =>
+    platform.disk.remove(`${dataDirectory(name)}/${clusterPaths.logs}`, { recursive: true }).catch(() => {});
   // Only the processes knew where a moved directory is, so a second try would miss its mounts.
   const isInPlace = directoryProblemOf(name) === null;
   const withRoom = <T>(work: () => Promise<T>) =>
     work().catch((error) => isDiskFull(error) && isInPlace ? makeRoom().then(work) : Promise.reject(error));
-  const notDeregistered = await withRoom(() => deregister(name, spec, platform));
+  const tellOthers = () => deregister(name, spec, platform);
+  // Running components hold their logs open, so that removing those frees nothing, and they go on if this step fails.
+  const notDeregistered = await (runningClustersOf(name).own.length > 0 ? tellOthers() : withRoom(tellOthers));
   await withRoom(() => stopProcesses(name, platform));
   let problems = await removeKubeconfig(name);
   if (problems.length > 0) {
@@ -507,14 +510,6 @@ export async function removeClusterLocked(name: string, platform: Platform): Pro
   }
   await removeData(name, platform);
   return notDeregistered === null ? problems : [notDeregistered, ...problems];
-}
-
-async function removeLogs(name: string, { disk }: Platform): Promise<void> {
-  const directory = `${dataDirectory(name)}/${clusterPaths.logs}`;
-  if (await disk.stat(directory) === null) return;
-  await disk.remove(directory, { recursive: true });
-  // A removal that is refused leaves the cluster running, and no component restarts without this directory.
-  await disk.mkdir(directory);
 }
 
 /** Tells the other machines that this one leaves. @returns what the user has to do if they cannot be told */
