@@ -38,7 +38,8 @@ export async function handleLog(
   }
 }
 
-const flags = ["follow", "previous", "timestamps"] as const;
+/** `rotated` is Sauropod's own, for the log collector. */
+const flags = ["follow", "previous", "timestamps", "rotated"] as const;
 const numbers = ["sinceSeconds", "tailLines", "limitBytes"] as const;
 
 /** Validates the PodLogOptions and converts them to the kubelet's query parameters. */

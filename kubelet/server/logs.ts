@@ -15,6 +15,8 @@ export interface LogOptions {
   readonly sinceMs: number;
   /** Infinity means no limit. */
   readonly limitBytes: number;
+  /** Includes the rotated files, which Kubernetes never serves. The log collector asks for this, without a tail. */
+  readonly rotated?: boolean;
 }
 
 /** Parses the log options. Returns null if a number or time is invalid. */
@@ -33,6 +35,7 @@ export function parseLogOptions(query: URLSearchParams, now: number): LogOptions
     timestamps: isTrue(query.get("timestamps")),
     sinceMs: sinceMs ?? NaN,
     limitBytes: integerParam("limitBytes", Infinity),
+    rotated: isTrue(query.get("rotated")),
   };
   const bad = [options.tailLines, options.sinceMs, options.limitBytes, sinceSeconds].some(Number.isNaN);
   return bad ? null : options;
@@ -117,6 +120,17 @@ export async function readToLogEnd(
   return chunk.cursor;
 }
 
+/** Returns the start of the oldest file that can have lines from `sinceMs` on. */
+async function startOfRotated(log: LogSource, sinceMs: number): Promise<LogCursor> {
+  let chunk = await log.read(null);
+  let { generation } = chunk.cursor;
+  const oldest = Math.max(0, generation - (limits.maxLogFiles - 1));
+  while (generation > oldest && (splitLines(chunk.bytes)[0]?.timeMs ?? Infinity) >= sinceMs) {
+    chunk = await log.read({ generation: --generation, offset: 0 });
+  }
+  return { generation, offset: 0 };
+}
+
 /** Returns the body of `GET /containerLogs`, filtered and timestamped according to `options`. */
 export function logBody(
   log: LogSource,
@@ -188,7 +202,7 @@ async function* filteredLog(
     const bytes = render(last);
     if (bytes.length > 0) yield bytes;
     if (!options.follow || remainingBytes <= 0) return;
-  }
+  } else if (options.rotated) from = await startOfRotated(log, options.sinceMs);
   for await (const lines of logLines(log, { follow: options.follow, from, signal }, timers)) {
     const bytes = render(lines.filter((line) => line.timeMs >= options.sinceMs));
     if (bytes.length > 0) yield bytes;

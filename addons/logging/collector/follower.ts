@@ -79,6 +79,8 @@ export class ContainerLogFollower {
 
   async #readLog({ pod, status }: Container, which: "previous" | "follow"): Promise<void> {
     const query = new URLSearchParams({ container: status.name, timestamps: "true", [which]: "true" });
+    // The log may have been rotated since the last read. Other Kubernetes clusters ignore this parameter.
+    query.set("rotated", "true");
     // sinceTime has one-second resolution, so some lines are read twice.
     if (this.#readPosition.timeMs > 0) query.set("sinceTime", formatTime(this.#readPosition.timeMs));
     const path = `/api/v1/namespaces/${pod.metadata?.namespace}/pods/${pod.metadata?.name}/log?${query}`;
