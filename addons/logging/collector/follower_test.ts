@@ -33,7 +33,7 @@ function world(transport: Transport, protocol = protocols.elasticsearch) {
   };
 }
 
-Deno.test("the log collector stores each line of a restarted container once and in order, despite crashes and lost responses", async () => {
+Deno.test("the log collector stores each line of a restarted container once and in order, despite rotation, crashes and lost responses", async () => {
   const lines = Array.from({ length: 60 }, (_, n) => ({ atMs: 1e12 + (n >> 2) * 400, text: `line ${n >> 1}` }));
   const status: ContainerStatus = {
     name: "c",
@@ -51,7 +51,7 @@ Deno.test("the log collector stores each line of a restarted container once and 
     const breaks = (oneIn: number) => !isCalm && random.int(oneIn) === 0;
     const transport: Transport = async (path) => {
       const query = new URL(path, "http://test").searchParams;
-      const run = query.has("previous") ? lines.slice(0, 32) : lines.slice(32);
+      const run = query.has("previous") ? lines.slice(0, 32) : lines.slice(query.has("rotated") ? 32 : 40);
       const text = run.filter(({ atMs }) => atMs >= Date.parse(query.get("sinceTime") ?? "1970"))
         .map(({ atMs, text }) => `${new Date(atMs).toISOString()} ${text}\n`).join("");
       const pieces = (text.match(/.{1,190}/gs) ?? []).values().map((piece) =>
@@ -128,4 +128,14 @@ Deno.test("equal log lines with one timestamp reach Loki a nanosecond apart, and
     pushed,
     [0, 1].map((n) => ["/loki/api/v1/push", { stream, values: [[`177465600000000000${n}`, "same"]] }]),
   );
+});
+
+Deno.test("a coloured log line is found by its level, its words and its phrases", async () => {
+  await using test = await testStore();
+  const { shipper } = world((path, init) => test.fetch(path, { method: "POST", body: bodyOf(init) }));
+  await shipper.ship(entriesOf("\x1b[31mERROR\x1b(B\x1b[m timed \x1b[38;5;9mout\x1b[0m"), () => {});
+  await shipper.idle();
+  for (const query of ["level:error", "message:out", '"error+timed+out"', "message:*rror"]) {
+    assert.equal((await test.ask(`GET /_count?q=${query}`)).count, 1, query);
+  }
 });

@@ -4,6 +4,7 @@ import { utf8 } from "../../../base/bytes.ts";
 import { crc32c } from "../../../base/crc32c.ts";
 import { lineFieldsMax, lineLengthMax } from "../limits.ts";
 import type { Entry, SourceMetadata } from "../types.ts";
+import { withoutTerminalCodes } from "./words.ts";
 
 /** Returns a container's log metadata, with the field names of Fluent Bit and Fluentd that existing dashboards use. */
 export function containerLogMetadata(
@@ -115,7 +116,8 @@ const levelInText =
   /^([IWEF])\d{4} |\b(?:level|lvl|severity)="?(\w+)|\b(TRACE|DEBUG|INFO|NOTICE|WARN(?:ING)?|ERROR|FATAL|PANIC|CRITICAL)\b|\[([a-z]{4,7})\]|^(\w{4,7}):/g;
 
 function fieldsOf(message: string): Json {
-  const json = message.startsWith("{") ? tryJson(message) : {};
+  const shown = withoutTerminalCodes(message);
+  const json = shown.startsWith("{") ? tryJson(shown) : {};
   // Convert values to strings, so that two programs cannot conflict over a field's type.
   const scalarEntries = Object.entries(json).filter(([key, value]) => key !== "" && typeof value !== "object")
     .map(([key, value]) => [key, String(value)] as const);
@@ -123,11 +125,11 @@ function fieldsOf(message: string): Json {
     const level = scalarEntries.find(([key]) => /^((log\.)?level|lvl|severity)$/.test(key))?.[1] ?? "";
     return {
       message,
-      level: levels.get(level.toLowerCase()),
+      level: levels.get(withoutTerminalCodes(level).toLowerCase()),
       json: withoutDots(scalarEntries.slice(0, lineFieldsMax)),
     };
   }
-  const levelMatches = message.slice(0, 120).matchAll(levelInText).map((found) =>
+  const levelMatches = shown.slice(0, 120).matchAll(levelInText).map((found) =>
     levels.get(found.slice(1).join("").toLowerCase())
   );
   return { message, level: levelMatches.find((level) => level !== undefined) };

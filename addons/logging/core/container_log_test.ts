@@ -28,6 +28,9 @@ Deno.test("the log level is read from JSON, logfmt, klog and plain words, and no
     "E0101 10:00:00.1 1 a.go:1] x": "error",
     "2026/01/01 [main] [crit] x": "fatal",
     "Error: x": "error",
+    "\x1b[2m10:00\x1b[0m \x1b[1;31mERROR\x1b[0m x": "error",
+    "\x1b[36mlevel\x1b[0m=warn": "warn",
+    '{"level":"\\u001b[34mINFO\\u001b[0m"}': "info",
     "{ no error occurred": undefined,
   };
   for (const [text, level] of Object.entries(levels)) assert.equal(read(at(1) + text)[0]?.fields.level, level, text);

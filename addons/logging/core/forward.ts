@@ -46,18 +46,20 @@ export interface MessageContext {
   readonly nowMs: number;
 }
 
-/** @throws ForwardError */
+/** Converts every event, also an invalid one, because a refusal would make the sender repeat or drop its whole chunk. */
 export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowMs }: MessageContext): Entry[] {
   const origin = { prefix: "fluentd", fields: { tag }, labels: { tag } };
   return events.map((event, at) => {
-    const [when, given] = items(event);
-    if (!isRecord(given) || given instanceof Uint8Array) throw new ForwardError("a record must be a map");
+    const [when, record] = Array.isArray(event) && event.length > 1 ? items(event) : [0, event];
     // Fluent Bit may send the time as a [time, metadata] pair.
     const time: unknown = Array.isArray(when) ? when[0] : when;
-    const seconds = time instanceof EventTime ? time.seconds : time ?? 0;
-    if (typeof seconds !== "number" || !(seconds >= 0 && seconds < 2 ** 32)) {
-      throw new ForwardError("a time must be an EventTime, or seconds since 1970");
-    }
+    const sent = time instanceof EventTime ? time.seconds : time ?? 0;
+    const isValidTime = typeof sent === "number" && sent >= 0 && sent < 2 ** 32;
+    const seconds = isValidTime ? sent : 0;
+    const given = {
+      ...!isValidTime && { sent_time: textOf(sent) },
+      ...isRecord(record) && !(record instanceof Uint8Array) ? record : { message: textOf(record) },
+    };
     const nanos = time instanceof EventTime ? time.nanos : 0;
     const isReserved = (key: string) =>
       key === "tag" || key === "@timestamp" || (!isTrusted && /^kubernetes(\.|$)/.test(key));
@@ -76,4 +78,9 @@ export function entriesOf(events: readonly unknown[], { tag, id, isTrusted, nowM
       origin,
     };
   });
+}
+
+function textOf(value: unknown): string {
+  if (value instanceof Uint8Array) return fromUtf8(value);
+  return JSON.stringify(value, (_, each) => each instanceof Uint8Array ? fromUtf8(each) : each);
 }

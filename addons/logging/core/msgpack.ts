@@ -1,6 +1,6 @@
 import { type Json, setOwnProperty } from "../../../api/json_value.ts";
 import { concatBytes, fromUtf8, utf8 } from "../../../base/bytes.ts";
-import { depthMax, forwardBytesMax, forwardValuesMax } from "../limits.ts";
+import { depthMax, fieldNameMax, forwardBytesMax, forwardValuesMax } from "../limits.ts";
 
 /**
  * The subset of MessagePack that the forward protocol needs. Built-in images cannot use the API server's library, and
@@ -112,14 +112,27 @@ export function decodeValues(bytes: Uint8Array): unknown[] {
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
   let at = 0;
   let count = 0;
-  function value(depth: number, isInMap: boolean): unknown {
+  function nextHead(): Head {
     const head = headAt(bytes, at);
     if (head === null || head.end + head.children > bytes.length) throw new ForwardError("a value is cut off");
-    if (depth > 2 * depthMax || ++count > forwardValuesMax) {
-      throw new ForwardError("too many values, or nested too deep");
+    return head;
+  }
+  function skip(values: number): void {
+    for (let left = values; left > 0; left--) {
+      const { end, children } = nextHead();
+      at = end;
+      left += children;
     }
+  }
+  function value(depth: number, isInMap: boolean): unknown {
+    const head = nextHead();
+    if (++count > forwardValuesMax) throw new ForwardError("too many values");
     const { kind, start, end, children } = head;
     at = end;
+    if (depth > 2 * depthMax && children > 0) {
+      skip(children);
+      return "(nested too deeply)";
+    }
     switch (kind) {
       case "nil":
         return null;
@@ -150,8 +163,9 @@ export function decodeValues(bytes: Uint8Array): unknown[] {
         const map: Json = {};
         for (let left = children; left > 0; left -= 2) {
           const key = value(depth + 1, true);
-          if (typeof key === "object") throw new ForwardError("a map's key must be text or a number");
-          setOwnProperty(map, String(key), value(depth + 1, true));
+          // Nested keys are cut, because each level would double the backslashes of the one within.
+          const name = typeof key === "object" ? JSON.stringify(key).slice(0, fieldNameMax) : String(key);
+          setOwnProperty(map, name, value(depth + 1, true));
         }
         return map;
       }

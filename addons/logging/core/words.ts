@@ -8,9 +8,17 @@ const run = String.raw`[${letter}\p{N}\p{M}_]+`;
 const wordJoiner = String.raw`(?<=${letter})[.:'’](?=${letter})|(?<=\d)[.,;'](?=\d)`;
 const word = new RegExp(`${ideograph}|${run}(?:(?:${wordJoiner})${run})*`, "gv");
 
+// deno-lint-ignore no-control-regex
+const terminalCode = /\x1b(?:\[[0-?]*[ -/]*[@-~]|\(B)/g;
+
+/** Removes ECMA-48's control sequences, such as colours, which leaves the text that a terminal would show. */
+export function withoutTerminalCodes(text: string): string {
+  return text.replace(terminalCode, "");
+}
+
 /** Tokenizes like Elasticsearch's standard analyzer (UAX #29): `10.0.0.1` and `db.local` are one word, `web-1` two. */
 export function wordsOf(text: string): string[] {
-  return text.toLowerCase().match(word) ?? [];
+  return withoutTerminalCodes(text).toLowerCase().match(word) ?? [];
 }
 
 /** The characters, besides letters and digits, at which FTS5's tokenizer must not split. */
