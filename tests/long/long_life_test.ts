@@ -67,17 +67,18 @@ async function withoutFailedWrite(
       const metadata = { name: `${label}-${sent++}`, namespace: "default", labels: { during: label } };
       await client.create<ConfigMap>(configMaps, { metadata }).then(
         () => acknowledged.add(metadata.name),
-        (error) => failures.push(`${error}: ${error.cause}`),
+        (error) => failures.push(`${new Date().toISOString()} ${error}: ${error.cause}`),
       );
       await platform.timers.sleep(20);
     }
   }
   try {
     await Promise.all([write(), change().finally(() => isOver = true)]);
-    assert.ok(
-      failures.length <= cutMax && failures.every((each) => each.includes("may or may not")),
-      failures.join("\n"),
-    );
+    if (failures.length > cutMax || !failures.every((each) => each.includes("may or may not"))) {
+      // A connection is cut by the balancer, or by an apiserver that stops, which the supervisor may have killed.
+      const lastLines = ["balancer", "supervisor"].flatMap((name) => read(`logs/${name}.log`).split("\n").slice(-15));
+      assert.fail([...failures.slice(0, 5), ...lastLines].join("\n"));
+    }
     const stored = (await client.list(configMaps, { labelSelector: `during=${label}` })).items.map(({ metadata }) =>
       metadata?.name
     );
@@ -100,6 +101,11 @@ Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks a
   const names = async (kind: string) =>
     (await test.status()).components.filter((each) => each.kind === kind).map(({ name }) => name);
 
+  async function replaceBalancer(): Promise<void> {
+    await test.clusterOk("chaos", "kill", "balancer");
+    await test.until("the API answers", async () => (await test.kubectl(["get", "nodes"])).code === 0);
+  }
+
   /** Each builds on the one before: after a failure the others would only bury it under theirs. */
   const step = async (name: string, body: () => Promise<void>) =>
     assert.ok(await t.step(name, body), `Failed: ${name}`);
@@ -114,18 +120,17 @@ Deno.test("a cluster keeps its objects through an upgrade, scaling, full disks a
       if (hasHistory) assert.match((await test.cluster(["node", "add"])).stderr, /older version.*\n.*upgrade/);
       // Each of that version's three apiservers closes its connections without waiting for what is on its way.
       await withoutFailedWrite(test, "first", () => test.clusterOk("upgrade"), hasHistory ? 3 : 0);
-      await withoutFailedWrite(test, "again", () => test.clusterOk("upgrade"));
       const same = (await test.status()).components.filter(({ pid }) => components.some((each) => each.pid === pid));
       assert.deepEqual(same.map(({ name }) => name), ["balancer"]);
+      // That version's balancer also cuts the connections of an apiserver that only waits for the store.
+      await replaceBalancer();
+      await withoutFailedWrite(test, "again", () => test.clusterOk("upgrade"));
       await test.ok("wait", "--for=condition=Ready", "pods", "--all");
       assert.deepEqual(await containers(), running);
     },
   );
 
-  await step("a process inherited by the new supervisor is restarted too", async () => {
-    await test.clusterOk("chaos", "kill", "balancer");
-    await test.until("the API answers", async () => (await test.kubectl(["get", "nodes"])).code === 0);
-  });
+  await step("a process inherited by the new supervisor is restarted too", replaceBalancer);
 
   await step("control planes are removed and added without a failed write", async () => {
     assert.match((await test.cluster(["scale", "control-planes", "2"])).stderr, /use 1 or 3/);
