@@ -6,7 +6,7 @@ import { fetchedTool, helmTool } from "../../cli/npm_tools.ts";
 import { skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
 import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { findKubectl, run, succeeded, TestHome } from "../e2e/harness.ts";
-import { runOnTutorialCluster, slowTutorials } from "../manual/openings.ts";
+import { runOnTutorialCluster } from "../manual/openings.ts";
 import { consoleBlocks, isPrinted, type Step } from "../manual/pages.ts";
 import { specialCommands, withoutComment } from "../manual/special_commands.ts";
 import { pack, packCommand, tarballName, whyCannotPack } from "./packed.ts";
@@ -14,7 +14,9 @@ import { pack, packCommand, tarballName, whyCannotPack } from "./packed.ts";
 export const readme = "../README.md";
 const pageWithSharedCluster = "how-it-works.md";
 const separator = "-- next command --";
-const usualTimeoutMs = 300_000;
+const installTimeoutMs = 300_000;
+/** The README's commands take five minutes on two busy cores. */
+const pageTimeoutMs = 600_000;
 
 /** Returns a page's steps. Before its last step removes the shared cluster, other pages' first commands use it. */
 function stepsOf(page: string): Step[] {
@@ -39,7 +41,7 @@ async function install(directory: string): Promise<string> {
     npm_config_prefer_offline: "true",
     npm_config_audit: "false",
   };
-  succeeded(await run("sh", ["-c", second], { cwd: clone, env, timeoutMs: usualTimeoutMs }));
+  succeeded(await run("sh", ["-c", second], { cwd: clone, env, timeoutMs: installTimeoutMs }));
   await Deno.remove(clone, { recursive: true });
   return `${env.npm_config_prefix}/bin`;
 }
@@ -104,8 +106,11 @@ async function followPage(page: string, programs: string, denoCache: string): Pr
   assert.ok(steps.length >= 5);
   // One shell, because later commands use the variables of earlier ones.
   const script = [prelude, ...steps.map(({ command }) => scriptOf(command))].join("\n");
-  const timeoutMs = slowTutorials.includes(page) ? 2 * usualTimeoutMs : usualTimeoutMs;
-  const { code, stdout } = await run("unshare", unshareArgs("bash", "-c", script), { cwd, env, timeoutMs });
+  const { code, stdout } = await run("unshare", unshareArgs("bash", "-c", script), {
+    cwd,
+    env,
+    timeoutMs: pageTimeoutMs,
+  });
   const outputs = stdout.split(separator);
   assert.equal(code, 0, `${steps[outputs.length - 1]?.command} failed: ${outputs.at(-1)}`);
   assert.equal(outputs.length, steps.length + 1);

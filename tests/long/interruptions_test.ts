@@ -7,9 +7,7 @@ import { scenarios } from "../commands/scenarios.ts";
 
 /** A slice of `deno task soak:commands kills`. */
 const slice = [
-  ["up", "kill:3"],
   ["up", "interrupt-group:33"],
-  ["down", "kill:9"],
   ["down", "full-disk:1"],
   ["node add", "power-loss-after-commit:99"],
   ["node remove", "kill:8:0:start"],

@@ -14,8 +14,12 @@ export const tutorials: readonly string[] = [
   "survey-tutorial.md",
 ];
 
-/** These tutorials take too long for CI, so tests/soak/tutorial_test.ts runs them instead. */
-export const slowTutorials: readonly string[] = ["control-plane-tutorial.md"];
+/** CI has no time for these tutorials, so tests/soak/tutorial_test.ts runs them instead. */
+export const slowTutorials: readonly string[] = [
+  "control-plane-tutorial.md",
+  "federation-tutorial.md",
+  "backfill-tutorial.md",
+];
 
 /** These tutorials need programs that CI does not have, or minutes of quiet cores, so it runs a smaller form of their command. */
 export const tutorialsWithOtherPrograms: readonly string[] = ["job-schedulers-tutorial.md", "latency-tutorial.md"];

@@ -18,6 +18,13 @@ const timeoutMs = 900_000;
 const cpuBoundTimeoutMs = 1_800_000;
 /** A job's files are listed individually only if they take at least this long. */
 const notableSeconds = 3;
+/** A run of more jobs than this ends with a list of so many, because CI may keep only the last lines. */
+const slowestJobsListed = 15;
+
+interface Outcome {
+  readonly counts: Counts;
+  readonly seconds: number;
+}
 
 /** Downloads what live tests need, which they cannot do from a network namespace. */
 async function prefetch(jobs: readonly Job[]): Promise<void> {
@@ -38,19 +45,26 @@ async function prefetch(jobs: readonly Job[]): Promise<void> {
   }
 }
 
-async function runAndPrint(job: Job, signal: AbortSignal): Promise<Counts> {
+async function runAndPrint(job: Job, signal: AbortSignal): Promise<Outcome> {
   const startedAt = performance.now();
   const fileTimeoutMs = job.kind === "cpuBound" ? cpuBoundTimeoutMs : timeoutMs;
   const { succeeded, output, secondsByFile } = await runJob(job, { root: repositoryRoot(), fileTimeoutMs, signal });
   const counts = countsOf(output, succeeded);
-  if (signal.aborted) return counts;
-  const seconds = ((performance.now() - startedAt) / 1000).toFixed(0).padStart(4);
-  console.log(`${succeeded ? "ok    " : "FAILED"} ${seconds} s  ${job.name} (${counts.passed} passed)`);
+  const outcome = { counts, seconds: Math.round((performance.now() - startedAt) / 1000) };
+  if (signal.aborted) return outcome;
+  const time = String(outcome.seconds).padStart(4);
+  console.log(`${succeeded ? "ok    " : "FAILED"} ${time} s  ${job.name} (${counts.passed} passed)`);
   for (const [file, seconds] of job.files.length > 1 ? secondsByFile : []) {
     if (seconds >= notableSeconds) console.log(`${seconds.toFixed(0).padStart(11)} s    ${file}`);
   }
   if (!succeeded) console.log(`${failureOf(output)}\n${await keepLog(job, output)}`);
-  return counts;
+  return outcome;
+}
+
+function printSlowest(outcomes: ReadonlyMap<Job, Outcome>): void {
+  if (outcomes.size <= slowestJobsListed) return;
+  const slowest = [...outcomes].sort(([, a], [, b]) => b.seconds - a.seconds).slice(0, slowestJobsListed);
+  console.log(`slowest: ${slowest.map(([job, { seconds }]) => `${job.name} ${seconds} s`).join(", ")}`);
 }
 
 /** Saves a failed job's full output, since a rare failure may not recur. Returns a sentence with the file's path. */
@@ -61,8 +75,8 @@ async function keepLog(job: Job, output: string): Promise<string> {
     .then(() => `The whole output is in ${path}`, (error) => `The output could not be kept: ${error}`);
 }
 
-async function runAll(jobs: readonly Job[], cores: number, signal: AbortSignal): Promise<Map<Job, Counts>> {
-  const results = new Map<Job, Counts>();
+async function runAll(jobs: readonly Job[], cores: number, signal: AbortSignal): Promise<Map<Job, Outcome>> {
+  const results = new Map<Job, Outcome>();
   const running = new Map<Job, Promise<void>>();
   const waiting = new Set(jobs);
   do {
@@ -71,8 +85,8 @@ async function runAll(jobs: readonly Job[], cores: number, signal: AbortSignal):
       waiting.delete(job);
       running.set(
         job,
-        runAndPrint(job, signal).then((counts) => {
-          results.set(job, counts);
+        runAndPrint(job, signal).then((outcome) => {
+          results.set(job, outcome);
           running.delete(job);
         }),
       );
@@ -104,7 +118,8 @@ export async function runTests(args: readonly string[]): Promise<number> {
   const cores = Math.max(1, Number(Deno.env.get("DENO_JOBS")) || navigator.hardwareConcurrency);
   const results = await runAll(jobs, cores, interrupt.signal);
   if (interrupt.signal.aborted) return 130;
-  const countsByJob = new Map([...results].map(([job, counts]) => [job.name, counts]));
+  printSlowest(results);
+  const countsByJob = new Map([...results].map(([job, { counts }]) => [job.name, counts]));
   console.log(summaryOf(countsByJob, performance.now() / 1000));
-  return [...results.values()].some(({ failed }) => failed > 0) ? 1 : 0;
+  return [...countsByJob.values()].some(({ failed }) => failed > 0) ? 1 : 0;
 }
