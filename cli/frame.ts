@@ -163,6 +163,8 @@ function optionOf(name: string, flag: Flag): Option {
   const long = `--${kebabCase(name)}${flag.value === undefined ? "" : ` ${flag.value}`}`;
   const help = flag.max === undefined ? flag.help : `${flag.help}; at most ${flag.max}`;
   const option = new Option(flag.short === undefined ? long : `${flag.short}, ${long}`, help);
+  // commander would take `--no-cache` for the negation of a flag `cache`, and never set `noCache`.
+  option.negate = false;
   if (flag.value === undefined) return option.default(false);
   if (flag.choices !== undefined) option.choices(flag.choices);
   option.argParser((text: string, before: unknown) => withArgumentErrors(() => parseFlagValue(flag, text, before)));
