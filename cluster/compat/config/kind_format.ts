@@ -165,10 +165,7 @@ function readNetworking(draft: ConfigBuilder, tree: DocumentNode): void {
     podSubnet: (each) => readSubnet(draft, "podCidr", each),
     serviceSubnet: (each) => readSubnet(draft, "serviceCidr", each),
     disableDefaultCNI: draft.noted("pods have a network from the start, and need no plug-in for it"),
-    kubeProxyMode: draft.only(
-      /^(iptables|nftables|ipvs)$/,
-      draft.noted("Services are served by the cluster's own proxies"),
-    ),
+    kubeProxyMode: draft.only(/^iptables$/, draft.noted("Services are served by the cluster's own proxies")),
     dnsSearch: draft.noted("nodes use this machine's resolver"),
   });
 }

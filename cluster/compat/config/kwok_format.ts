@@ -1,7 +1,7 @@
 import { readKubernetesVersion } from "./cluster_fields.ts";
 import type { DocumentNode } from "../../../base/validation/document.ts";
 import type { ConfigBuilder } from "./draft.ts";
-import { ignoreField } from "../../../base/validation/reader.ts";
+import { type FieldHandler, ignoreField } from "../../../base/validation/reader.ts";
 
 /** kwokctl's configuration: https://kwok.sigs.k8s.io/docs/user/configuration, pkg/apis/config/v1alpha1. */
 export const kwokFormat = { apiVersion: "config.kwok.x-k8s.io/v1alpha1", kind: "KwokctlConfiguration" } as const;
@@ -22,6 +22,11 @@ export function readKwokConfig(draft: ConfigBuilder, documents: readonly Documen
   );
 }
 
+/** Returns a handler that notes any value. Many of kwok's switches are on by default, so `false` asks for something. */
+function alwaysNoted(draft: ConfigBuilder, why: string): FieldHandler {
+  return (tree) => tree.kind === "scalar" && tree.text === "false" ? draft.note(tree, why) : draft.noted(why)(tree);
+}
+
 const head = { apiVersion: ignoreField, kind: ignoreField, metadata: ignoreField, status: ignoreField };
 
 function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
@@ -39,7 +44,7 @@ function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
       }, refusePatches);
     }
   };
-  const noteIgnored = draft.noted("has no meaning here");
+  const noteIgnored = alwaysNoted(draft, "has no meaning here");
   draft.fields(tree, {
     ...head,
     options: (options) =>
@@ -63,6 +68,6 @@ function readKwokctl(draft: ConfigBuilder, tree: DocumentNode): void {
 }
 
 function readController(draft: ConfigBuilder, tree: DocumentNode): void {
-  const managed = draft.noted("simulated nodes are kept by their own process");
+  const managed = alwaysNoted(draft, "simulated nodes are kept by their own process");
   draft.fields(tree, { ...head, options: (options) => draft.fields(options, {}, managed) }, managed);
 }

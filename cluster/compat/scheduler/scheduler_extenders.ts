@@ -5,7 +5,6 @@ import {
   between,
   boolean,
   converted,
-  ignored,
   list,
   object,
   parsed,
@@ -33,6 +32,9 @@ const pem = converted(text, (given) => {
 const unsupportedTlsField: Shape<never> = (tree, reading) =>
   void reading.refused("of tlsConfig there are caData, certData and keyData")(tree);
 
+const enableHTTPS: Shape<never> = (tree, reading) =>
+  void reading.noted("the scheme of urlPrefix decides, and the extender's certificate is always verified")(tree);
+
 const tlsConfig = converted(
   object({}, {
     caData: pem,
@@ -57,7 +59,7 @@ const extender = object({ urlPrefix: url }, {
   nodeCacheCapable: boolean,
   ignorable: boolean,
   managedResources: list(object({ name: text }, { ignoredByScheduler: boolean })),
-  enableHTTPS: ignored,
+  enableHTTPS,
   tlsConfig,
 });
 
