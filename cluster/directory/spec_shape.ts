@@ -94,6 +94,7 @@ export const requestFieldShapes = {
     objectOf<PortMapping>({ listenAddress: text, hostPort: port, nodePort: port }, {
       protocol: oneOf(["UDP"]),
       node: text,
+      loadBalancer: boolean,
     }),
   ),
 } as const;

@@ -33,9 +33,13 @@ export async function balancer(entry: EntryContext): Promise<Component> {
   const isBroken = ({ node, address }: Worker) =>
     namesIn(entry.faults.table, "node", "paused").has(node) ||
     connectionConditionOf(entry.faults.table)(null, address)?.cut === true;
+  // Only a configuration file makes such mappings, so none appears while the balancer runs.
+  const loadBalancers = spec.ports?.some(({ loadBalancer }) => loadBalancer)
+    ? (await import("./_load_balancers.ts")).watchLoadBalancers(entry)
+    : undefined;
   return await withMetrics(
     entry,
-    withPodAccess(withPortMappingServer(balancer, { currentSpec, isBroken }, platform), spec, platform),
+    withPodAccess(withPortMappingServer(balancer, { currentSpec, isBroken, loadBalancers }, platform), spec, platform),
   );
 }
 

@@ -292,6 +292,8 @@ export interface PortMapping {
   readonly protocol?: "UDP";
   /** The target worker as `worker-NUMBER`, even if its Node has another name. Defaults to any reachable worker. */
   readonly node?: string;
+  /** While a LoadBalancer Service has the port `nodePort`, the mapping leads to it, as in k3s. */
+  readonly loadBalancer?: boolean;
 }
 
 export interface ExternalStore {

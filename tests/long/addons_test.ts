@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { ingress } from "../../addons/ingress/testing.ts";
+import { sauropodFormat } from "../../cluster/compat/config/own_format.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { selfSigned } from "../../platform/deno/mod.ts";
 import type { KeyPair } from "../../platform/mod.ts";
@@ -70,7 +71,10 @@ asRootInOwnNetwork(import.meta.url, () => {
       }
 
       const small = "--all-in-one --control-planes 1 --workers 1 --hollow-nodes 1 --timers upstream";
-      await cluster(`up ${small} --runtime container --addons none,metrics --wait 120s`);
+      const ports = [{ hostPort: 8081, nodePort: 80, loadBalancer: true }];
+      const file = `${test.home}/cluster.json`;
+      await Deno.writeTextFile(file, JSON.stringify({ ...sauropodFormat, ports }));
+      await cluster(`up -f ${file} ${small} --runtime container --addons none,metrics --wait 120s`);
       await cluster("addons enable ingress --wait 120s");
       await test.ok("cordon", "hollow-1");
       await test.ok("apply", "-f", "examples/hello.yaml", "-f", "examples/ingress.yaml");
@@ -84,6 +88,10 @@ asRootInOwnNetwork(import.meta.url, () => {
         await shows(() => curl("--http2-prior-knowledge", `${gateway}/hello/world`), /^HTTP\/2 200/, /^GET \/world /m);
         assert.equal(await cluster("open ingress -n kube-system --port 443 --url"), `https://${address}/`);
         assert.match((await test.cluster(["open", "helo"])).stderr, /No Service "helo".*it has: hello/s);
+      });
+
+      await t.step("a port that is mapped to LoadBalancer Services leads to the Ingress", async () => {
+        await shows(() => curl("127.0.0.1:8081/hello/world"), /^GET \/hello\/world /m);
       });
 
       await t.step("a rolling update under load fails no request, not even non-idempotent ones", async () => {

@@ -131,13 +131,21 @@ options:
     { isHollow: false, labels: { tier: "back" }, taints: [{ key: "gpu", value: "true", effect: "NoSchedule" }] },
     { isHollow: false, labels: { tier: "back" }, taints: [] },
   ]);
-  equal(ports, [
-    { listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 80 },
-    { listenAddress: "0.0.0.0", hostPort: 3000, nodePort: 30000, node: "worker-3" },
-    { listenAddress: "127.0.0.1", hostPort: 8443, nodePort: 443, node: "worker-1" },
-  ]);
+  equal(
+    ports,
+    [
+      { listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 80 },
+      { listenAddress: "0.0.0.0", hostPort: 3000, nodePort: 30000, node: "worker-3" },
+      { listenAddress: "127.0.0.1", hostPort: 8443, nodePort: 443, node: "worker-1" },
+    ].map((each) => ({ ...each, loadBalancer: true })),
+  );
   equal(manifests.length, 1);
   equal(["name", "port", "registry", "wait"].map((name) => values.get(name)?.value), ["lab", 6550, 5001, 90_000]);
+});
+
+Deno.test("k3d config: without ServiceLB, a port does not lead to LoadBalancer Services", () => {
+  const { ports } = read(k3d("ports: [{port: 8080:80}]\noptions: {k3s: {extraArgs: [{arg: --disable=servicelb}]}}"));
+  equal(ports, [{ listenAddress: "127.0.0.1", hostPort: 8080, nodePort: 80 }]);
 });
 
 Deno.test("k3d config: irrelevant settings get a note, and unsupported ones that would change the cluster are rejected", () => {

@@ -1,6 +1,6 @@
 import { resolve } from "node:path";
 import { normalizeToAscii, ValueError } from "../../../base/values/mod.ts";
-import { maxControlPlanes, maxWorkers } from "../../model/mod.ts";
+import { maxControlPlanes, maxWorkers, type PortMapping } from "../../model/mod.ts";
 import { mount, parseBoundedCount, parseMemoryBytes, parsePortMappings } from "../../options/mod.ts";
 import { noteSystemMount, readKubernetesVersion, readSans, setControlPlanes } from "./cluster_fields.ts";
 import type { FileMount } from "./component_flags.ts";
@@ -27,8 +27,8 @@ interface K3dCluster {
   readonly agents: readonly NodeDraft[];
   readonly mounts: (FileMount & { readonly nodes: readonly NodeDraft[] })[];
   readonly disabled: Set<string>;
-  /** The mappings of ports 80 and 443, which lead to Traefik unless it is disabled. */
-  readonly webPorts: DocumentNode[];
+  /** The mappings are added last, because the flags of k3s decide what they lead to. */
+  readonly ports: (readonly [DocumentNode, PortMapping])[];
 }
 
 /** @param directory the file's directory, or "" for the working directory */
@@ -41,7 +41,7 @@ export function readK3dConfig(draft: ConfigBuilder, tree: DocumentNode, director
   };
   const servers = make("servers", 1, maxControlPlanes);
   const agents = make("agents", 0, maxWorkers);
-  const cluster: K3dCluster = { servers, agents, mounts: [], disabled: new Set(), webPorts: [] };
+  const cluster: K3dCluster = { servers, agents, mounts: [], disabled: new Set(), ports: [] };
   // k3s servers also run pods, so they are not tainted.
   for (const { labels } of servers) labels[controlPlaneRole] = "true";
   setControlPlanes(draft, field("servers") ?? tree, servers.length);
@@ -78,14 +78,17 @@ export function readK3dConfig(draft: ConfigBuilder, tree: DocumentNode, director
     for (const node of nodes) node.mount(draft, tree, mount);
     if (!isRead) noteSystemMount(draft, tree, mount);
   }
-  const [webPort] = cluster.webPorts;
-  if (webPort !== undefined && !cluster.disabled.has("traefik")) {
-    draft.note(
-      webPort,
-      "there is no Traefik: the port leads to a pod's hostPort. docs/ingress.md says how to reach Ingresses",
-    );
-  }
+  addPorts(draft, cluster);
   draft.nodes.push(...[...servers, ...agents].map((node) => node.finish()));
+}
+
+/** In k3s, ServiceLB opens the ports of LoadBalancer Services on the nodes, among them Traefik's 80 and 443. */
+function addPorts(draft: ConfigBuilder, { ports, disabled }: K3dCluster): void {
+  const hasServiceLb = !disabled.has("servicelb");
+  for (const [tree, mapping] of ports) draft.addPort(tree, { ...mapping, ...hasServiceLb && { loadBalancer: true } });
+  const [webPort] = ports.find(([, { nodePort }]) => nodePort === 80 || nodePort === 443) ?? [];
+  if (webPort === undefined || !hasServiceLb || disabled.has("traefik")) return;
+  draft.note(webPort, "there is no Traefik: after sauropod addons enable ingress, this port leads to your Ingresses");
 }
 
 /** Returns the handler of a list of values with node filters. A value may also end in `@FILTER;FILTER`. */
@@ -176,7 +179,7 @@ function readFile(draft: ConfigBuilder, tree: DocumentNode, directory: string): 
     source: ignoreField,
     destination: ignoreField,
     description: ignoreField,
-    nodeFilters: ignoreField,
+    nodeFilters: draft.noted("a manifest is applied once, to the whole cluster"),
   });
   const source = tree.kind === "mapping" ? tree.entries.get("source") : undefined;
   const destination = draft.textOf(tree, "destination");
@@ -212,11 +215,9 @@ function readPort(
   const [only, ...others] = filters.length === 0 ? [] : selectNodes(draft, filters, cluster);
   const isBalanced = only === undefined || others.length > 0 ||
     filters.some((each) => draft.text(each).startsWith("loadbalancer"));
-  const mappings = draft.value(tree, parsePortMappings) ?? [];
-  for (const mapping of mappings) {
-    draft.addPort(tree, { ...mapping, ...!isBalanced && { node: `worker-${all.indexOf(only) + 1}` } });
+  for (const mapping of draft.value(tree, parsePortMappings) ?? []) {
+    cluster.ports.push([tree, { ...mapping, ...!isBalanced && { node: `worker-${all.indexOf(only) + 1}` } }]);
   }
-  if (mappings.some(({ nodePort }) => nodePort === 80 || nodePort === 443)) cluster.webPorts.push(tree);
   if (/^[^:]+:.*:/.test(draft.text(tree))) return;
   draft.noteOnce(tree, "ports listen on 127.0.0.1, where k3d takes 0.0.0.0: 0.0.0.0:8080:80 lets other machines in");
 }
@@ -236,10 +237,12 @@ function readOptions(draft: ConfigBuilder, tree: DocumentNode, cluster: K3dClust
   draft.fields(tree, {
     k3d: (each) =>
       draft.fields(each, {
-        wait: ignoreField,
+        wait(value) {
+          if (draft.text(value) !== "" && !draft.isTrue(value)) draft.note(value, "up always waits for the nodes");
+        },
         timeout: draft.only(/^0s?$/, (value) => draft.say("wait", value)),
-        disableLoadbalancer: ignoreField,
-        disableImageVolume: ignoreField,
+        disableLoadbalancer: draft.noted("the API and the mapped ports always go through the balancer"),
+        disableImageVolume: draft.noted("all nodes share this machine's images, without a volume"),
         disableHostIPInjection: draft.noted("host.k3d.internal always resolves"),
         disableRollback: (value) => draft.say("retain", value),
         loadbalancer: draft.noted("the balancer has no settings"),
@@ -303,13 +306,13 @@ function readRegistries(draft: ConfigBuilder, tree: DocumentNode): void {
       const ownRegistryNote = draft.noted("the registry is the cluster's own, on 127.0.0.1");
       if (each.kind !== "scalar") {
         draft.fields(each, {
-          name: ignoreField,
+          name: draft.noted("the registry is named localhost"),
           host: draft.only(/^(127\.0\.0\.1|localhost)$/, ownRegistryNote),
           hostPort: ignoreField,
           image: ownRegistryNote,
           proxy: ownRegistryNote,
           volumes: ownRegistryNote,
-          enforcePortMatch: ignoreField,
+          enforcePortMatch: draft.noted("the registry has one port, for this machine and for the nodes"),
         });
       }
       draft.note(each, `images are pushed to, and run from, localhost:${port}`);

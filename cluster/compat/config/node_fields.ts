@@ -115,7 +115,10 @@ export function readPortMapping(draft: ConfigBuilder, tree: DocumentNode, nodePo
     [nodePortName]: (each) => nodePort = draft.value(each, parsePortNumber),
     listenAddress: (each) => change(draft.value(each, (text) => ({ listenAddress: parseListenAddress(text) }))),
     protocol: (each) => change(draft.value(each, parseProtocol)),
-    ...(node === undefined ? { node: (each: DocumentNode) => change({ node: draft.text(each) }) } : {}),
+    ...node === undefined && {
+      node: (each: DocumentNode) => change({ node: draft.text(each) }),
+      loadBalancer: (each: DocumentNode) => change(draft.isTrue(each) ? { loadBalancer: true } : {}),
+    },
   });
   if (draft.problems.length > problems) return;
   if (nodePort === undefined) return draft.refuse(tree, `a port mapping has a ${nodePortName}`);

@@ -104,11 +104,14 @@ options:
     { memoryBytes: 512 * mebibyte, mounts: [{ hostPath: "/srv", nodePath: "/data", readOnly: true }] },
   ]);
   equal(found.manifests, [{ path: "/apps" }]);
-  equal(found.ports, [
-    { listenAddress, hostPort: 5000, nodePort: 30000, protocol: "UDP" },
-    { listenAddress, hostPort: 5001, nodePort: 30001, protocol: "UDP" },
-    { listenAddress, hostPort: 0, nodePort: 80 },
-  ]);
+  equal(
+    found.ports,
+    [
+      { listenAddress, hostPort: 5000, nodePort: 30000, protocol: "UDP" },
+      { listenAddress, hostPort: 5001, nodePort: 30001, protocol: "UDP" },
+      { listenAddress, hostPort: 0, nodePort: 80 },
+    ].map((each) => ({ ...each, loadBalancer: true })),
+  );
   equal(valuesOf(found), { controlPlanes: 1, registry: 5002, tlsSan: ["a.test"], podCidr: "10.42.0.0/16" });
   match(found.notes.join("\n"), /k3d takes 0.0.0.0[^]*localhost:5002[^]*there is no Traefik/);
 });
@@ -129,7 +132,7 @@ options: {k3s: {extraServerArgs: [--tls-san, a.test, --no-deploy=traefik], extra
 
 Deno.test("a cluster config file sets per-node CPU, memory, mounts and ports, and reads back the same after being printed", () => {
   const own = (rest: string) => read(`apiVersion: sauropod.dev/v1alpha1\nkind: Cluster\n${rest}`);
-  const found = own(`ports: [{nodePort: 53, protocol: UDP}]
+  const found = own(`ports: [{nodePort: 53, protocol: UDP, loadBalancer: true}]
 nodes:
 - count: 2
   cpus: 1.5

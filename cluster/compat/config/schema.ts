@@ -83,6 +83,10 @@ const extras: Readonly<Record<string, Schema>> = {
       listenAddress: { type: "string", format: "ipv4", default: "127.0.0.1" },
       node: { description: "which; by default any that answers", type: "string", examples: ["worker-1"] },
       protocol: { enum: ["TCP", "UDP"] },
+      loadBalancer: {
+        description: "lead to the LoadBalancer Service with this port, if there is one",
+        type: "boolean",
+      },
     }, ["nodePort"]),
   },
   images: {

@@ -5,7 +5,7 @@
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { Mutex } from "../../../platform/async/mod.ts";
-import type { Component, Listener, Platform } from "../../../platform/mod.ts";
+import type { Component, DatagramAddress, Listener, Platform } from "../../../platform/mod.ts";
 import { readOwnSpec } from "../../directory/mod.ts";
 import { type ClusterSpec, hostEndOf, isRootless, type PortMapping, type Worker, workersOf } from "../../model/mod.ts";
 import { forwardPort } from "../rootless/mod.ts";
@@ -18,10 +18,18 @@ type Closable = Pick<Listener, "close">;
 type Deps = Pick<Platform, "network" | "disk" | "timers" | "clock" | "log">;
 type Serve = (mapping: PortMapping) => Promise<Closable>;
 
+export interface LoadBalancers {
+  /** Returns where the LoadBalancer Service with the mapping's port answers, if there is one. */
+  targetOf(mapping: PortMapping): DatagramAddress | undefined;
+  stop(): void;
+}
+
 export interface MappedNodes {
   readonly currentSpec: () => ClusterSpec;
   /** Whether an injected fault keeps a node's address from answering. A mapping to any node avoids it. */
   readonly isBroken: (worker: Worker) => boolean;
+  /** It is absent if no mapping leads to LoadBalancer Services. */
+  readonly loadBalancers?: LoadBalancers | undefined;
 }
 
 export function withPortMappingServer(component: Component, nodes: MappedNodes, deps: Deps): Component {
@@ -30,6 +38,7 @@ export function withPortMappingServer(component: Component, nodes: MappedNodes, 
     ready: Promise.all([component.ready, server]).then(() => {}),
     async stop() {
       await (await server).close();
+      nodes.loadBalancers?.stop();
       await component.stop();
     },
   };
@@ -47,12 +56,18 @@ export function forwardMappings(deps: Deps): Promise<Closable> {
   }, deps);
 }
 
-async function toNodes(mapping: PortMapping, { currentSpec, isBroken }: MappedNodes, deps: Deps): Promise<Closable> {
-  const { listenAddress: host, hostPort: port, nodePort, node, protocol } = mapping;
-  const targets = () =>
-    workersOf(currentSpec()).filter((each) => node === undefined ? !isBroken(each) : node === `worker-${each.number}`)
-      .map(({ address }) => ({ host: address, port: nodePort }));
-  const inner = isRootless(currentSpec()) ? innerSocketOf(mapping) : null;
+function targetsOf(mapping: PortMapping, { currentSpec, isBroken, loadBalancers }: MappedNodes): DatagramAddress[] {
+  const { node, nodePort } = mapping;
+  const workers = workersOf(currentSpec())
+    .filter((each) => node === undefined ? !isBroken(each) : node === `worker-${each.number}`);
+  const service = mapping.loadBalancer === true && !workers.every(isBroken) && loadBalancers?.targetOf(mapping);
+  return service ? [service] : workers.map(({ address }) => ({ host: address, port: nodePort }));
+}
+
+async function toNodes(mapping: PortMapping, nodes: MappedNodes, deps: Deps): Promise<Closable> {
+  const { listenAddress: host, hostPort: port, protocol } = mapping;
+  const targets = () => targetsOf(mapping, nodes);
+  const inner = isRootless(nodes.currentSpec()) ? innerSocketOf(mapping) : null;
   if (inner !== null) await deps.disk.remove(inner); // A killed process leaves its socket behind.
   if (protocol === "UDP") {
     // UDP always goes to the first node, because a rejected datagram cannot be detected and sent to the next.
