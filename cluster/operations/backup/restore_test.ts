@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { Disk } from "../../../platform/mod.ts";
 import { writeText } from "../../../platform/files.ts";
 import { clusterPaths, writeCreationProgress } from "../../directory/mod.ts";
 import { specOf, specText } from "../../testing.ts";
@@ -43,7 +44,7 @@ operationTest(
   "a restore creates this machine's missing volumes, and names up to five of each kind that lack data",
   {},
   async ({ spec, directory: root, platform }) => {
-    Deno.mkdirSync(`${root}/volumes/present`, { recursive: true });
+    await platform.disk.mkdir(`${root}/volumes/present`);
     const objects = {
       localVolumes: new Map([["present", ""], ["lost", ""], ...[..."abcde"].map((name) => [name, "w"] as const)]),
       ownVolumes: new Set(["present/below", "own/below"]),
@@ -56,6 +57,31 @@ operationTest(
       "a, b, c, d, e",
       "u, v, w, x, y, ...",
     ]);
+    assert.deepEqual(await platform.disk.list(`${root}/volumes`), ["lost", "own", "present"]);
+  },
+);
+
+operationTest(
+  "a restore that is interrupted while it creates volumes leaves all of them writable when it is repeated",
+  {},
+  async ({ spec, directory: root, platform }) => {
+    const objects = {
+      localVolumes: new Map([["lost", ""]]),
+      ownVolumes: new Set(["own/a", "own/b"]),
+      externalVolumes: new Set(),
+    };
+    const create = (disk: Disk) =>
+      createMissingVolumes({ objects } as RestoredStore, { spec, root, isCopy: false }, { ...platform, disk });
+    for (const name of ["lost", "own/a"]) {
+      const setMode: Disk["setMode"] = (path, mode) =>
+        path.endsWith(name) ? Promise.reject(new Error("interrupted")) : platform.disk.setMode(path, mode);
+      await assert.rejects(create({ ...platform.disk, setMode }), /interrupted/);
+    }
+    await create(platform.disk);
+    const modes = await Promise.all(
+      ["lost", "own/a", "own/b"].map((each) => platform.disk.inspect(`${root}/volumes/${each}`)),
+    );
+    assert.deepEqual(modes.map((each) => (each?.mode ?? 0) & 0o777), [0o777, 0o777, 0o777]);
     assert.deepEqual(await platform.disk.list(`${root}/volumes`), ["lost", "own"]);
   },
 );

@@ -3,13 +3,13 @@ import { dirname } from "node:path";
 import { isControllerEnabled } from "../../../api/controller_names.ts";
 import { UnreadableValueError } from "../../../apiserver/mod.ts";
 import { createLocalVolumes } from "../../../controllers/mod.ts";
-import type { Platform } from "../../../platform/mod.ts";
+import type { Disk, Platform } from "../../../platform/mod.ts";
 import { readBackupState, type RestoredState, seedMember } from "../../../store/mod.ts";
 import { loadStoredCodec } from "../../host/apiserver/mod.ts";
 import { tokenKeyIds } from "../../host/pki/mod.ts";
 import { memberDirectory, storeIdOf } from "../../host/store_client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
-import { exists, failedError, readTextIfPresent } from "../../system/mod.ts";
+import { failedError, readTextIfPresent } from "../../system/mod.ts";
 import { type ClusterSpec, storeMemberName, storeMembers, workersOf } from "../../model/mod.ts";
 import { findUndecryptable } from "./completeness.ts";
 import { ObjectRewriter } from "./objects.ts";
@@ -83,23 +83,14 @@ export async function createMissingVolumes(
   { spec, root, isCopy }: { readonly spec: ClusterSpec; readonly root: string; readonly isCopy: boolean },
   { disk }: Platform,
 ): Promise<string[]> {
-  const missing = [...objects.localVolumes].filter(([handle]) => !exists(`${root}/${clusterPaths.volumes}/${handle}`));
+  const volumes = `${root}/${clusterPaths.volumes}`;
+  const present = new Set(await disk.inspect(volumes) === null ? [] : await disk.list(volumes));
+  const missing = [...objects.localVolumes].filter(([handle]) => !present.has(handle));
   const handlesOn = (isHere: boolean) =>
     missing.flatMap(([handle, machine]) => (machine === (spec.joined?.node ?? "")) === isHere ? [handle] : []);
-  for (const handle of handlesOn(true)) await createLocalVolumes(disk, `${root}/${clusterPaths.volumes}`).make(handle);
   // A directory that exists may hold a pod's symlinks, so nothing is created below one.
-  const own = [...objects.ownVolumes].filter((path) =>
-    !exists(`${root}/${clusterPaths.volumes}/${path.split("/")[0]}`)
-  );
-  for (const path of own.filter((each) => each !== "")) {
-    await disk.mkdir(`${root}/${clusterPaths.volumes}/${path}`);
-    await disk.setMode(`${root}/${clusterPaths.volumes}/${path}`, 0o777); // Containers may run as any user.
-    // Nothing creates the directories again, so they must survive a loss of power.
-    for (let each = `${clusterPaths.volumes}/${path}`; each !== "."; each = dirname(each)) {
-      await disk.syncDirectory(`${root}/${each}`);
-    }
-    await disk.syncDirectory(root);
-  }
+  const own = [...objects.ownVolumes].filter((path) => path !== "" && !present.has(path.split("/")[0] ?? ""));
+  await createVolumeDirectories(disk, volumes, handlesOn(true), own);
   const noteFor = (names: readonly string[], sentence: string) =>
     names.length === 0 ? [] : [`${sentence}: ${names.slice(0, 5).join(", ")}${names.length > 5 ? ", ..." : ""}`];
   return [
@@ -110,4 +101,26 @@ export async function createMissingVolumes(
       "These PersistentVolumes lie outside the cluster, so this one shares their data with the saved one",
     ),
   ];
+}
+
+/** Creates the directories aside and then moves them, because a repeated restore leaves alone those that exist. */
+async function createVolumeDirectories(
+  disk: Disk,
+  volumes: string,
+  handles: readonly string[],
+  paths: readonly string[],
+): Promise<void> {
+  const draft = `${volumes}/.restore`;
+  await disk.remove(draft, { recursive: true });
+  if (handles.length + paths.length === 0) return;
+  for (const handle of handles) await createLocalVolumes(disk, draft).make(handle);
+  for (const path of paths) {
+    await disk.mkdir(`${draft}/${path}`);
+    await disk.setMode(`${draft}/${path}`, 0o777); // Containers may run as any user.
+    // Nothing creates the directories again, so they must survive a loss of power.
+    for (let each = path; each !== "."; each = dirname(each)) await disk.syncDirectory(`${draft}/${each}`);
+  }
+  for (const name of await disk.list(draft)) await disk.rename(`${draft}/${name}`, `${volumes}/${name}`);
+  await disk.remove(draft, { recursive: true });
+  for (const directory of [volumes, dirname(volumes)]) await disk.syncDirectory(directory);
 }
