@@ -17,7 +17,8 @@ const storageClassName = "local";
  * A `mixed` history has every kind of change. In a `contended` one, pods of rising priority compete for one or two nodes
  * while their victims are slow to end, so that pods wait for what only a nomination holds. It is short, because a later
  * event may wake a pod and so hide that an earlier one did not. A `stalled` one is contended on more nodes, which are
- * tainted, cordoned and moved between zones, and its victims never end. After other changes of a node, kube-scheduler too waits for them.
+ * tainted, cordoned and moved between zones, and its victims never end. Its nodes are not shrunk or deleted, because
+ * kube-scheduler too then waits for the victims.
  */
 export type HistoryKind = "mixed" | "contended" | "stalled";
 
