@@ -9,6 +9,12 @@ import { idmapAttr } from "./user_namespace.ts";
 /** The kernel's limit on the length of mount options: one page, less the terminating zero. */
 const maxOptionBytes = 4095;
 
+/**
+ * Builds and commits read the upper directory, so it must hold whole files and directories whatever the kernel's
+ * defaults are. With `metacopy`, chmod leaves a file without data there. `userxattr` turns these features off itself.
+ */
+const plainUpperOptions = ",metacopy=off,redirect_dir=off,index=off";
+
 export interface Overlay {
   /** The lower directories, uppermost first. */
   readonly lower: readonly string[];
@@ -35,7 +41,7 @@ export function mountOverlay(steps: SyscallListBuilder, overlay: Overlay, from?:
   const escapedDirectory = escaped(directory);
   const options = `lowerdir=${names.map(escaped).join(":")}` +
     (isWritable ? `,upperdir=${escapedDirectory}/upper,workdir=${escapedDirectory}/work` : "") +
-    (isRoot ? "" : ",userxattr");
+    (isRoot ? plainUpperOptions : ",userxattr");
   if (options.length > maxOptionBytes) {
     throw new LaunchError(`mount an overlay of ${names.length} layers`, "E2BIG");
   }
