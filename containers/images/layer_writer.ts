@@ -2,6 +2,7 @@ import { fromLatin1, fromUtf8 } from "../../base/bytes.ts";
 import { pathParts } from "../../base/paths.ts";
 import type { FileTree, TreeFile } from "../../platform/archives.ts";
 import { tryIfPermitted } from "../../platform/files.ts";
+import { maxSymlinks } from "./limits.ts";
 import type { TarSink } from "./tar/reader.ts";
 import { type TarEntry, TarError } from "./tar/types.ts";
 
@@ -13,7 +14,7 @@ const opaqueValue = new Uint8Array(["y".charCodeAt(0)]);
 
 interface CreatedNode {
   kind: "directory" | "whiteout" | "other";
-  /** The archive's entry for a directory, if it has one. */
+  /** The archive's entry for a symlink, or for a directory that has one. */
   entry: TarEntry | null;
   /** Whether it replaced an earlier entry, and so inherits no attributes from lower layers. */
   readonly isNew: boolean;
@@ -28,8 +29,8 @@ interface EntryLocation {
 }
 
 /**
- * Extracts one layer into an empty directory for use as an overlayfs lower directory. It never follows symlinks,
- * because it tracks what it has created and is the only writer. Without root, the current user owns all files, and
+ * Extracts one layer into an empty directory for use as an overlayfs lower directory. It tracks what it has created and
+ * is the only writer, so it resolves the layer's symlinks itself, and the kernel never follows one. Without root, the current user owns all files, and
  * devices and privileged attributes are skipped.
  */
 export class LayerWriter implements TarSink {
@@ -54,7 +55,7 @@ export class LayerWriter implements TarSink {
       this.#root.entry = entry;
       return;
     }
-    const place = this.#locate(parts, name);
+    const place = this.#locate(this.#resolve(parts), name);
     if (name === opaqueName) return this.#makeOpaque(place.parentPath);
     if (name.startsWith(metadataPrefix)) return; // Obsolete AUFS metadata.
     if (name.startsWith(whiteoutPrefix)) return this.#addWhiteout(place, name.slice(whiteoutPrefix.length));
@@ -106,6 +107,24 @@ export class LayerWriter implements TarSink {
     this.#current = null;
   }
 
+  /** Resolves the layer's own symlinks in the path of a directory, as in a chroot. containerd does the same. */
+  #resolve(parts: readonly string[]): string[] {
+    const remaining = parts.toReversed();
+    const found: { readonly name: string; readonly node: CreatedNode | undefined }[] = [];
+    let links = 0;
+    for (let name = remaining.pop(); name !== undefined; name = remaining.pop()) {
+      const node = (found.length === 0 ? this.#root : found.at(-1)?.node)?.children.get(name);
+      if (name === "..") found.pop();
+      else if (node?.entry?.kind !== "link") found.push({ name, node });
+      else {
+        if (++links > maxSymlinks) throw invalidLayerError(`${quotePath(parts.join("/"))} has too many symbolic links`);
+        if (node.entry.link.startsWith("/")) found.length = 0;
+        remaining.push(...pathParts(node.entry.link).reverse());
+      }
+    }
+    return found.map(({ name }) => name);
+  }
+
   /** Returns an entry's location, creating any missing parent directories. */
   #locate(parents: readonly string[], name: string): EntryLocation {
     let parent = this.#root;
@@ -141,14 +160,16 @@ export class LayerWriter implements TarSink {
       const { kind, major, minor } = entry;
       if (!tryIfPermitted(() => this.#tree.makeDevice(path, kind, major, minor))) return;
     }
-    parent.children.set(name, { kind: "other", entry: null, isNew: true, children: new Map() });
+    const link = entry.kind === "link" ? entry : null;
+    parent.children.set(name, { kind: "other", entry: link, isNew: true, children: new Map() });
     // A hard link shares the attributes of its target.
     if (entry.kind !== "name") this.#current = { path, entry, file, end: 0 };
   }
 
-  /** Returns a hard link's target, which must be a file of this layer and reachable without symlinks. */
+  /** Returns a hard link's target, which must be a file of this layer. */
   #hardLinkTarget(entry: TarEntry): string {
-    const parts = partsOf(entry.link);
+    const named = partsOf(entry.link);
+    const parts = [...this.#resolve(named.slice(0, -1)), ...named.slice(-1)];
     let made: CreatedNode | undefined = this.#root;
     for (const part of parts) made = made?.children.get(part);
     if (made?.kind !== "other") {

@@ -68,12 +68,20 @@ Deno.test("LayerWriter lets a later tar entry replace an earlier one at the same
     { path: "f", text: "1" },
     { path: "f", text: "2" },
   ]);
-  assert.deepEqual([tree.stat("a")?.kind, tree.list("a"), textOf(tree, "a/passwd")], [
-    "directory",
-    ["passwd"],
-    "in the layer",
-  ]);
+  assert.deepEqual([tree.stat("a")?.kind, textOf(tree, "etc/passwd")], ["link", "in the layer"]);
   assert.equal(textOf(tree, "f"), "2");
+});
+
+Deno.test("LayerWriter follows the layer's own symlinks, and stays inside the layer", () => {
+  const tree = unpack([
+    { path: "lib", kind: "link", link: "usr/lib" },
+    { path: "lib/x", text: "x" },
+    { path: "y", kind: "name", link: "lib/x" },
+    { path: "usr/up", kind: "link", link: "../../../lib" },
+    { path: "usr/up/z", text: "z" },
+  ]);
+  assert.deepEqual([tree.readLink("lib"), tree.list("usr/lib"), textOf(tree, "y")], ["usr/lib", ["x", "z"], "x"]);
+  assert.throws(() => unpack([{ path: "a", kind: "link", link: "a" }, { path: "a/b" }]), /too many symbolic links/);
 });
 
 Deno.test("LayerWriter refuses a layer that would lead out of its directory", () => {

@@ -1,6 +1,9 @@
 /** The largest extended header of a tar archive (names, attributes, a sparse map), as in Go's archive/tar. */
 export const maxTarHeaderBytes = 1024 * 1024;
 
+/** The maximum number of symlinks followed in one path, the same as the kernel's limit. */
+export const maxSymlinks = 40;
+
 export const readChunkBytes = 1024 * 1024;
 
 /** Manifests and configurations are read into memory whole. Registries and containerd have the same limit. */
@@ -13,6 +16,8 @@ export const maxLayers = 127;
 export const maxUnpackers = 2;
 
 export const attemptsPerRequest = 4;
+/** A request gives up its credentials when this many of their tokens have been refused. The first may have expired. */
+export const maxRefusedTokens = 3;
 export const maxRetryAfterMs = 30_000;
 export const responseTimeoutMs = 30_000;
 export const maxRedirects = 5;

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
+import type { Disk } from "../../platform/mod.ts";
 import { dockerArchive, streamOf, tarOf, withStore } from "./testing.ts";
+import { readChunks } from "./unpack.ts";
 
 Deno.test("ImageStore.load imports a `docker save` archive, and the image is then found by name, ID or ID prefix", async () => {
   const layers = [
@@ -22,4 +24,11 @@ Deno.test("ImageStore.load imports a `docker save` archive, and the image is the
     }
     assert.equal(await other.find("app:2"), null);
   });
+});
+
+Deno.test("readChunks() does not ask to write, so that a read-only OCI layout can be loaded", async () => {
+  const disk: Pick<Disk, "open"> = {
+    open: (_path, { readOnly }) => Promise.reject(new Error(`readOnly: ${readOnly}`)),
+  };
+  await assert.rejects(readChunks(disk as Disk, "blob").next(), /readOnly: true/);
 });

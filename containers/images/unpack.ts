@@ -23,7 +23,7 @@ export function compressionOf(head: Uint8Array): Compression {
 }
 
 export async function* readChunks(disk: Disk, path: string, start = 0, end = Infinity): AsyncGenerator<Uint8Array> {
-  const file = await disk.open(path, {});
+  const file = await disk.open(path, { readOnly: true });
   try {
     for (let at = start; at < end;) {
       const piece = await file.readAt(at, Math.min(readChunkBytes, end - at));
