@@ -18,6 +18,8 @@ export interface ImageRecord {
   /** The digest of the manifest, from which all parts of the image are found. */
   readonly manifest: Digest;
   readonly names: readonly string[];
+  /** The names that a build, a load or `tag` has given. Older records lack this field. */
+  readonly localNames?: readonly string[];
   readonly layers: readonly LayerRecord[];
   readonly config: ImageConfig;
   readonly sizeBytes: number;

@@ -23,7 +23,17 @@ export function storedImage(content: ContentStore, record: ImageRecord): StoredI
   const all = layers.map(({ diffId }) => content.layerPath(diffId));
   // Overlayfs rejects duplicate directories, which empty layers often produce. Only the uppermost is needed.
   const directories = all.filter((directory, index) => all.lastIndexOf(directory) === index);
-  return { id, names, sizeBytes, config, layers: directories, createdAtMs, lastUsedAtMs };
+  const isLocal = localNamesOf(record).length > 0;
+  return { id, names, isLocal, sizeBytes, config, layers: directories, createdAtMs, lastUsedAtMs };
+}
+
+/** Returns the names of an image that were given on this machine, and not by a pull. */
+export function localNamesOf({ names, localNames }: ImageRecord): string[] {
+  if (localNames !== undefined) return localNames.filter((name) => names.includes(name));
+  // A pull adds a digest reference in the tag's repository, which tells the names of an older record apart.
+  const repositoryOf = (name: string) => name.replace(/(:[^/@]*)?(@.*)?$/, "");
+  const pulledFrom = names.filter((name) => name.includes("@")).map(repositoryOf);
+  return names.filter((name) => !pulledFrom.includes(repositoryOf(name)));
 }
 
 export function findRecord({ images }: Catalog, fullName: string | null, asked: string): ImageRecord | null {
@@ -54,9 +64,10 @@ export async function readImage(
 /** Unpacks an image whose blobs are stored, and moves the tags to it. @throws {ImageError} */
 export async function registerImage(
   { content, catalog, clock, machine }: ImageStorage,
-  { manifest, names, what, signal }: {
+  { manifest, names, isPulled = false, what, signal }: {
     readonly manifest: Digest;
     readonly names: readonly string[];
+    readonly isPulled?: boolean;
     readonly what: string;
     readonly signal?: AbortSignal | undefined;
   },
@@ -88,6 +99,7 @@ export async function registerImage(
       id: config.digest,
       manifest,
       names: [...new Set([...before?.names ?? [], ...names])].sort(),
+      localNames: [...new Set([...before === undefined ? [] : localNamesOf(before), ...isPulled ? [] : names])],
       layers: layers.map(({ digest, size }, index) => ({
         diffId: diffIds[index] ?? "",
         sizeBytes: unpacked[index]?.sizeBytes ?? 0,

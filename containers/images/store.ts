@@ -15,7 +15,7 @@ import { pullImage } from "./pull.ts";
 import { pushImage } from "./push.ts";
 import type { RegistrySettings } from "./remote/open.ts";
 import { type ImageToSave, streamImageArchive } from "./save.ts";
-import { findRecord, type ImageStorage, readImage, registerImage, storedImage } from "./storage.ts";
+import { findRecord, type ImageStorage, localNamesOf, readImage, registerImage, storedImage } from "./storage.ts";
 import { type HistoryStep, ImageError, type ImageStore, type StoredImage } from "./types.ts";
 import type { UnpackerProgram } from "./unpacker.ts";
 
@@ -151,10 +151,11 @@ export async function createImageStore(
     },
     async tag(nameOrId, name) {
       const added = nameInFull(name) ?? invalidName(name);
-      const tagged = await updateImage(
-        nameOrId,
-        (image) => ({ ...image, names: [...new Set([...image.names, added])].sort() }),
-      );
+      const tagged = await updateImage(nameOrId, (image) => ({
+        ...image,
+        names: [...new Set([...image.names, added])].sort(),
+        localNames: [...new Set([...localNamesOf(image), added])],
+      }));
       return tagged ?? throwNotFound(nameOrId);
     },
     async save(names) {

@@ -20,6 +20,8 @@ export interface StoredImage {
   readonly id: string;
   /** Full references such as `docker.io/library/nginx:1.27` or `...@sha256:...`. Empty for a dangling image. */
   readonly names: readonly string[];
+  /** Whether a build, a load or `tag` has given it one of its names, so that no registry need have it by that name. */
+  readonly isLocal: boolean;
   /** The size of the image's blobs as they are transferred, compressed or not. */
   readonly sizeBytes: number;
   readonly config: ImageConfig;
@@ -47,6 +49,8 @@ export interface PullOptions {
   readonly credentials?: readonly RegistryCredentials[];
   readonly signal?: AbortSignal;
   readonly onProgress?: (progress: PullProgress) => void;
+  /** Receives a sentence for each of the registry's settings that is ignored. */
+  readonly onNote?: (text: string) => void;
 }
 
 export type PushOptions = Omit<PullOptions, "credentials">;

@@ -51,6 +51,7 @@ Deno.test("image pulls delegated out of a rootless namespace return images, prog
       volumes: [],
       labels: {},
     },
+    isLocal: false,
     layers: ["/layers/1"],
     createdAtMs: 1,
     lastUsedAtMs: 2,

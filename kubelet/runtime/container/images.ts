@@ -64,10 +64,9 @@ export async function findImage(image: string, store: ImageStore, host: ImageHos
   return fromStoredImage(image, stored);
 }
 
-export function toImageInfo({ id, names, sizeBytes, config }: StoredImage): ImageInfo {
-  // Only pulled images have a digest reference. Built or loaded ones cannot be pulled again, so they are pinned.
-  const isOnlyCopy = names.length > 0 && !names.some((name) => name.includes("@"));
-  return { id, names, sizeBytes, user: config.user, ...isOnlyCopy && { pinned: true } };
+export function toImageInfo({ id, names, isLocal, sizeBytes, config }: StoredImage): ImageInfo {
+  // An image that was built or loaded cannot be pulled again, so it is pinned.
+  return { id, names, sizeBytes, user: config.user, ...isLocal && { pinned: true } };
 }
 
 export function builtInImageInfo(image: string, host: ImageHost): ImageInfo | null {

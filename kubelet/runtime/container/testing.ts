@@ -34,6 +34,7 @@ function storeOf(layer: string): ImageStore {
       volumes: [],
       labels: {},
     },
+    isLocal: false,
     layers: [layer],
     createdAtMs: 0,
     lastUsedAtMs: 0,
