@@ -3,7 +3,7 @@ import { CliError, exitCode, failedError, usageError, writeUserFile } from "../c
 import { ensureHome } from "../cluster/directory/mod.ts";
 import { openImageStore } from "../cluster/host/images/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
-import { ok, print, progressLine, table } from "./output.ts";
+import { ok, print, printNote, progressLine, table } from "./output.ts";
 
 /** Implements `cluster image`, which manages the per-user image store that all clusters share. */
 
@@ -52,6 +52,7 @@ export async function pull(name: string): Promise<void> {
   await withImageStore(async (store) => {
     const line = progressLine();
     const image = await store.pull(name, {
+      onNote: printNote,
       onProgress: ({ doneBytes, totalBytes }) => line.show(`${name}: ${size(doneBytes)} of ${size(totalBytes)}`),
     }).finally(line.clear);
     ok(`Pulled ${name} (${size(image.sizeBytes)})`);
@@ -63,6 +64,7 @@ export async function push(name: string): Promise<void> {
   await withImageStore(async (store) => {
     const line = progressLine();
     const digest = await store.push(name, {
+      onNote: printNote,
       onProgress: ({ doneBytes, totalBytes }) => line.show(`${name}: ${size(doneBytes)} of ${size(totalBytes)}`),
     }).finally(line.clear);
     ok(`Pushed ${name}`);

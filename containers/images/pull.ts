@@ -8,7 +8,6 @@ import { type Descriptor, mediaTypes, parseConfig, parseManifest } from "./docum
 import { chooseManifest, requirePlatformMatch } from "./host_platform.ts";
 import { maxDocumentBytes, maxDownloads } from "./limits.ts";
 import { downloadBlob } from "./remote/download.ts";
-import { readBoundedBody } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { RemoteRequest, RepositoryClient } from "./remote/repository.ts";
 import { type ImageStorage, registerImage } from "./storage.ts";
@@ -66,8 +65,7 @@ class Pull {
   }
 
   async open(settings: RegistrySettings): Promise<void> {
-    const { credentials = [] } = this.#options;
-    this.#opened = await openRepositories(this.#deps, settings, this.#name, { actions: "pull", credentials });
+    this.#opened = await openRepositories(this.#deps, settings, this.#name, { ...this.#options, actions: "pull" });
     this.#servers = this.#opened;
   }
 
@@ -101,13 +99,13 @@ class Pull {
       if (diffId !== undefined) await content.unpack(layer.digest, diffId, unpackers, this.#options.signal);
     }).finally(() => unpackers.close());
     const names = [...new Set([what, `${fullRepository(this.#name)}@${target}`])];
-    return await registerImage(this.#storage, { manifest, names, what, signal: this.#options.signal });
+    return await registerImage(this.#storage, { manifest, names, isPulled: true, what, signal: this.#options.signal });
   }
 
   /** Tries each server in turn. If all fail, throws the last one's error with the mirrors' messages appended. */
   async #requestFromAny(
     request: RemoteRequest,
-    servers: readonly RepositoryClient[] = this.#servers,
+    servers: readonly RepositoryClient[] = this.#servers.filter(({ endpoint }) => endpoint.pulls),
   ): Promise<Response> {
     const { signal } = this.#options;
     let reason: unknown = new ImageError("notFound", "no server is configured for this registry");
@@ -136,8 +134,13 @@ class Pull {
     const response = await this.#requestFromAny({ method: "HEAD", path, headers: { accept: accepted } }, servers);
     const digest = response.headers.get("docker-content-digest");
     if (isDigest(digest)) return digest;
-    const getResponse = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } }, servers);
-    return await this.#storage.content.putDocument(await readBoundedBody(getResponse, maxDocumentBytes));
+    return await this.#downloadManifest(this.#name.tag, servers);
+  }
+
+  async #downloadManifest(reference: string, servers?: readonly RepositoryClient[]): Promise<Digest> {
+    const request = { path: `manifests/${reference}`, headers: { accept: accepted }, maxBodyBytes: maxDocumentBytes };
+    const response = await this.#requestFromAny({ method: "GET", ...request }, servers);
+    return await this.#storage.content.putDocument(await response.bytes());
   }
 
   /** Returns a manifest, downloading it unless it is already stored. */
@@ -145,9 +148,7 @@ class Pull {
     const { content } = this.#storage;
     if (!isDigest(digest)) throw new ImageError("invalid", `unsupported digest ${digest}: only sha256 is in use`);
     await content.addOnce(digest, async () => {
-      const path = `manifests/${digest}`;
-      const response = await this.#requestFromAny({ method: "GET", path, headers: { accept: accepted } });
-      const found = await content.putDocument(await readBoundedBody(response, maxDocumentBytes));
+      const found = await this.#downloadManifest(digest);
       if (found !== digest) throw new ImageError("damaged", `the registry sent the manifest ${found} for ${digest}`);
     }, this.#options.signal);
     return await content.readDocument(digest);

@@ -1,17 +1,19 @@
 import { fullName, type ImageName } from "../../base/image_name.ts";
 import { text } from "../../base/json.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
-import type { Disk } from "../../platform/mod.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { Digest } from "./digest.ts";
 import { mediaTypes, parseJsonRecord, parseManifest } from "./documents.ts";
 import { attemptsPerRequest, maxDownloads } from "./limits.ts";
 import type { PullDeps } from "./pull.ts";
+import { retryDelayMs } from "./remote/failures.ts";
 import { openRepositories, type RegistrySettings } from "./remote/open.ts";
 import type { RepositoryClient } from "./remote/repository.ts";
 import type { ImageStorage } from "./storage.ts";
 import { ImageError, type PushOptions } from "./types.ts";
 import { readChunks } from "./unpack.ts";
+
+const uploads = "blobs/uploads/";
 
 /** Pushes the missing blobs, and then the manifest. @return the manifest's digest @throws {ImageError} */
 export async function pushImage(
@@ -24,7 +26,7 @@ export async function pushImage(
     readonly options: PushOptions;
   },
 ): Promise<Digest> {
-  const opened = await openRepositories(parts, settings, name, { actions: "pull,push", credentials: [] });
+  const opened = await openRepositories(parts, settings, name, { ...options, actions: "pull,push" });
   const registry = opened.find(({ endpoint }) => !endpoint.isMirror);
   try {
     if (registry === undefined) throw new ImageError("notFound", "no server is configured for this registry");
@@ -36,8 +38,7 @@ export async function pushImage(
     const totalBytes = blobs.reduce((sum, { size }) => sum + size, 0);
     let doneBytes = 0;
     await mapLimit(blobs, maxDownloads, async ({ digest, size }) => {
-      const path = content.blobPath(digest);
-      if (!await hasBlob(registry, digest, signal)) await upload(registry, { digest, path, disk: parts.disk, signal });
+      await ensureBlob(registry, parts, { digest, path: content.blobPath(digest), signal });
       doneBytes += size;
       onProgress?.({ doneBytes, totalBytes });
     });
@@ -71,38 +72,49 @@ async function hasBlob(registry: RepositoryClient, digest: Digest, signal: Abort
   }
 }
 
-/** Uploads a blob with POST, PATCH and PUT, as Docker does, because every registry supports that sequence. */
-async function upload(
-  registry: RepositoryClient,
-  { digest, path, disk, signal }: {
-    readonly digest: Digest;
-    readonly path: string;
-    readonly disk: Disk;
-    readonly signal: AbortSignal | undefined;
-  },
-): Promise<void> {
-  const uploads = "blobs/uploads/";
-  const locationOf = async (answer: Response) => {
-    await answer.body?.cancel();
-    const place = answer.headers.get("location");
-    if (place === null) throw new ImageError("failed", "the registry returned no upload location");
-    return place;
-  };
-  const headers = { "content-type": "application/octet-stream" };
-  const body = () => readChunks(disk, path);
-  const empty = new Uint8Array(0);
-  for (let attempt = 1;; attempt++) {
+interface LocalBlob {
+  readonly digest: Digest;
+  readonly path: string;
+  readonly signal: AbortSignal | undefined;
+}
+
+/** Uploads a blob unless the registry has it. An interrupted upload starts again, because its offset is unknown. */
+async function ensureBlob(registry: RepositoryClient, parts: PullDeps, blob: LocalBlob): Promise<void> {
+  // The check is repeated, because an upload whose last response was lost has succeeded.
+  for (let attempt = 1; !await hasBlob(registry, blob.digest, blob.signal); attempt++) {
+    const location = await locationOf(
+      await registry.ask({ method: "POST", path: uploads, body: new Uint8Array(0), signal: blob.signal }),
+    );
     try {
-      const uploadUrl = await locationOf(await registry.ask({ method: "POST", path: uploads, body: empty, signal }));
-      const commitUrl = await locationOf(
-        await registry.ask({ method: "PATCH", path: uploads, at: uploadUrl, headers, body, signal }),
-      );
-      const at = `${commitUrl}${commitUrl.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`;
-      return void await (await registry.ask({ method: "PUT", path: uploads, at, body: empty, signal })).body?.cancel();
+      return await upload(registry, parts, blob, location);
     } catch (error) {
-      // An interrupted upload restarts from the beginning, because the registry's offset is unknown.
-      const isTransient = error instanceof ImageError && ["failed", "unreachable"].includes(error.kind);
+      // A 404 means that the registry has ended or forgotten this upload.
+      const isTransient = error instanceof ImageError && ["failed", "unreachable", "notFound"].includes(error.kind);
       if (!isTransient || attempt >= attemptsPerRequest) throw error;
     }
+    await parts.timers.sleep(retryDelayMs(attempt), blob.signal);
   }
+}
+
+/** Sends a blob with PATCH and PUT, as Docker does, because every registry supports that sequence. */
+async function upload(
+  registry: RepositoryClient,
+  { disk }: PullDeps,
+  { digest, path, signal }: LocalBlob,
+  location: string,
+): Promise<void> {
+  const headers = { "content-type": "application/octet-stream" };
+  const body = () => readChunks(disk, path);
+  const commitUrl = await locationOf(
+    await registry.ask({ method: "PATCH", path: uploads, at: location, headers, body, signal }),
+  );
+  const at = `${commitUrl}${commitUrl.includes("?") ? "&" : "?"}digest=${encodeURIComponent(digest)}`;
+  await (await registry.ask({ method: "PUT", path: uploads, at, body: new Uint8Array(0), signal })).body?.cancel();
+}
+
+async function locationOf(response: Response): Promise<string> {
+  await response.body?.cancel();
+  const location = response.headers.get("location");
+  if (location === null) throw new ImageError("failed", "the registry returned no upload location");
+  return location;
 }

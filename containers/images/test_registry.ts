@@ -14,11 +14,11 @@ const context = { peer: null, remoteAddress: "" } as unknown as RequestContext;
 export const plainHttp = (host: string) => ({ [`${host}:5000`]: `server = "http://${host}:5000"` });
 
 /** Registers a test that runs in virtual time, so sleeps and timeouts are instantaneous. */
-export function simTest(name: string, body: (world: World) => Promise<void>): void {
+export function simTest(name: string, body: (world: World) => Promise<void>, limitMs?: number): void {
   Deno.test(name, async () => {
     using _tripwires = installTripwires();
     const world = createWorld({ seed: 3 });
-    await world.complete(body(world));
+    await world.complete(body(world), limitMs);
   });
 }
 
@@ -38,7 +38,7 @@ export async function simStore(host: SimHost, hosts: Readonly<Record<string, str
     directory: "/images",
     machine: { os: "linux", architecture: "amd64" },
     unpacker: { program: "unpack", args: [], env: {} },
-    registries: { hosts: ["/certs.d"], dockerConfig: null, roots: null },
+    registries: { hosts: ["/certs.d"], dockerConfig: { path: "/config.json", env: {} }, roots: null },
   });
 }
 

@@ -1,6 +1,6 @@
 import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { isRecord, text as textOf } from "../../../base/json.ts";
+import { asRecord, text as textOf } from "../../../base/json.ts";
 import { raceTimeout } from "../../../platform/async/mod.ts";
 import { DiskError, type Platform } from "../../../platform/mod.ts";
 import { decodeUserFile, parseJsonRecord } from "../documents.ts";
@@ -14,9 +14,16 @@ export interface DockerConfig {
   readonly env: Readonly<Record<string, string>>;
 }
 
-function matchesRegistry(key: string, registry: string): boolean {
-  const host = key.replace(/^https?:\/\//, "").replace(/\/(v[12]\/?)?$/, "");
-  return host === registry || (registry === "docker.io" && ["index.docker.io", "registry-1.docker.io"].includes(host));
+/** The fields of an entry of `auths` that are read. */
+export const authFields: readonly string[] = ["auth", "username", "password", "identitytoken"];
+
+/** Returns the value for a registry. As in Docker, a key may be a URL, and the bare host name comes first. */
+function entryFor(table: unknown, registry: string): unknown {
+  const hosts = registry === "docker.io" ? [registry, "index.docker.io", "registry-1.docker.io"] : [registry];
+  // A path without a scheme is Podman's key for the repositories below it, and not for the whole registry.
+  const hostOf = (key: string) => /^https?:\/\/([^/]*)/.exec(key)?.[1] ?? key.replace(/\/(v[12]\/?)?$/, "");
+  const entries = Object.entries(asRecord(table)).filter(([key]) => hosts.includes(hostOf(key)));
+  return (entries.find(([key]) => key === registry) ?? entries[0])?.[1];
 }
 
 type Deps = Pick<Platform, "disk" | "processes" | "timers">;
@@ -41,9 +48,8 @@ export async function savedCredentials(
     note(error.message);
     return null;
   }
-  const helpers = isRecord(config.credHelpers) ? config.credHelpers : {};
-  const helper = textOf(Object.entries(helpers).find(([key]) => matchesRegistry(key, registry))?.[1]) ||
-    textOf(config.credsStore);
+  if (Object.keys(asRecord(config.HttpHeaders)).length > 0) note(`${path}: HttpHeaders is ignored`);
+  const helper = textOf(entryFor(config.credHelpers, registry)) || textOf(config.credsStore);
   if (/^[A-Za-z0-9_.-]+$/.test(helper)) {
     const program = `docker-credential-${helper}`;
     const found = await runCredentialHelper(parts, program, env, registry).catch((error) => {
@@ -51,10 +57,20 @@ export async function savedCredentials(
       return null;
     });
     if (found !== null) return found;
+  } else if (helper !== "") note(`${path}: ${JSON.stringify(helper)} is not the name of a credential helper`);
+  for (const key of Object.keys(asRecord(config.auths))) {
+    if (key.startsWith(`${registry}/`) && entryFor({ [key]: true }, registry) === undefined) {
+      note(`${path}: the login for ${key} is ignored: save it for ${registry}`);
+    }
   }
-  const auths = isRecord(config.auths) ? config.auths : {};
-  const entry = Object.entries(auths).find(([key]) => matchesRegistry(key, registry))?.[1];
-  return isRecord(entry) ? parseAuthEntry(entry) : null;
+  const entry = asRecord(entryFor(config.auths, registry));
+  const credentials = parseAuthEntry(entry);
+  // Docker keeps `email` and `serveraddress`, but makes no use of them either.
+  const unused = Object.keys(entry).filter((field) =>
+    entry[field] !== "" && !["email", "serveraddress", ...credentials === null ? [] : authFields].includes(field)
+  );
+  if (unused.length > 0) note(`${path}: cannot use ${unused.join(", ")} of the login for ${registry}`);
+  return credentials;
 }
 
 /** Parses an entry of `auths`, whose `auth` field is `username:password` in base64. */

@@ -1,13 +1,24 @@
+import { backoffMs } from "../../../base/backoff.ts";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { isRecord, text as textOf } from "../../../base/json.ts";
 import { readUpTo } from "../../../platform/async/mod.ts";
 import { NetworkError } from "../../../platform/mod.ts";
-import { maxErrorBytes } from "../limits.ts";
+import { maxErrorBytes, maxRetryAfterMs, requestBackoff } from "../limits.ts";
 import { ImageError } from "../types.ts";
 
+/** Returns whether the same request may succeed later. */
+export function isTransientStatus(status: number): boolean {
+  return status === 408 || status === 429 || status >= 500;
+}
+
+/** Returns how long to wait after a failed attempt, counted from 1. @param retryAfter the header's value in seconds */
+export function retryDelayMs(attempt: number, retryAfter: string | null = null): number {
+  return Math.min(Math.max(Number(retryAfter) * 1000 || 0, backoffMs(requestBackoff, attempt - 1)), maxRetryAfterMs);
+}
+
 /** Reads a short response body. @throws {ImageError} if it exceeds `maxBytes` */
-export async function readBoundedBody(response: Response, maxBytes: number): Promise<Uint8Array> {
+export async function readBoundedBody(response: Response, maxBytes: number): Promise<Uint8Array<ArrayBuffer>> {
   const body = await readUpTo(response.body, maxBytes);
   if (body === null) throw new ImageError("invalid", `the registry's response is longer than ${maxBytes} bytes`);
   return body;

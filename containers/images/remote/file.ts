@@ -1,12 +1,12 @@
-import { backoffMs } from "../../../base/backoff.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { percentDecoded } from "../../../base/percent_encoding.ts";
 import type { Archives } from "../../../platform/archives.ts";
 import { DiskError, type Http, type HttpClient, NetworkError, type Timers } from "../../../platform/mod.ts";
 import { type Digest, digestOf } from "../digest.ts";
-import { attemptsPerRequest, downloadStallMs, requestBackoff } from "../limits.ts";
+import { attemptsPerRequest, downloadStallMs } from "../limits.ts";
 import { encodeTarName } from "../tar/writer.ts";
 import { ImageError } from "../types.ts";
+import { isTransientStatus, retryDelayMs } from "./failures.ts";
 
 export interface FetchDeps {
   readonly http: Http;
@@ -19,7 +19,7 @@ export interface FetchDeps {
 export function fileNameFromUrl(url: string): string {
   const path = URL.parse(url)?.pathname ?? "";
   const name = percentDecoded(path).split("/").findLast((part) => part !== "") ?? "";
-  return ["", ".", ".."].includes(name) ? "download" : name;
+  return ["", ".", ".."].includes(name) ? "__unnamed__" : name;
 }
 
 /** Downloads as Docker's ADD does: named after the URL, mode 0600, mtime from Last-Modified. @throws {ImageError} */
@@ -42,7 +42,7 @@ export async function fetchFile(
         if (error instanceof ImageError || error instanceof DiskError) throw error;
         const why = errorMessage(error);
         if (attempt >= attemptsPerRequest) throw new ImageError("unreachable", why, { cause: error });
-        await timers.sleep(backoffMs(requestBackoff, attempt - 1), signal);
+        await timers.sleep(retryDelayMs(attempt), signal);
       }
     }
   } finally {
@@ -74,7 +74,7 @@ async function receive(
     if (!response.ok) {
       await response.body?.cancel();
       const status = `${response.status} ${response.statusText}`.trim();
-      if (response.status >= 500) throw new NetworkError(`${url}: ${status}`);
+      if (isTransientStatus(response.status)) throw new NetworkError(`${url}: ${status}`);
       throw new ImageError(response.status === 404 ? "notFound" : "failed", `${url}: ${status}`);
     }
     let length = 0;

@@ -8,8 +8,12 @@ import { ImageError } from "../types.ts";
 export interface Endpoint {
   /** The base URL without a trailing slash, such as `https://registry-1.docker.io`. */
   readonly url: string;
+  /** The URL below which its repositories are, usually that of `/v2`. */
+  readonly root: string;
   readonly isMirror: boolean;
-  /** Whether it may resolve tags. Otherwise it is only queried by digest. */
+  /** Whether it may be asked for manifests and blobs by their digests. */
+  readonly pulls: boolean;
+  /** Whether it may resolve tags. */
   readonly resolves: boolean;
   readonly ca: string;
 }
@@ -25,89 +29,140 @@ function serverOf(registry: string, hasAuthority: boolean): string {
   return `${isLoopback(registry) && !hasAuthority ? "http" : "https"}://${registry}`;
 }
 
+export interface LookupOptions {
+  /** Receives a warning for each unreadable directory that is skipped, such as a leftover /etc/docker. */
+  readonly note: (text: string) => void;
+  /** Receives a sentence for each setting that has no effect. */
+  readonly ignore: (text: string) => void;
+  readonly isPush: boolean;
+}
+
 /**
  * Returns a registry's mirrors followed by the registry itself. It reads containerd's `DIRECTORY/REGISTRY/hosts.toml`
  * and the Docker-style `*.crt` CA files next to it, from the first directory that has the registry.
- * @param note receives a warning for each unreadable directory that is skipped, such as a leftover /etc/docker
  */
 export async function endpointsOf(
   disk: Disk,
   directories: readonly string[],
   registry: string,
-  note: (text: string) => void = () => {},
+  options: LookupOptions,
 ): Promise<Endpoint[]> {
-  for (const name of [registry, "_default"]) {
+  // containerd also spells `host:5000` as `host_5000_`.
+  const spellings = new Set([registry.replace(/:([0-9]+)$/, "_$1_"), registry]);
+  for (const names of [spellings, ["_default"]]) {
     for (const parent of directories) {
-      const directory = `${parent}/${name}`;
       try {
-        if ((await disk.stat(directory))?.isDirectory) return await readHosts(disk, directory, registry);
+        for (const directory of [...names].map((name) => `${parent}/${name}`)) {
+          if ((await disk.stat(directory))?.isDirectory) return await readHosts(disk, directory, registry, options);
+        }
       } catch (error) {
         if (!(error instanceof DiskError && error.kind === "permission")) throw error;
-        note(`${parent} was skipped: permission denied`);
+        options.note(`${parent} was skipped: permission denied`);
       }
     }
   }
-  return [{ url: serverOf(registry, false), isMirror: false, resolves: true, ca: "" }];
+  const url = serverOf(registry, false);
+  return [{ url, root: `${url}/v2`, isMirror: false, pulls: true, resolves: true, ca: "" }];
 }
 
-async function readHosts(disk: Disk, directory: string, registry: string): Promise<Endpoint[]> {
+async function readHosts(
+  disk: Disk,
+  directory: string,
+  registry: string,
+  { ignore, isPush }: LookupOptions,
+): Promise<Endpoint[]> {
   const names = await disk.list(directory);
   const read = async (name: string) => {
     const path = name.startsWith("/") ? name : `${directory}/${name}`;
     return decodeUserFile(await disk.readFile(path), path);
   };
   const ca = (await Promise.all(names.filter((name) => name.endsWith(".crt")).map(read))).join("\n");
-  const file = names.includes("hosts.toml") ? parseHosts(await read("hosts.toml"), `${directory}/hosts.toml`) : null;
-  const endpoints: Endpoint[] = [];
-  for (const { url, capabilities, authorities } of file?.hosts ?? []) {
-    if (!capabilities.includes("pull")) continue;
-    const hostCa = (await Promise.all(authorities.map(read))).join("\n");
-    endpoints.push({ url, isMirror: true, resolves: capabilities.includes("resolve"), ca: `${ca}\n${hostCa}`.trim() });
+  for (const name of names.filter((name) => name.endsWith(".cert"))) {
+    ignore(`${directory}/${name} is ignored: client certificates are not supported`);
   }
-  const server = file?.server ?? serverOf(registry, ca !== "");
-  const serverEndpoint = endpoints.find(({ url }) => url === server);
-  if (serverEndpoint !== undefined) {
-    return endpoints.map((each) => each === serverEndpoint ? { ...each, isMirror: false } : each);
+  const path = `${directory}/hosts.toml`;
+  const file = parseHosts(names.includes("hosts.toml") ? await read("hosts.toml") : "", path);
+  for (const key of file.ignored) ignore(`${path}: ${key} is ignored`);
+  async function endpointOf(host: Host, isMirror: boolean): Promise<Endpoint> {
+    const { url = serverOf(registry, ca !== ""), root = `${url}/v2`, capabilities, authorities } = host;
+    if (isPush && capabilities.length > 0 && capabilities.includes("push") === isMirror) {
+      ignore(`${path}: the capabilities of ${url} are ignored: a push goes to the server, and to no mirror`);
+    }
+    const can = (capability: string) => capabilities.length === 0 || capabilities.includes(capability);
+    const own = await Promise.all(authorities.map(read));
+    return { url, root, isMirror, pulls: can("pull"), resolves: can("resolve"), ca: [ca, ...own].join("\n").trim() };
   }
-  const own = await Promise.all((file?.authorities ?? []).map(read));
-  return [...endpoints, { url: server, isMirror: false, resolves: true, ca: [ca, ...own].join("\n").trim() }];
+  // The server may have a table among the hosts, which then gives it its place in the order.
+  const serverUrl = file.server.url ?? serverOf(registry, ca !== "");
+  const server = file.hosts.find(({ url }) => url === serverUrl);
+  const hosts = server === undefined ? [...file.hosts, file.server] : file.hosts;
+  return await Promise.all(hosts.map((host) => {
+    if (host !== server) return endpointOf(host, host !== file.server);
+    // containerd falls back to the top-level settings, so the server can also do what those allow.
+    const tables = [host, file.server];
+    const capabilities = tables.some((each) => each.capabilities.length === 0)
+      ? []
+      : tables.flatMap((each) => each.capabilities);
+    return endpointOf({ ...host, capabilities, authorities: tables.flatMap((each) => each.authorities) }, false);
+  }));
+}
+
+interface Host {
+  /** Absent if the file names no `server`. */
+  readonly url?: string;
+  /** The URL of the API, if `override_path` is set. */
+  readonly root?: string;
+  /** An empty list allows everything. */
+  readonly capabilities: readonly string[];
+  /** The files of its CA certificates. */
+  readonly authorities: readonly string[];
 }
 
 interface HostsFile {
-  readonly server: string | null;
-  /** The CA certificates of the server. */
-  readonly authorities: readonly string[];
-  readonly hosts: readonly {
-    readonly url: string;
-    readonly capabilities: readonly string[];
-    readonly authorities: readonly string[];
-  }[];
+  readonly server: Host;
+  readonly hosts: readonly Host[];
+  /** The keys and values that have no effect, such as `header`. */
+  readonly ignored: readonly string[];
 }
 
-/** Parses hosts.toml, ignoring unsupported keys such as `header`. @throws {ImageError} */
+/** The keys that are read, both in a host's table and at the top of the file. */
+export const hostKeys: readonly string[] = ["ca", "capabilities", "override_path", "skip_verify"];
+
+/** Parses hosts.toml. @throws {ImageError} */
 export function parseHosts(text: string, path: string): HostsFile {
-  const file = tomlOf(text, path);
-  /** Reads a string or a list of strings. Returns undefined if the key is absent. */
-  function strings(table: Readonly<Record<string, unknown>>, key: string): string[] | undefined {
-    const values = [table[key]].flat();
-    if (table[key] === undefined) return undefined;
-    if (values.every((value) => typeof value === "string")) return values;
-    throw new ImageError("failed", `${path}: ${key} must be a string or a list of strings`);
+  const ignored = new Set<string>();
+  function fail(why: string): never {
+    throw new ImageError("failed", `${path}: ${why}`);
   }
-  function checked(table: unknown, name: string): Readonly<Record<string, unknown>> {
-    if (!isRecord(table)) throw new ImageError("failed", `${path}: ${name} must be a table`);
-    if (table.skip_verify !== true) return table;
-    throw new ImageError("failed", `${path}: skip_verify is not supported: name the server's CA certificate in "ca"`);
+  /** Reads a string or a list of strings. */
+  function strings(value: unknown, key: string): string[] {
+    const values = [value ?? []].flat();
+    return values.every((each) => typeof each === "string")
+      ? values
+      : fail(`${key} must be a string or a list of strings`);
   }
-  const [server] = strings(checked(file, "the file"), "server") ?? [];
+  function hostOf(address: string | undefined, table: unknown): Host {
+    if (!isRecord(table)) fail(`host."${address}" must be a table`);
+    if (table.skip_verify === true) fail(`skip_verify is not supported: name the server's CA certificate in "ca"`);
+    for (const [key, value] of Object.entries(table)) {
+      const isFlag = key === "override_path" || key === "skip_verify";
+      if (!hostKeys.includes(key) || isFlag && typeof value !== "boolean") ignored.add(key);
+    }
+    const capabilities = strings(table.capabilities, "capabilities").map((each) => each.toLowerCase());
+    for (const each of capabilities) {
+      if (!["pull", "resolve", "push"].includes(each)) ignored.add(`the capability ${each}`);
+    }
+    const settings = { capabilities, authorities: strings(table.ca, "ca") };
+    if (address === undefined) return settings;
+    const full = urlOf(address, path);
+    return { ...settings, url: full.replace(/(?<!\/)\/v2$/, ""), ...table.override_path === true && { root: full } };
+  }
+  const { server, host = {}, ...top } = tomlOf(text, path);
+  if (!isRecord(host)) fail("host must be a table");
   return {
-    server: server === undefined ? null : urlOf(server, path),
-    authorities: strings(file, "ca") ?? [],
-    hosts: Object.entries(checked(file.host ?? {}, "host")).map(([url, value]) => {
-      const table = checked(value, `host."${url}"`);
-      const capabilities = strings(table, "capabilities") ?? ["pull", "resolve", "push"];
-      return { url: urlOf(url, path), capabilities, authorities: strings(table, "ca") ?? [] };
-    }),
+    server: hostOf(strings(server, "server")[0], top),
+    hosts: Object.entries(host).map(([address, table]) => hostOf(address, table)),
+    ignored: [...ignored],
   };
 }
 
@@ -125,5 +180,5 @@ function urlOf(text: string, where: string): string {
   if (url === null || !["http:", "https:"].includes(url.protocol)) {
     throw new ImageError("failed", `${where}: ${JSON.stringify(text)} is not the URL of a server`);
   }
-  return `${url.protocol}//${url.host}${url.pathname.replace(/\/(v2\/?)?$/, "")}`;
+  return `${url.protocol}//${url.host}${url.pathname.replace(/\/$/, "")}`;
 }

@@ -8,12 +8,12 @@ Deno.test("parseHosts() reads TOML: lists over several lines, comments, any line
     '[host."https://a.example".header]\n x = "y"\n';
   for (const end of ["\n", "\r\n", "\r"]) {
     assert.deepEqual(parseHosts(text.replaceAll("\n", end), "hosts.toml"), {
-      server: "https://r.example",
-      authorities: [],
+      server: { url: "https://r.example", capabilities: [], authorities: [] },
       hosts: [
         { url: "https://b.example", capabilities: ["pull", "resolve"], authorities: [] },
         { url: "https://a.example", capabilities: ["pull"], authorities: ["a.crt"] },
       ],
+      ignored: ["header"],
     });
   }
   assert.throws(() => parseHosts('\nserver = "a', "hosts.toml"), /hosts.toml, line 2/);
@@ -23,7 +23,8 @@ Deno.test("parseHosts() reads TOML: lists over several lines, comments, any line
 Deno.test("registry host lookup skips an unreadable certs.d directory, and reports it", async () => {
   const disk: Pick<Disk, "stat"> = { stat: () => Promise.reject(new DiskError("permission", "denied")) };
   const notes = new Set<string>();
-  const endpoints = await endpointsOf(disk as Disk, ["/etc/docker/certs.d"], "r.example", (text) => notes.add(text));
+  const options = { note: (text: string) => notes.add(text), ignore: assert.fail, isPush: false };
+  const endpoints = await endpointsOf(disk as Disk, ["/etc/docker/certs.d"], "r.example", options);
   assert.deepEqual(endpoints.map(({ url }) => url), ["https://r.example"]);
   assert.deepEqual([...notes], ["/etc/docker/certs.d was skipped: permission denied"]);
 });

@@ -1,7 +1,7 @@
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { type ImageName, repositoryLocation } from "../../../base/image_name.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { RegistryCredentials } from "../types.ts";
+import type { PullOptions } from "../types.ts";
 import { type DockerConfig, savedCredentials } from "./credentials.ts";
 import { endpointsOf } from "./hosts.ts";
 import { RepositoryClient, type TokenScopeActions } from "./repository.ts";
@@ -22,10 +22,7 @@ export async function openRepositories(
   parts: OpenDeps,
   { hosts, dockerConfig, roots }: RegistrySettings,
   name: ImageName,
-  { actions, credentials }: {
-    readonly actions: TokenScopeActions;
-    readonly credentials: readonly RegistryCredentials[];
-  },
+  { actions, credentials = [], onNote }: PullOptions & { readonly actions: TokenScopeActions },
 ): Promise<RepositoryClient[]> {
   const { disk, timers, network: { http } } = parts;
   const { registry, path } = repositoryLocation(name);
@@ -36,7 +33,12 @@ export async function openRepositories(
     return [...credentials, ...(saved === null ? [] : [saved])];
   };
   const trustedRoots = roots === null ? "" : fromUtf8(await disk.readFile(roots));
-  return (await endpointsOf(disk, hosts, registry, note)).map((endpoint) =>
+  const ignore = (text: string) => {
+    note(text);
+    onNote?.(text);
+  };
+  const endpoints = await endpointsOf(disk, hosts, registry, { note, ignore, isPush: actions !== "pull" });
+  return endpoints.map((endpoint) =>
     new RepositoryClient({ http, timers }, {
       endpoint,
       registry,
