@@ -3,30 +3,44 @@ import type { Dockerfile } from "./dockerfile/types.ts";
 import { expandVariables, WordError } from "./dockerfile/words.ts";
 import { BuildError } from "./errors.ts";
 
-/** The build arguments that are predefined, so they need no ARG before the first FROM. */
-export const predefinedArgs: ReadonlySet<string> = new Set(["TARGET", "BUILD"].flatMap((side) => {
-  return ["PLATFORM", "OS", "ARCH", "VARIANT"].map((what) => side + what);
-}));
-
-export function platformArgs({ os, architecture }: HostPlatform): [string, string][] {
-  return ["TARGET", "BUILD"].flatMap((side): [string, string][] => [
+/** Returns the build arguments that need no ARG before the first FROM. @param target the built stage's name */
+export function predefinedArgs({ os, architecture }: HostPlatform, target: string): Map<string, string> {
+  const platform = ["TARGET", "BUILD"].flatMap((side): [string, string][] => [
     [`${side}PLATFORM`, `${os}/${architecture}`],
     [`${side}OS`, os],
+    [`${side}OSVERSION`, ""],
     [`${side}ARCH`, architecture],
     [`${side}VARIANT`, ""],
   ]);
+  return new Map([...platform, ["TARGETSTAGE", target || "default"]]);
 }
 
-/** Evaluates the `ARG` instructions before the first `FROM`. Values in `given` override the defaults. */
-export function globalArgsOf({ args, escape }: Dockerfile, given: ReadonlyMap<string, string>): Map<string, string> {
-  const values = new Map<string, string>();
+/** Evaluates the `ARG` instructions before the first `FROM`. Values in `given` override all others. */
+export function globalArgsOf(
+  { args, escape }: Dockerfile,
+  predefined: ReadonlyMap<string, string>,
+  given: ReadonlyMap<string, string>,
+): Map<string, string> {
+  const values = new Map([...predefined].map(([name, value]) => [name, given.get(name) ?? value]));
   for (const { name, value, line } of args) {
-    const isKnown = (asked: string) => predefinedArgs.has(asked) ? given.get(asked) : undefined;
-    const lookup = (asked: string) => values.get(asked) ?? isKnown(asked);
+    const lookup = (asked: string) => values.get(asked);
     const found = given.get(name) ?? (value === null ? undefined : expandWordAtLine(value, escape, lookup, line));
     if (found !== undefined) values.set(name, found);
   }
   return values;
+}
+
+const proxyNames = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", "ALL_PROXY"];
+
+/** The proxy variables need no ARG, and are recorded neither in the image nor in the cache. */
+export function isProxyArg(name: string): boolean {
+  return proxyNames.includes(name.toUpperCase());
+}
+
+/** Returns the proxy variables of RUN. As in BuildKit, each one that is given is set in both cases. */
+export function proxyEnvironmentOf(given: ReadonlyMap<string, string>): [string, string][] {
+  return [...given].filter(([name, value]) => isProxyArg(name) && value !== "").sort(([a], [b]) => a < b ? -1 : 1)
+    .flatMap(([name, value]) => [[name.toUpperCase(), value], [name.toLowerCase(), value]]);
 }
 
 /** @throws {BuildError} */
@@ -35,9 +49,10 @@ export function expandWordAtLine(
   escape: string,
   lookup: (name: string) => string | undefined,
   line: number,
+  options: { readonly keepsQuotes?: boolean } = {},
 ): string {
   try {
-    return expandVariables(word, escape, lookup);
+    return expandVariables(word, escape, lookup, options);
   } catch (error) {
     if (error instanceof WordError) throw new BuildError(line, error.message, { cause: error });
     throw error;

@@ -5,8 +5,8 @@ import type { FileTree } from "../../platform/archives.ts";
 import type { HostPlatform } from "../images/host_platform.ts";
 import type { ImageMaker, ImagePlan } from "../images/maker.ts";
 import { ImageError, type ImageStore, type StoredImage } from "../images/types.ts";
-import { expandWordAtLine, globalArgsOf, platformArgs, predefinedArgs, sourceDateEpochOf } from "./args.ts";
-import { emptyConfig } from "./config.ts";
+import { expandWordAtLine, globalArgsOf, isProxyArg, predefinedArgs, sourceDateEpochOf } from "./args.ts";
+import { emptyConfig, withDefaultPath } from "./config.ts";
 import { executeCopyStep } from "./copy_step.ts";
 import { parseDockerfile, parseOnBuildTrigger } from "./dockerfile/parse.ts";
 import type { Argument, Dockerfile, Instruction, Stage } from "./dockerfile/types.ts";
@@ -16,7 +16,7 @@ import { LayeredFiles } from "./files/layers.ts";
 import type { SourceFiles } from "./files/source.ts";
 import { rootOwnedView } from "./layers/copy.ts";
 import { type BuildHost, executeRunStep } from "./run_step.ts";
-import { type BuildContext, proxyArgs, StageState } from "./stage.ts";
+import { type BuildContext, StageState } from "./stage.ts";
 import { openStepCache } from "./steps.ts";
 
 export interface BuildRequest {
@@ -65,24 +65,27 @@ export async function buildImage(parts: BuildDeps, request: BuildRequest): Promi
   });
   const ignored = new IgnoreRules(request.ignore);
   for (const note of dockerfile.notes) parts.report.note(note);
+  const predefined = predefinedArgs(parts.platform, request.target || (dockerfile.stages.at(-1)?.name ?? ""));
+  const globalArgs = globalArgsOf(dockerfile, predefined, request.args);
   const trees = new Map<string, FileTree>();
   const openLayer = (directory: string) => {
     return trees.getOrInsertComputed(directory, () => parts.archives.openTree(directory));
   };
   try {
     return await parts.images.make(async (made) => {
-      const args = new Map([...platformArgs(parts.platform), ...request.args]);
       const buildContext: BuildContext = {
         archives: parts.archives,
         parts: made,
         cache: openStepCache(parts.disk, `${parts.directory}/steps.json`, made),
         noCache: request.noCache,
         escape: dockerfile.escape,
-        args,
+        args: request.args,
         secrets: request.secrets ?? new Map(),
-        globalArgs: globalArgsOf(dockerfile, args),
-        latest: sourceDateEpochOf(request.args),
+        globalArgs,
+        latest: sourceDateEpochOf(new Map([...globalArgs, ...request.args])),
+        emptiedCaches: new Set(),
         openLayer,
+        note: (line, text) => parts.report.note(`line ${line}: ${text}`),
       };
       const context = withoutIgnored(ignored, rootOwnedView(openLayer(request.directory)));
       return await new Build(parts, request, dockerfile, buildContext, context).run(names);
@@ -118,17 +121,24 @@ class Build {
     this.#context = context;
     const { args, stages } = dockerfile;
     const all = [...args, ...stages.flatMap(({ instructions }) => instructions.flatMap(argsIn))];
-    this.#declaredArgs = new Set([...all.map(({ name }) => name), ...proxyArgs, "SOURCE_DATE_EPOCH"]);
+    this.#declaredArgs = new Set([
+      ...all.map(({ name }) => name),
+      ...buildContext.globalArgs.keys(),
+      "SOURCE_DATE_EPOCH",
+    ]);
   }
 
   async run(names: readonly string[]): Promise<StoredImage> {
     this.#checkPlatform(this.#request.platform ?? "", 0);
     const target = this.#target();
     const needed = this.#requiredStages(target);
-    for (const { instructions } of needed) this.#totalSteps += 1 + instructions.length;
+    for (const { instructions } of needed) {
+      this.#totalSteps += 1 + instructions.length;
+      instructions.forEach(requireSupported);
+    }
     for (const stage of this.#dockerfile.stages) if (needed.has(stage)) await this.#planOfStage(stage, target);
     for (const name of this.#request.args.keys()) {
-      if (this.#declaredArgs.has(name)) continue;
+      if (this.#declaredArgs.has(name) || isProxyArg(name)) continue;
       this.#parts.report.note(`--build-arg ${name}: there is no ARG ${name} in the Dockerfile`);
     }
     return await this.#buildContext.parts.finish(await this.#planOfStage(target, target), names);
@@ -173,7 +183,7 @@ class Build {
   /** Finds a stage by name or index. @param before only stages with a lower index are visible */
   #stageNamed(name: string, before: number): Stage | undefined {
     const stages = this.#dockerfile.stages.slice(0, before);
-    return stages.find((stage) => stage.name !== "" && stage.name === name.toLowerCase()) ??
+    return stages.findLast((stage) => stage.name !== "" && stage.name === name.toLowerCase()) ??
       (/^\d{1,5}$/.test(name) ? stages[Number(name)] : undefined);
   }
 
@@ -200,9 +210,8 @@ class Build {
   }
 
   #globalValue(word: string, line: number): string {
-    const { globalArgs, args, escape } = this.#buildContext;
-    const isKnown = (name: string) => predefinedArgs.has(name) ? args.get(name) : undefined;
-    return expandWordAtLine(word, escape, (name) => globalArgs.get(name) ?? isKnown(name), line);
+    const { globalArgs, escape } = this.#buildContext;
+    return expandWordAtLine(word, escape, (name) => globalArgs.get(name), line);
   }
 
   async #beginStage(stage: Stage): Promise<{ readonly state: StageState; readonly triggers: readonly Instruction[] }> {
@@ -216,12 +225,15 @@ class Build {
     this.#parts.report.done("cached");
     const { OnBuild, ...config } = isRecord(document.config) ? document.config : emptyConfig;
     // ONBUILD triggers run in this stage and are not inherited by later ones.
-    const triggers = asStrings(OnBuild).map((trigger) => parseOnBuildTrigger(trigger, line));
+    const note = (text: string) => this.#buildContext.note(line, text);
+    const triggers = asStrings(OnBuild).map((trigger) => parseOnBuildTrigger(trigger, line, note));
+    triggers.forEach(requireSupported);
     this.#totalSteps += triggers.length;
     for (const { name } of triggers.flatMap(argsIn)) this.#declaredArgs.add(name);
     const base = this.#stageNamed(from, this.#dockerfile.stages.indexOf(stage));
-    const args = base === undefined ? undefined : this.#builtStages.get(base)?.args;
-    return { state: new StageState(this.#buildContext, { document: { ...document, config }, layers }, args), triggers };
+    const variables = base === undefined ? undefined : this.#builtStages.get(base)?.variables;
+    const plan = { document: { ...document, config: withDefaultPath(config) }, layers };
+    return { state: new StageState(this.#buildContext, plan, variables), triggers };
   }
 
   /** Returns the plan of an earlier stage of that name, or else of the image. */
@@ -284,10 +296,22 @@ class Build {
   }
 
   async #filesOf(stage: Stage, name: string, line: number): Promise<SourceFiles> {
+    const { stages } = this.#dockerfile;
+    const isStage = /^\d{1,3}$/.test(name) || this.#stageNamed(name, stages.length) !== undefined;
+    if (isStage && this.#stageNamed(name, stages.indexOf(stage)) === undefined) {
+      throw new BuildError(line, `there is no stage ${name} before this one: files can only come from earlier stages`);
+    }
     const { layers } = await this.#planNamed(name, stage, line);
-    const directories = this.#buildContext.parts.directoriesOf(layers).reverse();
-    return new LayeredFiles(directories.map(this.#buildContext.openLayer));
+    const trees = this.#buildContext.parts.directoriesOf(layers).reverse().map(this.#buildContext.openLayer);
+    // A user who cannot give files to others owns all unpacked files, and that ID has no meaning in an image.
+    return trees.every(({ privileged }) => privileged)
+      ? new LayeredFiles(trees)
+      : rootOwnedView(new LayeredFiles(trees));
   }
+}
+
+function requireSupported(instruction: Instruction): void {
+  if (instruction.kind === "unsupported") throw new BuildError(instruction.line, instruction.reason);
 }
 
 function argsIn(instruction: Instruction): readonly Argument[] {

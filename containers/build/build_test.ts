@@ -200,7 +200,11 @@ Deno.test("build errors name the Dockerfile line and a fix", () =>
       "COPY b /": /line 2: COPY: there is no b/,
       "COPY hidden/a /": /line 2: COPY: there is no hidden\/a/,
       "COPY ../../../etc/hostname /": /line 2: COPY: there is no etc\/hostname/,
-      "COPY a .wh.a /x": /line 2: COPY: several files need a directory to go to: write \/x\//,
+      "COPY --from=1 a /": /line 2: there is no stage 1 before this one/,
+      "COPY a /\nWORKDIR /a/b": /line 3: WORKDIR \/a\/b: a file is in the way/,
+      "RUN --mount=type=ssh id": /line 2: RUN --mount=type=ssh is not supported/,
+      "RUN --mount=type=cache,target=/c,from=a id": /line 2: RUN --mount=type=cache does not support from/,
+      "STOPSIGNAL SIGNO": /line 2: STOPSIGNAL SIGNO: a signal is/,
       "COPY .wh.a /x/": /line 2: COPY: .wh.a: names that begin with .wh. are whiteouts/,
       "COPY --chown=nobody a /": /line 2: unable to find user nobody/,
       "COPY --chmod=u+q a /": /line 2: --chmod=u\+q is not understood/,
@@ -288,3 +292,55 @@ rootTest(
       deepEqual(Object.keys(await filesOf(image)), ["app/", "app/a.json", "app/b.json"]);
     }),
 );
+
+Deno.test("the later of ARG and ENV wins within a stage, and the image's ENV in the next", () =>
+  withBuilds(async (builds) => {
+    const dockerfile = `FROM scratch AS first
+ENV MODE=development
+ARG MODE TARGETOS=own
+LABEL first=$MODE,$TARGETOS
+FROM first
+LABEL second=$MODE
+ARG MODE
+LABEL third=$MODE
+`;
+    const { image } = await builds.build(dockerfile, { args: new Map([["MODE", "given"]]) });
+    deepEqual(image.config.labels, { first: "given,own", second: "development", third: "given" });
+  }));
+
+Deno.test("a stage that is not built may use what is unsupported, and may share its name with a later one", () =>
+  withBuilds(async (builds) => {
+    await builds.write({ a: "a", b: "b" });
+    const { image, notes } = await builds.build(`FROM scratch AS files
+RUN --mount=type=ssh --device=gpu true
+ADD --keep-git-dir a /
+FROM scratch AS files
+COPY --chown=root:root a b /x
+FROM scratch
+COPY --from=files / /
+`);
+    deepEqual(Object.keys(await filesOf(image)), ["x"]);
+    deepEqual(notes, ["line 5: each file replaces the one before: to keep them all, write /x/"]);
+  }));
+
+rootTest(
+  "equal copies into directories of different owners keep each image's owner",
+  () =>
+    withBuilds(async (builds) => {
+      await builds.write({ a: "a" });
+      for (const uid of [7, 8]) {
+        const { image } = await builds.build(`FROM scratch\nUSER ${uid}\nWORKDIR /app\nCOPY a .`);
+        equal((await filesOf(image))["app/"], `755 ${uid}:${uid}`);
+      }
+    }),
+);
+
+Deno.test("a build removes what a killed one has left, but no partial download", () =>
+  withBuilds(async (builds) => {
+    const scratch = builds.directory.replace(/context$/, "scratch");
+    await Deno.mkdir(`${scratch}/killed`);
+    await Deno.writeTextFile(`${scratch}/killed/secret`, "");
+    await Deno.writeTextFile(`${scratch}/blob.part`, "");
+    await builds.build("FROM scratch");
+    deepEqual((await Array.fromAsync(Deno.readDir(scratch))).map(({ name }) => name), ["blob.part"]);
+  }));

@@ -1,16 +1,20 @@
 import { asStrings, isRecord, text as textOf } from "../../base/json.ts";
+import { signalNumber } from "../syscalls/signals.ts";
 import { BuildError } from "./errors.ts";
 import { normalizedParts } from "./files/source.ts";
-import type { Command, Instruction } from "./dockerfile/types.ts";
+import type { Command, Instruction, NameValuePair } from "./dockerfile/types.ts";
 
 /** The `config` section of an image's configuration, including unknown fields. */
 export type RunConfig = Readonly<Record<string, unknown>>;
 
+const defaultPath = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
 /** The configuration of an image that is built `FROM scratch`, as Docker makes it. */
-export const emptyConfig: RunConfig = {
-  Env: ["PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin"],
-  WorkingDir: "/",
-};
+export const emptyConfig: RunConfig = { Env: [defaultPath], WorkingDir: "/" };
+
+export function withDefaultPath(config: RunConfig): RunConfig {
+  return environmentOf(config).has("PATH") ? config : { ...config, Env: [...asStrings(config.Env), defaultPath] };
+}
 
 const defaultShell = ["/bin/sh", "-c"];
 
@@ -21,6 +25,11 @@ export function environmentOf(config: RunConfig): Map<string, string> {
       return at < 0 ? [line, ""] : [line.slice(0, at), line.slice(at + 1)];
     }),
   );
+}
+
+export function withEnvironment(config: RunConfig, pairs: readonly NameValuePair[]): RunConfig {
+  const values = new Map([...environmentOf(config), ...pairs]);
+  return { ...config, Env: [...values].map(([name, value]) => `${name}=${value}`) };
 }
 
 export function workingDirectoryOf(config: RunConfig): string {
@@ -51,17 +60,13 @@ export function applyConfigInstruction(
 ): RunConfig | null {
   const { expand } = context;
   switch (instruction.kind) {
-    case "env": {
-      const values = environmentOf(config);
-      for (const [name, value] of instruction.pairs.map(([name, value]) => [expand(name), expand(value)] as const)) {
-        values.set(name, value);
-      }
-      return { ...config, Env: [...values].map(([name, value]) => `${name}=${value}`) };
-    }
     case "label":
       return { ...config, Labels: mergeSorted(config.Labels, instruction.pairs.map((pair) => pair.map(expand))) };
-    case "workdir":
-      return { ...config, WorkingDir: absolutePath(expand(instruction.value), workingDirectoryOf(config)) };
+    case "workdir": {
+      // As in BuildKit, an absolute path is recorded as it is written.
+      const path = expand(instruction.value) || workingDirectoryOf(config);
+      return { ...config, WorkingDir: path.startsWith("/") ? path : absolutePath(path, workingDirectoryOf(config)) };
+    }
     case "user":
       return { ...config, User: expand(instruction.value) };
     case "stopsignal":
@@ -85,8 +90,11 @@ export function applyConfigInstruction(
         ),
       };
     }
-    case "volume":
-      return { ...config, Volumes: mergeSorted(config.Volumes, instruction.words.map((word) => [expand(word), {}])) };
+    case "volume": {
+      const paths = instruction.words.map(expand);
+      if (paths.includes("")) throw new BuildError(instruction.line, `${instruction.text}: a path is empty`);
+      return { ...config, Volumes: mergeSorted(config.Volumes, paths.map((path) => [path, {}])) };
+    }
     case "healthcheck":
       return { ...config, Healthcheck: { Test: instruction.check.test, ...instruction.check.numbers } };
     case "onbuild":
@@ -107,7 +115,7 @@ function mergeSorted(before: unknown, pairs: readonly (readonly unknown[])[]): R
 function portsIn(text: string, line: number): string[] {
   const [, first = "", last = first, protocol = "tcp"] = /^(?:\S*:)?(\d{1,5})(?:-(\d{1,5}))?(?:\/(\w+))?$/.exec(text) ??
     [];
-  const isPort = (port: string) => port !== "" && Number(port) > 0 && Number(port) < 65_536;
+  const isPort = (port: string) => port !== "" && Number(port) < 65_536;
   if (
     !isPort(first) || !isPort(last) || Number(last) < Number(first) ||
     !["tcp", "udp", "sctp"].includes(protocol.toLowerCase())
@@ -121,6 +129,6 @@ function portsIn(text: string, line: number): string[] {
 }
 
 function signalIn(text: string, line: number): string {
-  if (/^(SIG)?[A-Z][A-Z0-9+-]*$|^\d{1,2}$/.test(text)) return text;
+  if (signalNumber(text) !== null) return text;
   throw new BuildError(line, `STOPSIGNAL ${text}: a signal is SIGTERM or 15`);
 }

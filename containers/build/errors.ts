@@ -8,3 +8,8 @@ export class BuildError extends Error {
     this.line = line;
   }
 }
+
+/** A failure of a copy, to which the caller adds the instruction and its line. */
+export class CopyError extends Error {
+  override readonly name = "CopyError";
+}

@@ -12,9 +12,6 @@ export const maxNesting = 50;
 /** The limit on a stage's instructions, and on the number of stages. */
 export const maxInstructions = 10_000;
 
-/** The maximum number of symlinks followed in one path, the same as the kernel's limit. */
-export const maxSymlinks = 40;
-
 /** The capacity of the LRU cache of step results. */
 export const maxCachedSteps = 2_000;
 

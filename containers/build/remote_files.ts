@@ -46,7 +46,12 @@ export async function remoteFilesOf(
       if (expected !== "" && digest !== expected) {
         throw new BuildError(line, `${url} has the checksum ${digest}, not ${expected}`);
       }
-      return { digest, source: { files: rootOwnedView(openLayer(directory)), path: encodeTarName(name) } };
+      const source: CopySource = {
+        kind: "path",
+        files: rootOwnedView(openLayer(directory)),
+        path: encodeTarName(name),
+      };
+      return { digest, source };
     }
     if (expected !== "") return { name, digest: expected, open: async () => (await fetch()).source };
     const { digest, source } = await fetch();

@@ -39,6 +39,8 @@ export interface CommandSpec {
     readonly target: string;
     readonly isFile: boolean;
     readonly readOnly?: boolean;
+    /** The source is unlinked once it is mounted, so that a build which is killed leaves no such file. */
+    readonly isSecret?: boolean;
   }[];
   /** Whether to isolate the command from the host network. */
   readonly isAlone: boolean;
@@ -132,6 +134,7 @@ export async function runCommand(parts: CommandDeps, spec: CommandSpec): Promise
       endsWithLauncher: true,
       marks: {},
     });
+    for (const { source, isSecret } of spec.mounts) if (isSecret) await disk.remove(source);
     const kill = () => void launcher.signal([pid], "SIGKILL");
     signal?.addEventListener("abort", kill, { once: true });
     if (signal?.aborted) kill();

@@ -6,10 +6,11 @@ import { TarReader } from "../images/tar/reader.ts";
 import { encodeTarName, endOfArchive } from "../images/tar/writer.ts";
 import { absolutePath, workingDirectoryOf } from "./config.ts";
 import type { RunMount } from "./dockerfile/types.ts";
-import { BuildError } from "./errors.ts";
+import { BuildError, CopyError } from "./errors.ts";
 import { LayeredFiles } from "./files/layers.ts";
 import { normalizedParts, resolveInRoot, type SourceFiles } from "./files/source.ts";
-import { CopyError, layerItemsForCopy } from "./layers/copy.ts";
+import { layerItemsForCopy } from "./layers/copy.ts";
+import { LayerDraft } from "./layers/draft.ts";
 import { encodeItems, hashItems, type LayerItem, layerItemOf } from "./layers/item.ts";
 import type { CommandSpec } from "./run.ts";
 import type { BuildContext, StageState } from "./stage.ts";
@@ -19,8 +20,8 @@ export interface PreparedMount {
   /** The mount's contribution to the step's cache key. It never includes a secret's content. */
   readonly key: unknown;
   readonly env?: Readonly<Record<string, string>>;
-  /** The name of a lock that the command must hold. */
-  readonly lock?: string;
+  /** The directory of a cache mount, and whether the command must be its only user among those that lock it. */
+  readonly cache?: { readonly name: string; readonly isLocked: boolean };
   /** Creates the mount's source. @param scratch a path for this mount only, removed after the command */
   create?(scratch: string): Promise<CommandSpec["mounts"][number]>;
 }
@@ -51,7 +52,9 @@ export async function prepareMount({ kind, options }: RunMount, context: MountCo
         key: [kind, mount],
         async create(source) {
           await context.disk.mkdir(source);
-          await context.disk.setMode(source, 0o1777);
+          // As under runc, the mount takes the mode of a directory that it covers.
+          const covered = resolveInRoot(context.stage.files(), encodeTarName(mount.target))?.entry;
+          await context.disk.setMode(source, covered?.mode ?? 0o1777);
           return { ...mount, source };
         },
       };
@@ -70,13 +73,14 @@ function bindMount(
   if (entry === null && path !== "") throw new BuildError(line, `RUN --mount: there is no ${named}`);
   const isFile = entry !== null && entry.kind !== "directory";
   function* items(): Generator<LayerItem> {
-    const plan = { target: "/source", below: new LayeredFiles([]), owner: null, mode: null, isExcluded: () => false };
+    const plan = { target: "/source", owner: null, mode: "", exclude: [] };
+    const draft = new LayerDraft(new LayeredFiles([]), { knowsOwners: true });
     try {
-      if (entry !== null) yield* layerItemsForCopy([{ files, path }], plan);
+      if (entry !== null) yield* layerItemsForCopy({ kind: "path", files, path }, plan, draft);
     } catch (error) {
       throw error instanceof CopyError ? new BuildError(line, `RUN --mount: ${error.message}`) : error;
     }
-    const directoryItem = entry === null || isFile ? null : layerItemOf(files, path, entry, "source");
+    const directoryItem = entry === null || isFile || path === "" ? null : layerItemOf(files, path, entry, "source");
     if (directoryItem !== null) yield directoryItem;
   }
   const hash = archives.sha256();
@@ -98,7 +102,7 @@ function bindMount(
         writer.abandon();
         tree.close();
       }
-      if (!isFile) await disk.mkdir(`${scratch}/source`); // The stage may have no files.
+      if (entry === null) await disk.mkdir(`${scratch}/source`); // The stage has no files.
       return { ...mount, source: `${scratch}/source` };
     },
   };
@@ -112,15 +116,26 @@ function cacheMount(values: Options, { buildContext, disk, cachesDirectory, line
     throw new BuildError(line, `RUN --mount: sharing=${sharing} is not one of shared, locked and private`);
   }
   const hash = buildContext.archives.sha256();
-  hash.update(utf8(values.text("id") || mount.target));
+  // As in BuildKit, the same ID with another owner or mode is another cache.
+  const variant = ["uid", "gid", "mode"].some((name) => values.text(name) !== "") ? JSON.stringify(attributes) : "";
+  const written = values.text("target");
+  hash.update(
+    utf8(
+      (values.text("id") || (written.startsWith("/") ? mount.target : normalizedParts(written).join("/"))) + variant,
+    ),
+  );
   const name = digestOf(hash).slice(7, 31);
   return {
     key: ["cache", mount, name, attributes],
-    ...sharing === "shared" ? {} : { lock: `cache-${name}` },
+    cache: { name, isLocked: sharing !== "shared" },
     async create() {
       const source = `${cachesDirectory}/${name}`;
-      await disk.mkdir(source);
-      await setAttributes(disk, source, attributes);
+      await buildContext.parts.exclusive("caches", async () => {
+        if (await disk.stat(source) !== null) return;
+        await disk.mkdir(`${source}.new`);
+        await setAttributes(disk, `${source}.new`, attributes);
+        await disk.rename(`${source}.new`, source);
+      });
       return { ...mount, source };
     },
   };
@@ -134,7 +149,7 @@ function secretMount(values: Options, { buildContext, disk, line }: MountContext
   const key = ["secret", id, named, variable, attributes];
   const content = buildContext.secrets.get(id);
   if (content === undefined) {
-    if (values.flag("required") !== true) return { key };
+    if (values.flag("required") !== true) return { key, env: variable === "" ? {} : { [variable]: "" } };
     throw new BuildError(line, `RUN --mount: the secret ${id} is required: build with --secret id=${id},src=FILE`);
   }
   const env = variable === "" ? {} : { [variable]: fromUtf8(content) };
@@ -146,7 +161,7 @@ function secretMount(values: Options, { buildContext, disk, line }: MountContext
     async create(source) {
       await disk.writeFileAtomic(source, content);
       await setAttributes(disk, source, attributes);
-      return { source, target, isFile: true, readOnly: true };
+      return { source, target, isFile: true, readOnly: true, isSecret: true };
     },
   };
 }
@@ -180,15 +195,15 @@ class Options {
   flag(name: string): boolean | undefined {
     if (this.#given[name] === undefined) return undefined;
     const value = this.text(name).toLowerCase();
-    return ["", "true", "1"].includes(value) ||
-      (["false", "0"].includes(value) ? false : this.#refuse(name, "true or false"));
+    return ["", "true", "t", "1"].includes(value) ||
+      (["false", "f", "0"].includes(value) ? false : this.#refuse(name, "true or false"));
   }
 
   isReadOnly(byDefault: boolean): boolean {
     return this.flag("ro") ?? !(this.flag("rw") ?? !byDefault);
   }
 
-  /** Returns the absolute mount target. A relative one is resolved against the working directory. */
+  /** Returns the absolute mount target. It defaults to the working directory, and is relative to it. */
   target(): string {
     const target = absolutePath(this.text("target"), workingDirectoryOf(this.#context.stage.config));
     return target === "/" ? this.#refuse("target", "a path below /") : target;

@@ -1,7 +1,8 @@
 import type { Disk } from "../../platform/mod.ts";
+import type { BuiltLayer } from "../images/maker.ts";
 import { endOfArchive } from "../images/tar/writer.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { workingDirectoryOf } from "./config.ts";
+import { absolutePath, workingDirectoryOf } from "./config.ts";
 import { parseHeredocMarker, withoutLeadingTabs } from "./dockerfile/statements.ts";
 import type { Command, Instruction } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
@@ -38,9 +39,9 @@ export async function executeRunStep(
   const { command, script } = commandOf(instruction);
   const argv = stage.argv(command);
   const user = String(stage.config.User ?? "");
-  const cwd = workingDirectoryOf(stage.config);
-  const key = ["run", argv, script, stage.keyOfEnvironment(), user, cwd, mounts.map(({ key }) => key), isAlone];
-  return await stage.step(text, key, async () => {
+  const cwd = absolutePath(workingDirectoryOf(stage.config), "/");
+  const key = ["run", argv, script, [...stage.variables], user, cwd, mounts.map(({ key }) => key), isAlone];
+  async function run(): Promise<BuiltLayer | null> {
     const directory = `${buildContext.parts.scratch}/run-${line}-${stage.plan.layers.length}`;
     await disk.mkdir(directory);
     const extra: CommandSpec["mounts"][number][] = [];
@@ -64,12 +65,7 @@ export async function executeRunStep(
       isAlone,
       signal,
     };
-    const code = await withLocks(
-      buildContext,
-      mounts.flatMap(({ lock }) => lock ?? []),
-      () => runCommand(machine, spec),
-      signal,
-    );
+    const code = await runCommand(machine, spec);
     if (code !== 0) throw new BuildError(line, `${text.split("\n")[0]}: exited with ${code}`);
     const mounted = new Set(
       [...runtimeMountedPaths, ...extra.map(({ target }) => target)].map((path) => resolvedPathOf(files, path)),
@@ -89,7 +85,12 @@ export async function executeRunStep(
       upper.close();
       await disk.remove(directory, { recursive: true });
     }
-  });
+  }
+  return await stage.step(
+    text,
+    key,
+    () => withCaches(context, mounts.flatMap(({ cache }) => cache ?? []), run, signal),
+  );
 }
 
 /** Returns the stage's layers, or one empty layer, because overlayfs needs a lower directory. */
@@ -101,21 +102,31 @@ async function layersOf(buildContext: BuildContext, stage: StageState, disk: Dis
   return [{ directory, tree: buildContext.openLayer(directory) }];
 }
 
-/** Runs `work` under the named locks, acquired in sorted order so that two builds cannot deadlock. */
-function withLocks<T>(
-  { parts }: BuildContext,
-  names: readonly string[],
+/** Runs `work` with the locks of its cache mounts. As in BuildKit, a build without the cache begins with empty ones. */
+async function withCaches<T>(
+  { buildContext: { parts, noCache, emptiedCaches }, disk, cachesDirectory }: MountContext,
+  caches: readonly NonNullable<PreparedMount["cache"]>[],
   work: () => Promise<T>,
   signal?: AbortSignal,
 ): Promise<T> {
-  return [...new Set(names)].sort().reduceRight((inner, name) => () => parts.exclusive(name, inner, signal), work)();
+  for (const { name } of caches) {
+    if (!noCache || emptiedCaches.has(name)) continue;
+    emptiedCaches.add(name);
+    await parts.exclusive(`use-${name}`, () => disk.remove(`${cachesDirectory}/${name}`, { recursive: true }), signal);
+  }
+  // The locks are acquired in sorted order, so that two builds cannot deadlock.
+  const locked = new Set(caches.filter(({ isLocked }) => isLocked).map(({ name }) => name));
+  return await [...new Set(caches.map(({ name }) => name))].sort().reduceRight((inner, name) => {
+    const use = () => parts.shared(`use-${name}`, inner, signal);
+    return locked.has(name) ? () => parts.exclusive(`cache-${name}`, use, signal) : use;
+  }, work)();
 }
 
 /** Returns the command to run. A lone heredoc is the script; otherwise heredocs are passed on to the shell. */
 function commandOf({ command, heredocs }: Run): { readonly command: Command; readonly script: string | null } {
   const [first] = heredocs;
   if (command.kind === "exec" || first === undefined) return { command, script: null };
-  if (parseHeredocMarker(command.text, "\\") === null) {
+  if (parseHeredocMarker(command.text) === null) {
     const text = [command.text, ...heredocs.map(({ content, name }) => `${content}${name}`)].join("\n");
     return { command: { kind: "shell", text }, script: null };
   }

@@ -83,8 +83,10 @@ RUN id -u; touch mine; echo $HOME
         await rejects(builds.build(`${steps}RUN ["no"]`, { run: true }), /line 7: .*"no": executable file not found/);
         const again = await builds.build(`${steps}RUN true`, { run: true });
         deepEqual(again.steps.filter((step) => step.endsWith("made")), ["RUN true: made"]);
+        const changed = await builds.build(steps.replace("echo x", "echo y"), { run: true });
+        equal(changed.output, "x\ny\n", "the cache outlives its build");
         const anew = await builds.build(steps, { run: true, noCache: true });
-        equal(anew.output, "x\nx\n", "the cache outlives its build");
+        equal(anew.output, "x\n", "a build without the cache runs again, and empties it");
         deepEqual(Object.keys(await filesOf(anew.image)).filter(isOwn), []);
       }),
   );
@@ -146,6 +148,24 @@ RUN --mount=type=secret,id=key,uid=7 --mount=type=secret,id=key,env=KEY --mount=
           /secret x is required/,
         );
         await rejects(builds.build(`${base}RUN --mount=source=none,target=/x true`, request), /there is no none/);
+      }),
+  );
+
+  testWith(
+    ["busybox"],
+    "a secret has no name on the disk while its RUN lasts",
+    () =>
+      withBuilds(async (builds) => {
+        await prepare(builds);
+        // The kernel marks a mount's source once it is unlinked.
+        const secret = "until grep -q '/deleted /run/secrets/key' /proc/self/mountinfo; do sleep 0.1; done";
+        const script = `timeout 60 sh -c "${secret}"; cat /run/secrets/key`;
+        const secrets = new Map([["key", new TextEncoder().encode("s3cret")]]);
+        const { output } = await builds.build(`${base}RUN --mount=type=secret,id=key ${script}`, {
+          run: true,
+          secrets,
+        });
+        equal(output, "s3cret");
       }),
   );
 

@@ -1,26 +1,27 @@
 import { utf8 } from "../../base/bytes.ts";
 import { isRecord } from "../../base/json.ts";
 import type { Archives, FileTree } from "../../platform/archives.ts";
-import { resolveUser, UserError } from "../confinement/mod.ts";
 import { digestOf } from "../images/digest.ts";
 import type { BuiltLayer, ImagePlan, ImageWorkspace } from "../images/maker.ts";
-import { endOfArchive } from "../images/tar/writer.ts";
+import { encodeTarName, endOfArchive } from "../images/tar/writer.ts";
+import { expandWordAtLine, proxyEnvironmentOf } from "./args.ts";
 import {
+  absolutePath,
   applyConfigInstruction,
   argvOf,
   emptyConfig,
   environmentOf,
   type RunConfig,
+  withEnvironment,
   workingDirectoryOf,
 } from "./config.ts";
-import { expandVariables, WordError } from "./dockerfile/words.ts";
-import type { Instruction } from "./dockerfile/types.ts";
+import type { Instruction, NameValuePair } from "./dockerfile/types.ts";
 import { BuildError } from "./errors.ts";
 import { LayeredFiles } from "./files/layers.ts";
-import { resolveInRoot } from "./files/source.ts";
-import type { Owner } from "./layers/copy.ts";
-import { directoryItem, encodeItems } from "./layers/item.ts";
-import type { StepCache } from "./steps.ts";
+import { type Owner, resolveOwner } from "./files/owner.ts";
+import { LayerDraft } from "./layers/draft.ts";
+import { encodeItems } from "./layers/item.ts";
+import { type StepCache, stepCacheVersion } from "./steps.ts";
 
 export interface BuildContext {
   readonly archives: Archives;
@@ -33,35 +34,35 @@ export interface BuildContext {
   readonly globalArgs: ReadonlyMap<string, string>;
   /** The latest modification time of files, in seconds since 1970; null leaves times unchanged. */
   readonly latest: number | null;
+  /** The cache mounts that this build has emptied because of `noCache`. */
+  readonly emptiedCaches: Set<string>;
   /** Opens a layer's directory. Each is opened once and cached for the whole build. */
   readonly openLayer: (directory: string) => FileTree;
+  readonly note: (line: number, text: string) => void;
 }
-
-/** The proxy variables, which need no ARG and are not recorded in the image. */
-export const proxyArgs = ["HTTP_PROXY", "HTTPS_PROXY", "FTP_PROXY", "NO_PROXY", "ALL_PROXY"]
-  .flatMap((name) => [name, name.toLowerCase()]);
 
 export class StageState {
   readonly #buildContext: BuildContext;
-  readonly #args: Map<string, string>;
+  readonly #variables: Map<string, string>;
   #document: Readonly<Record<string, unknown>>;
   #layers: readonly BuiltLayer[];
   #hasOwnCommand = false;
 
-  /** @param args the build arguments inherited from the base stage */
-  constructor(buildContext: BuildContext, plan: ImagePlan, args: Iterable<[string, string]> = []) {
-    this.#args = new Map(args);
+  /** @param inherited the variables of the base stage, over which the image's ENV takes precedence again */
+  constructor(buildContext: BuildContext, plan: ImagePlan, inherited: Iterable<[string, string]> = []) {
     this.#buildContext = buildContext;
     this.#document = plan.document;
     this.#layers = plan.layers;
+    this.#variables = new Map([...inherited, ...environmentOf(this.config)]);
   }
 
   get plan(): ImagePlan {
     return { document: this.#document, layers: this.#layers };
   }
 
-  get args(): ReadonlyMap<string, string> {
-    return this.#args;
+  /** The values of ARG and ENV. The later instruction wins, as in BuildKit. */
+  get variables(): ReadonlyMap<string, string> {
+    return this.#variables;
   }
 
   get config(): RunConfig {
@@ -78,31 +79,24 @@ export class StageState {
     return new LayeredFiles(this.layers().map(({ tree }) => tree));
   }
 
-  /** Returns the environment of a command, in which ENV overrides ARG. */
+  /** Begins a layer on top of the stage's files. */
+  draft(): LayerDraft {
+    return new LayerDraft(this.files(), { knowsOwners: this.layers().every(({ tree }) => tree.privileged) });
+  }
+
+  /** Returns the environment of a command. */
   environment(): Record<string, string> {
-    const proxies = [...this.#buildContext.args].filter(([name]) => proxyArgs.includes(name));
-    return Object.fromEntries([...proxies, ...this.#args, ...environmentOf(this.config)]);
+    return Object.fromEntries([...this.#variables, ...proxyEnvironmentOf(this.#buildContext.args)]);
   }
 
-  /** Returns the part of the environment that goes into a step's cache key. */
-  keyOfEnvironment(): unknown {
-    return [[...this.#args], [...environmentOf(this.config)]];
+  /** Expands a word with the current variables. @throws {BuildError} */
+  expand(word: string, line: number): string {
+    return expandWordAtLine(word, this.#buildContext.escape, (name) => this.#variables.get(name), line);
   }
 
-  /** Expands a word with the current ENV and ARG values. @throws {BuildError} */
-  expand(word: string, line: number, options: { readonly keepsQuotes?: boolean } = {}): string {
-    const values = environmentOf(this.config);
-    try {
-      return expandVariables(
-        word,
-        this.#buildContext.escape,
-        (name) => values.get(name) ?? this.#args.get(name),
-        options,
-      );
-    } catch (error) {
-      if (error instanceof WordError) throw new BuildError(line, error.message, { cause: error });
-      throw error;
-    }
+  /** Expands a heredoc, in which quotes are text, and which `# escape=` does not affect. @throws {BuildError} */
+  expandHeredoc(text: string, line: number): string {
+    return expandWordAtLine(text, "\\", (name) => this.#variables.get(name), line, { keepsQuotes: true });
   }
 
   /** Applies an instruction that changes the configuration. Returns false for any other, such as RUN. */
@@ -112,8 +106,17 @@ export class StageState {
       const { args, globalArgs } = this.#buildContext;
       for (const { name, value } of instruction.args) {
         const found = args.get(name) ?? (value === null ? globalArgs.get(name) : this.expand(value, line));
-        if (found !== undefined) this.#args.set(name, found);
+        if (found !== undefined) this.#variables.set(name, found);
       }
+      this.note(text, true);
+      return true;
+    }
+    if (instruction.kind === "env") {
+      const pairs = instruction.pairs.map((
+        [name, value],
+      ): NameValuePair => [this.expand(name, line), this.expand(value, line)]);
+      for (const [name, value] of pairs) this.#variables.set(name, value);
+      this.#document = { ...this.#document, config: withEnvironment(this.config, pairs) };
       this.note(text, true);
       return true;
     }
@@ -134,37 +137,35 @@ export class StageState {
 
   /** Creates a missing WORKDIR. As in Docker, it is owned by the stage's current USER. */
   async #makeWorkingDirectory({ text, line }: Instruction): Promise<void> {
-    const files = this.files();
-    const parts = (resolveInRoot(files, workingDirectoryOf(this.config))?.path ?? "").split("/");
-    const missing = parts.map((_, index) => parts.slice(0, index + 1).join("/"))
-      .filter((path) => path !== "" && files.stat(path) === null);
-    if (missing.length === 0) return this.note(text, true);
+    const draft = this.draft();
+    const path = draft.resolve(encodeTarName(absolutePath(workingDirectoryOf(this.config), "/")));
+    if (draft.isDirectory(path)) return this.note(text, true);
+    const parts = path.split("/");
+    const kinds = parts.map((_, index) => draft.stat(parts.slice(0, index + 1).join("/"))?.kind ?? "directory");
+    if (kinds.some((kind) => kind !== "directory")) throw new BuildError(line, `${text}: a file is in the way`);
     const owner = this.ownerOf(String(this.config.User ?? ""), line);
-    const items = missing.map((path) => directoryItem(path, owner));
-    await this.add([...encodeItems(items, null), endOfArchive], text);
+    const items = draft.makeDirectory(path, { owner, mode: 0o755 });
+    await this.add([...encodeItems(items, this.#buildContext.latest), endOfArchive], text);
   }
 
-  /** Resolves `node` or `1000:1000` with the stage's /etc/passwd and /etc/group. A lone UID is also the GID. */
-  ownerOf(user: string, line: number): Owner {
-    try {
-      const groupOptions = { groups: [], groupsPolicy: "Strict" } as const;
-      const { uid, gid } = resolveUser(
-        /^\d+$/.test(user) ? `${user}:${user}` : user,
-        groupOptions,
-        this.layers().map(({ tree }) => tree),
-      );
-      return { uid, gid };
-    } catch (error) {
-      if (error instanceof UserError) throw new BuildError(line, error.message, { cause: error });
-      throw error;
+  /** Resolves `node` or `1000:1000` with the stage's /etc/passwd and /etc/group. Returns null for "". */
+  ownerOf(user: string, line: number): Owner | null {
+    if (user === "") return null;
+    const { owner, unknown } = resolveOwner(user, this.layers().map(({ tree }) => tree));
+    if (unknown.length === 0) return owner;
+    const reason = `unable to find ${unknown.join(" and ")}`;
+    if (this.#layers.length === 0) {
+      throw new BuildError(line, `${reason}: the stage has no /etc/passwd, so use numbers`);
     }
+    this.#buildContext.note(line, `${reason}, so the owner is ${owner.uid}:${owner.gid}`);
+    return owner;
   }
 
   /** Runs a step or reuses its cached layer. @param key all of its inputs except the layers below */
   async step(text: string, key: unknown, make: () => Promise<BuiltLayer | null>): Promise<"cached" | "made"> {
     const { cache, noCache, archives, latest } = this.#buildContext;
     const hash = archives.sha256();
-    hash.update(utf8(JSON.stringify([this.#layers.map(({ diffId }) => diffId), latest, key])));
+    hash.update(utf8(JSON.stringify([stepCacheVersion, this.#layers.map(({ diffId }) => diffId), latest, key])));
     const digest = digestOf(hash);
     const known = noCache ? undefined : await cache.find(digest);
     const layer = known === undefined ? await make() : known;

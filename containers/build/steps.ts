@@ -5,6 +5,9 @@ import { isDigest } from "../images/digest.ts";
 import type { BuiltLayer, ImageWorkspace } from "../images/maker.ts";
 import { maxCachedSteps } from "./limits.ts";
 
+/** A part of every key. Raise it when a step's result changes, so that the layers of earlier releases are not reused. */
+export const stepCacheVersion = 2;
+
 /** Maps a digest of a step's inputs to the layer it produced, or to null if it changed no file. */
 export interface StepCache {
   find(key: string): Promise<BuiltLayer | null | undefined>;

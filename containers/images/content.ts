@@ -65,7 +65,8 @@ export class ContentStore {
   }
 
   async compressionOf(digest: Digest): Promise<Compression> {
-    return compressionOf(await withFile(this.#deps.disk, this.blobPath(digest), {}, (file) => file.readAt(0, 4)));
+    const path = this.blobPath(digest);
+    return compressionOf(await withFile(this.#deps.disk, path, { readOnly: true }, (file) => file.readAt(0, 4)));
   }
 
   async hasLayer(diffId: Digest): Promise<boolean> {
@@ -222,7 +223,14 @@ export class ContentStore {
     for (const name of await disk.list(`${this.#directory}/blobs`)) {
       if (!blobs.has(`sha256:${name}`)) await disk.remove(`${this.#directory}/blobs/${name}`);
     }
+    await this.clearScratch({ keepsDownloads: false });
+  }
+
+  /** Removes the leftovers of interrupted work. It must not run concurrently with writers. */
+  async clearScratch({ keepsDownloads }: { readonly keepsDownloads: boolean }): Promise<void> {
+    const { disk } = this.#deps;
     for (const name of await disk.list(`${this.#directory}/scratch`)) {
+      if (keepsDownloads && name.endsWith(".part")) continue;
       await disk.remove(`${this.#directory}/scratch/${name}`, { recursive: true });
     }
   }

@@ -1,5 +1,5 @@
 import { utf8 } from "../../base/bytes.ts";
-import type { Disk, Random } from "../../platform/mod.ts";
+import { type Disk, DiskError, type Random } from "../../platform/mod.ts";
 import { type FetchDeps, fetchFile } from "./remote/file.ts";
 import type { ImageRecord } from "./catalog.ts";
 import type { ContentStore } from "./content.ts";
@@ -37,6 +37,8 @@ export interface ImageWorkspace {
   has(layer: BuiltLayer): Promise<boolean>;
   /** Runs `work` while no other build, in any process, holds the lock of that name. */
   exclusive<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
+  /** Runs `work` beside others that share the lock of that name, but never beside `exclusive`. */
+  shared<T>(name: string, work: () => Promise<T>, signal?: AbortSignal): Promise<T>;
   /**
    * Downloads a URL with the same proxies and CAs as image pulls.
    * @return a directory under `scratch` that contains only the file @throws {ImageError}
@@ -62,8 +64,9 @@ export function createImageMaker(storage: ImageStorage, parts: MakerDeps): Image
   const { content } = storage;
   const { disk, random, locks, directory } = parts;
   return {
-    make: (work) =>
-      locks.shared("content", async () => {
+    async make(work) {
+      await removeLeftovers(content, locks);
+      return await locks.shared("content", async () => {
         const scratch = `${directory}/scratch/${random.uuid()}`;
         const unpackers = content.newUnpackers();
         await disk.mkdir(scratch);
@@ -73,8 +76,19 @@ export function createImageMaker(storage: ImageStorage, parts: MakerDeps): Image
           await unpackers.close();
           await disk.remove(scratch, { recursive: true });
         }
-      }),
+      });
+    },
   };
+}
+
+/** Removes what killed builds have left, which may include their secrets, unless the store is being written to. */
+async function removeLeftovers(content: ContentStore, locks: Locks): Promise<void> {
+  try {
+    await locks.ifFree("content", () => content.clearScratch({ keepsDownloads: true }));
+  } catch (error) {
+    // Files of subordinate user IDs can only be removed by a process that maps those IDs.
+    if (!(error instanceof DiskError && error.kind === "permission")) throw error;
+  }
 }
 
 function partsOf(
@@ -107,6 +121,7 @@ function partsOf(
       return await content.blobSize(blob) !== null && await content.hasLayer(diffId);
     },
     exclusive: (name, work, signal) => locks.exclusive(`build-${name}`, work, signal),
+    shared: (name, work, signal) => locks.shared(`build-${name}`, work, signal),
     async fetch(url, signal) {
       const directory = `${scratch}/${random.uuid()}`;
       await disk.mkdir(directory);

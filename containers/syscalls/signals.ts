@@ -4,13 +4,16 @@ const names = (
   "SIGPWR SIGSYS"
 ).split(" ");
 
+const synonyms: ReadonlyMap<string, string> = new Map([["CLD", "CHLD"], ["IOT", "ABRT"], ["POLL", "IO"]]);
+
 /** The range of real-time signals as C libraries define it; they reserve the first two. */
 const realTime = { SIGRTMIN: 34, SIGRTMAX: 64 } as const;
 
-/** Parses a signal such as `SIGTERM`, `TERM`, `15` or `SIGRTMIN+3` into its number. Returns null if invalid. */
+/** Parses a signal such as `SIGTERM`, `term`, `15` or `SIGRTMIN+3` into its number. Returns null if invalid. */
 export function signalNumber(name: string): number | null {
   if (/^\d+$/.test(name)) return Number(name) >= 1 && Number(name) <= realTime.SIGRTMAX ? Number(name) : null;
-  const full = name.startsWith("SIG") ? name : `SIG${name}`;
+  const plain = name.toUpperCase().replace(/^SIG/, "");
+  const full = `SIG${synonyms.get(plain) ?? plain}`;
   const [, start, offset = "0"] = /^(SIGRTMIN|SIGRTMAX)([+-]\d+)?$/.exec(full) ?? [];
   if (start === "SIGRTMIN" || start === "SIGRTMAX") {
     const number = realTime[start] + Number(offset);

@@ -1,5 +1,7 @@
 import { goDurationMs } from "../../../base/go_duration.ts";
+import { tryParseJson } from "../../../base/json.ts";
 import { BuildError } from "../errors.ts";
+import { parseMount } from "./mounts.ts";
 import { parseStringArray, readStatements, type Statement } from "./statements.ts";
 import type {
   Argument,
@@ -9,39 +11,32 @@ import type {
   Healthcheck,
   Instruction,
   NameValuePair,
-  RunMount,
   Stage,
 } from "./types.ts";
 import { splitWords } from "./words.ts";
 
-const optionsOf: Readonly<Record<RunMount["kind"], readonly string[]>> = {
-  bind: ["target", "source", "from", "ro", "rw"],
-  cache: ["target", "id", "sharing", "ro", "rw", "mode", "uid", "gid"],
-  secret: ["target", "id", "source", "env", "required", "mode", "uid", "gid"],
-  tmpfs: ["target", "size", "ro", "rw"],
+const copyFlags = ["chown", "chmod", "exclude", "link"];
+
+/** The flags of each instruction. Any other is refused. */
+export const instructionFlags: Readonly<Partial<Record<string, readonly string[]>>> = {
+  FROM: ["platform"],
+  RUN: ["mount", "network", "security", "device"],
+  COPY: [...copyFlags, "from", "parents"],
+  ADD: [...copyFlags, "checksum", "unpack", "keep-git-dir"],
+  HEALTHCHECK: ["interval", "timeout", "start-period", "start-interval", "retries"],
 };
-const aliases: ReadonlyMap<string, string> = new Map([
-  ["dst", "target"],
-  ["destination", "target"],
-  ["src", "source"],
-  ["readonly", "ro"],
-  ["readwrite", "rw"],
-]);
 
 /** Parses a Dockerfile. @throws {BuildError} with the line number and a suggested fix */
 export function parseDockerfile(text: string): Dockerfile {
-  const { escape, statements } = readStatements(text);
-  const notes: string[] = [];
+  const { escape, directives, statements } = readStatements(text);
+  const notes = new Map(directiveNotes(directives).map((note) => [note, note]));
   const args: Argument[] = [];
   const stages: (Stage & { readonly instructions: Instruction[] })[] = [];
   for (const statement of statements) {
-    const reader = new Reader(statement, escape, notes);
+    // A note that applies to several lines is given for the first.
+    const reader = new Reader(statement, escape, (note) => notes.getOrInsert(note, `line ${statement.line}: ${note}`));
     if (statement.keyword === "FROM") {
-      const stage = reader.from();
-      if (stage.name !== "" && stages.some(({ name }) => name === stage.name)) {
-        reader.fail(`there is a stage ${stage.name} already: give this one another name`);
-      }
-      stages.push({ ...stage, instructions: [] });
+      stages.push({ ...reader.from(), instructions: [] });
       continue;
     }
     const instruction = reader.instruction();
@@ -51,12 +46,19 @@ export function parseDockerfile(text: string): Dockerfile {
     else reader.fail(`${statement.keyword} comes before the first FROM, where only ARG is allowed`);
   }
   if (stages.length === 0) throw new BuildError(0, "the Dockerfile has no FROM: begin with FROM scratch, or an image");
-  return { escape, args, stages, notes };
+  return { escape, args, stages, notes: [...notes.values()] };
 }
 
-const unsupportedFlags: Readonly<Record<string, string>> = {
-  "ADD --keep-git-dir": "RUN git clone",
-};
+/** Returns a note for each directive that asks for more than what this builder does anyway. */
+function directiveNotes(directives: ReadonlyMap<string, string>): string[] {
+  const syntax = directives.get("syntax");
+  const isStandard = syntax === undefined || /(^|\/)docker\/dockerfile(-upstream)?([:@]|$)/.test(syntax);
+  return [
+    ...isStandard ? [] : [`# syntax=${syntax} has no effect: the file is read as a plain Dockerfile`],
+    ...directives.has("check") ? ["# check= has no effect: there are no build checks"] : [],
+  ];
+}
+
 const keywords = [
   ..."ADD ARG CMD COPY ENTRYPOINT ENV EXPOSE FROM HEALTHCHECK LABEL MAINTAINER ONBUILD RUN SHELL STOPSIGNAL".split(" "),
   "USER",
@@ -66,13 +68,13 @@ const keywords = [
 const notOnBuild = ["FROM", "MAINTAINER", "ONBUILD"];
 
 /** Parses an ONBUILD instruction of a base image. @param line the line to report in errors @throws {BuildError} */
-export function parseOnBuildTrigger(trigger: string, line: number): Instruction {
+export function parseOnBuildTrigger(trigger: string, line: number, note: (text: string) => void): Instruction {
   try {
     const { statements, escape } = readStatements(trigger);
     const [statement, ...more] = statements;
     if (statement === undefined || more.length > 0) throw new BuildError(line, "it takes one instruction");
     if (notOnBuild.includes(statement.keyword)) throw new BuildError(line, `${statement.keyword} cannot wait for that`);
-    return new Reader({ ...statement, line }, escape, []).instruction();
+    return new Reader({ ...statement, line }, escape, note).instruction();
   } catch (error) {
     if (!(error instanceof BuildError)) throw error;
     const reason = error.message.replace(/^line \d+: /, "");
@@ -86,14 +88,12 @@ type InstructionBody = Instruction extends infer Each ? Each extends unknown ? O
 class Reader {
   readonly #statement: Statement;
   readonly #escape: string;
-  readonly #notes: string[];
-  readonly #flags = new Map<string, string[]>();
+  readonly #note: (text: string) => void;
 
-  constructor(statement: Statement, escape: string, notes: string[]) {
+  constructor(statement: Statement, escape: string, note: (text: string) => void) {
     this.#statement = statement;
     this.#escape = escape;
-    this.#notes = notes;
-    for (const { name, value } of statement.flags) this.#flags.getOrInsert(name, []).push(value);
+    this.#note = note;
   }
 
   fail(why: string): never {
@@ -103,15 +103,14 @@ class Reader {
   from(): Omit<Stage, "instructions"> {
     const { line, rest } = this.#statement;
     const [from = "", as = "AS", name = "", ...more] = splitWords(rest, this.#escape);
+    this.#checkFlags();
     const platform = this.#flag("platform");
-    this.#noMoreFlags();
     if (from === "" || as.toUpperCase() !== "AS" || more.length > 0 || (name === "" && / as\s*$/i.test(rest))) {
       this.fail("FROM takes an image, and a name for the stage: FROM node:22 AS build");
     }
     if (name !== "" && !/^[a-z][a-z0-9_.-]*$/i.test(name)) {
       this.fail(`${name} cannot be a stage's name: it takes letters, digits, and - _ . after the first letter`);
     }
-    if (name.toLowerCase() === "scratch") this.fail("scratch is the empty image: give the stage another name");
     return { line, from, platform, name: name.toLowerCase() };
   }
 
@@ -120,17 +119,16 @@ class Reader {
     if (!keywords.includes(keyword)) {
       this.fail(`${keyword.slice(0, 40)} is no instruction: there are ${keywords.join(", ")}`);
     }
-    const flagTexts = this.#statement.flags.map(({ name, value }) => `--${name}${value === "" ? "" : `=${value}`}`);
+    const flagTexts = this.#statement.flags.map(({ name, value }) => `--${name}${value === null ? "" : `=${value}`}`);
     const heredocTexts = this.#statement.heredocs.map(({ name, content }) => `\n${content}${name}`);
     const text = [keyword, ...flagTexts, rest].join(" ").trim() + heredocTexts.join("");
-    if (rest === "") this.fail(`${keyword} requires an argument`);
-    const instruction: Instruction = { line, text, ...this.#parseBody(keyword) };
-    this.#noMoreFlags();
-    return instruction;
+    if (rest === "" && !["RUN", "CMD", "ENTRYPOINT"].includes(keyword)) this.fail(`${keyword} requires an argument`);
+    this.#checkFlags();
+    return { line, text, ...this.#parseBody(keyword) };
   }
 
   #parseBody(keyword: string): InstructionBody {
-    const { rest, heredocs } = this.#statement;
+    const { rest } = this.#statement;
     switch (keyword) {
       case "ARG":
         return { kind: "arg", args: this.#arguments() };
@@ -139,20 +137,12 @@ class Reader {
       case "LABEL":
         return { kind: "label", pairs: this.#pairs() };
       case "RUN":
-        if (!["", "sandbox"].includes(this.#flag("security"))) {
-          this.fail("RUN --security is not supported: containers of a build have the usual rights: leave it out");
-        }
-        return {
-          kind: "run",
-          command: this.#command(),
-          heredocs,
-          mounts: this.#mounts(),
-          isAlone: this.#isNetworkDisabled(),
-        };
+        return this.#run();
       case "COPY":
         return { kind: "copy", ...this.#copy() };
       case "ADD":
-        return { kind: "add", ...this.#copy() };
+        if (!this.#booleanFlag("keep-git-dir")) return { kind: "add", ...this.#copy() };
+        return { kind: "unsupported", reason: "ADD --keep-git-dir is not supported: RUN git clone" };
       case "WORKDIR":
         return { kind: "workdir", value: rest };
       case "USER":
@@ -170,7 +160,7 @@ class Reader {
       case "EXPOSE":
         return { kind: "expose", words: splitWords(rest, this.#escape) };
       case "VOLUME":
-        return { kind: "volume", words: parseStringArray(rest) ?? splitWords(rest, this.#escape) };
+        return { kind: "volume", words: this.#volumes() };
       case "ONBUILD":
         return { kind: "onbuild", trigger: this.#trigger() };
       default:
@@ -182,11 +172,18 @@ class Reader {
   #trigger(): string {
     const { rest, line, heredocs } = this.#statement;
     const trigger = rest + heredocs.map(({ name, content }) => `\n${content}${name}`).join("");
-    parseOnBuildTrigger(trigger, line);
+    parseOnBuildTrigger(trigger, line, this.#note);
     return trigger;
   }
 
-  /** Consumes a flag and returns its value. Flags left unconsumed are reported as unsupported. */
+  #checkFlags(): void {
+    const { keyword, flags } = this.#statement;
+    for (const { name } of flags) {
+      if (!instructionFlags[keyword]?.includes(name)) this.fail(`${keyword} --${name} is not supported: leave it out`);
+    }
+  }
+
+  /** Returns the value of a flag that may be given once, or "" if it is absent. */
   #flag(name: string): string {
     const [value = "", ...others] = this.#flagValues(name);
     if (others.length > 0) this.fail(`--${name} is given twice`);
@@ -194,27 +191,55 @@ class Reader {
   }
 
   #flagValues(name: string): string[] {
-    const values = this.#flags.get(name) ?? [];
-    this.#flags.delete(name);
-    return values;
+    return this.#statement.flags.filter((flag) => flag.name === name)
+      .map(({ value }) => value ?? this.fail(`--${name} has no value: write --${name}=VALUE`));
   }
 
-  #noMoreFlags(): void {
-    const { keyword } = this.#statement;
-    for (const name of this.#flags.keys()) {
-      const alternative = unsupportedFlags[`${keyword} --${name}`] ?? "leave it out";
-      this.fail(`${keyword} --${name} is not supported: ${alternative}`);
-    }
+  /** Returns a flag such as `--unpack` or `--unpack=false`, or null if it is absent. */
+  #booleanFlag(name: string): boolean | null {
+    const [flag, ...others] = this.#statement.flags.filter((each) => each.name === name);
+    if (flag === undefined) return null;
+    if (others.length > 0) this.fail(`--${name} is given twice`);
+    const value = flag.value?.toLowerCase() || "true";
+    return value === "true" || (value === "false" ? false : this.fail(`--${name}=${value}: it is true or false`));
+  }
+
+  /** Parses a JSON array, and returns null for any other text. */
+  #list(text: string): string[] | null {
+    const list = parseStringArray(text);
+    if (list !== null || !text.startsWith("[") || !Array.isArray(tryParseJson(text))) return list;
+    this.fail(`${this.#statement.keyword} takes a list of strings: put each item in double quotes`);
   }
 
   #command(): Command {
-    const { rest, line, keyword } = this.#statement;
-    const argv = parseStringArray(rest);
+    const { rest, keyword } = this.#statement;
+    const argv = this.#list(rest);
     if (argv !== null) return { kind: "exec", argv };
     if (/^\[.*\]$/s.test(rest) && rest.includes("'")) {
-      this.#notes.push(`line ${line}: ${keyword} is no JSON, and goes to the shell as it is: write "..." for '...'`);
+      this.#note(`${keyword} is no JSON, and goes to the shell as it is: write "..." for '...'`);
     }
     return { kind: "shell", text: rest };
+  }
+
+  #run(): InstructionBody {
+    const { heredocs, flags } = this.#statement;
+    const command = this.#command();
+    const isAlone = this.#isNetworkDisabled();
+    const parsed = this.#flagValues("mount").map((text) => parseMount(text, this.#note));
+    const reasons = parsed.filter((mount) => typeof mount === "string");
+    if (!["", "sandbox"].includes(this.#flag("security"))) {
+      reasons.push("RUN --security is not supported: containers of a build have the usual rights: leave it out");
+    }
+    if (flags.some(({ name }) => name === "device")) reasons.push("RUN --device is not supported: leave it out");
+    const [reason] = reasons;
+    if (reason !== undefined) return { kind: "unsupported", reason };
+    return { kind: "run", command, heredocs, mounts: parsed.filter((mount) => typeof mount !== "string"), isAlone };
+  }
+
+  #volumes(): string[] {
+    const { rest } = this.#statement;
+    const words = this.#list(rest)?.map((word) => word.trim()) ?? splitWords(rest, this.#escape);
+    return words.length > 0 ? words : this.fail("VOLUME takes a path: VOLUME /data");
   }
 
   #shell(): string[] {
@@ -251,30 +276,22 @@ class Reader {
 
   #copy(): Omit<CopyInstruction, "kind"> {
     const { keyword, rest, heredocs } = this.#statement;
-    const words = parseStringArray(rest) ?? splitWords(rest, this.#escape);
+    const words = this.#list(rest) ?? splitWords(rest, this.#escape);
     const target = words.at(-1) ?? "";
     if (words.length < 2) this.fail(`${keyword} takes what to copy, and where to: ${keyword} . /app`);
-    this.#flag("link"); // Ignored: it only affects caching.
+    if (this.#booleanFlag("link")) this.#note("--link has no effect: this is a plain copy");
     return {
       sources: words.slice(0, -1),
       target,
-      from: keyword === "COPY" ? this.#flag("from") : "",
+      from: this.#flag("from"),
       chown: this.#flag("chown"),
       chmod: this.#flag("chmod"),
-      parents: keyword === "COPY" && this.#booleanFlag("parents") === true,
+      parents: this.#booleanFlag("parents") === true,
       exclude: this.#flagValues("exclude"),
-      checksum: keyword === "ADD" ? this.#flag("checksum") : "",
+      checksum: this.#flag("checksum"),
       unpack: keyword === "ADD" ? this.#booleanFlag("unpack") : false,
       heredocs,
     };
-  }
-
-  /** Consumes a boolean flag such as `--unpack` or `--unpack=false`. Returns null if it is absent. */
-  #booleanFlag(name: string): boolean | null {
-    if (!this.#flags.has(name)) return null;
-    const value = this.#flag(name).toLowerCase();
-    if (!["", "true", "false"].includes(value)) this.fail(`--${name}=${value}: it is true or false`);
-    return value !== "false";
   }
 
   #isNetworkDisabled(): boolean {
@@ -285,19 +302,15 @@ class Reader {
     return network === "none";
   }
 
-  #mounts(): RunMount[] {
-    return this.#flagValues("mount").map(parseMount).map((mount) =>
-      typeof mount === "string" ? this.fail(mount) : mount
-    );
-  }
-
   #healthcheck(): Healthcheck {
     const { rest } = this.#statement;
     const numbers: Record<string, number> = {};
     for (const [flag, name] of Object.entries(healthDurations)) {
       const value = this.#flag(flag);
-      if (value === "") continue;
-      if (!/^([0-9.]+(ns|us|µs|ms|s|m|h))+$/.test(value)) this.fail(`--${flag}=${value} is not a duration such as 30s`);
+      if (value === "" || value === "0") continue;
+      if (!/^((\d+(\.\d*)?|\.\d+)(ns|us|µs|ms|s|m|h))+$/.test(value)) {
+        this.fail(`--${flag}=${value} is not a duration such as 30s`);
+      }
       numbers[name] = Math.round(goDurationMs(value) * 1e6);
     }
     const retries = this.#flag("retries");
@@ -306,12 +319,15 @@ class Reader {
       numbers.Retries = Number(retries);
     }
     const [kind = "", ...words] = rest.split(/\s+/);
-    if (kind.toUpperCase() === "NONE" && words.length === 0) return { test: ["NONE"], numbers: {} };
+    if (kind.toUpperCase() === "NONE" && words.length === 0) {
+      if (this.#statement.flags.length > 0) this.#note("the flags of HEALTHCHECK NONE have no effect");
+      return { test: ["NONE"], numbers: {} };
+    }
     const command = rest.slice(kind.length).trim();
-    if (kind.toUpperCase() !== "CMD" || command === "") {
+    const argv = this.#list(command);
+    if (kind.toUpperCase() !== "CMD" || (argv ?? command).length === 0) {
       this.fail("HEALTHCHECK takes CMD and a command, or NONE: HEALTHCHECK CMD wget -q localhost");
     }
-    const argv = parseStringArray(command);
     return { test: argv === null ? ["CMD-SHELL", command] : ["CMD", ...argv], numbers };
   }
 }
@@ -322,25 +338,3 @@ const healthDurations = {
   "start-period": "StartPeriod",
   "start-interval": "StartInterval",
 } as const;
-
-/** Parses the value of `RUN --mount`. @returns the mount, or an error message */
-function parseMount(text: string): RunMount | string {
-  const { type: kind = "bind", ...options } = Object.fromEntries(
-    text.split(",").filter((option) => option !== "").map((option): NameValuePair => {
-      const [name = "", ...value] = option.split("=");
-      return [aliases.get(name.toLowerCase()) ?? name.toLowerCase(), value.join("=")];
-    }),
-  );
-  if (kind !== "bind" && kind !== "cache" && kind !== "secret" && kind !== "tmpfs") {
-    return `RUN --mount=type=${kind} is not supported: there are bind, cache, secret and tmpfs`;
-  }
-  const unknown = Object.keys(options).find((name) => !optionsOf[kind].includes(name));
-  if (unknown !== undefined) {
-    return `RUN --mount=type=${kind} does not support ${unknown}: it takes ${optionsOf[kind].join(", ")}`;
-  }
-  if (kind === "secret" && !(options.id || options.source || options.target)) {
-    return `RUN --mount=${text}: it wants id=NAME`;
-  }
-  if (kind !== "secret" && !options.target) return `RUN --mount=${text}: it wants target=/a/directory`;
-  return { kind, options };
-}

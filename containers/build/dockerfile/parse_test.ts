@@ -48,6 +48,8 @@ Deno.test("parseDockerfile reads heredocs up to their delimiter line", () => {
   ]);
   deepEqual(run?.kind === "run" && run.heredocs.map(({ content }) => content), ["id \\\n"]);
   deepEqual(commandIn("RUN echo $((1 << 3)) <<< x"), { kind: "shell", text: "echo $((1 << 3)) <<< x" });
+  const [spaced] = instructions("RUN cat << 'EOF' >x\nid\nEOF\n");
+  deepEqual(spaced?.kind === "run" && spaced.heredocs, [{ name: "EOF", content: "id\n", chomp: false, expand: false }]);
   throws(() => instructions("RUN <<EOF\nid\n"), /line 2: the text of <<EOF never ends/);
 });
 
@@ -55,8 +57,8 @@ Deno.test("parseDockerfile reports the line of rejected syntax, and suggests a r
   const refused: Readonly<Record<string, RegExp>> = {
     "ONBUILD ONBUILD RUN id": /line 3: ONBUILD ONBUILD RUN id: ONBUILD cannot wait for that/,
     "ONBUILD COPY a": /line 3: ONBUILD COPY a: COPY takes what to copy, and where to/,
-    "RUN --mount=type=ssh id": /line 3: RUN --mount=type=ssh is not supported/,
-    "RUN --mount=type=cache,target=/c,from=a id": /line 3: RUN --mount=type=cache does not support from/,
+    "COPY --from build a b": /line 3: --from has no value/,
+    'CMD ["sleep", 1]': /line 3: CMD takes a list of strings/,
     "COPY --nothing a b": /line 3: COPY --nothing is not supported/,
     "COPY a": /line 3: COPY takes what to copy, and where to/,
     "FORM x": /line 3: FORM is no instruction: there are ADD/,

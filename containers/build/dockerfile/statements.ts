@@ -27,13 +27,15 @@ export interface Statement {
 
 export interface Flag {
   readonly name: string;
-  /** Empty for a flag without a value. */
-  readonly value: string;
+  /** Null for a flag without `=`. */
+  readonly value: string | null;
 }
 
 export interface Statements {
   /** The escape character, which also joins lines. */
   readonly escape: string;
+  /** The parser directives, such as `syntax`, by their names in lower case. */
+  readonly directives: ReadonlyMap<string, string>;
   readonly statements: readonly Statement[];
 }
 
@@ -43,7 +45,8 @@ const heredocKeywords = new Set(["ADD", "COPY", "RUN"]);
 export function readStatements(text: string): Statements {
   if (text.length > maxDockerfileLength) throw new BuildError(1, "the Dockerfile is larger than 1 MiB");
   const lines = text.replace(/^\ufeff/, "").split("\n").map((line) => line.endsWith("\r") ? line.slice(0, -1) : line);
-  const escape = escapeOf(lines);
+  const directives = directivesOf(lines);
+  const escape = directives.get("escape") ?? "\\";
   const statements: Statement[] = [];
   for (let at = 0; at < lines.length;) {
     const first = (lines[at++] ?? "").trimStart();
@@ -62,28 +65,29 @@ export function readStatements(text: string): Statements {
     const whole = parts.join("").trim();
     if (whole === "") continue;
     const statement = readStatement(whole, line, escape);
-    const { heredocs, next } = readHeredocs(statement, { lines, at, escape });
+    const { heredocs, next } = readHeredocs(statement, { lines, at });
     at = next;
     statements.push({ ...statement, heredocs });
     if (statements.length > maxInstructions) throw new BuildError(line, `more than ${maxInstructions} instructions`);
   }
-  return { escape, statements };
+  return { escape, directives, statements };
 }
 
-/** Returns the escape character set by the leading parser directives. `# syntax=` and `# check=` are ignored. */
-function escapeOf(lines: readonly string[]): string {
+export const directiveNames: readonly string[] = ["escape", "syntax", "check"];
+
+function directivesOf(lines: readonly string[]): Map<string, string> {
   const seen = new Map<string, string>();
   for (const [index, line] of lines.entries()) {
     const [, name = "", value = ""] = /^\s*#\s*([A-Za-z][A-Za-z0-9]*)\s*=\s*(\S.*)$/.exec(line) ?? [];
     const key = name.toLowerCase();
-    if (!["escape", "syntax", "check"].includes(key)) break;
+    if (!directiveNames.includes(key)) break;
     if (seen.has(key)) throw new BuildError(index + 1, `there is a second # ${key}= directive: leave one`);
     seen.set(key, value.trim());
     if (key === "escape" && value.trim() !== "\\" && value.trim() !== "`") {
       throw new BuildError(index + 1, `# escape=${value.trim()} is neither \\ nor \``);
     }
   }
-  return seen.get("escape") ?? "\\";
+  return seen;
 }
 
 /** Strips the line continuation character, or returns null if there is none. A doubled one is literal. */
@@ -104,22 +108,25 @@ function readStatement(text: string, line: number, escape: string): Omit<Stateme
     if (word === "--") break;
     const at = word.indexOf("=");
     const name = word.slice(2, at < 0 ? undefined : at);
-    flags.push({ name, value: at < 0 ? "" : removeQuotes(word.slice(at + 1), escape) });
+    flags.push({ name, value: at < 0 ? null : removeQuotes(word.slice(at + 1), escape) });
   }
   return { line, keyword, flags, rest };
 }
 
 function readHeredocs(
   { keyword, rest, line }: Omit<Statement, "heredocs">,
-  { lines, at, escape }: { readonly lines: readonly string[]; readonly at: number; readonly escape: string },
+  { lines, at }: { readonly lines: readonly string[]; readonly at: number },
 ): { readonly heredocs: Heredoc[]; readonly next: number } {
   const heredocs: Heredoc[] = [];
   let next = at;
   const inner = keyword === "ONBUILD" ? rest.split(/\s/, 1)[0]?.toUpperCase() ?? "" : keyword;
   if (!heredocKeywords.has(inner) || !rest.includes("<<") || parseStringArray(rest) !== null) return { heredocs, next };
-  for (const word of splitWords(rest, escape)) {
-    const named = parseHeredocMarker(word, escape);
-    if (named === null) continue;
+  const words = splitWords(rest, "\\");
+  for (const [index, word] of words.entries()) {
+    const isSpaced = inner === "RUN" && /^\d*<<$/.test(word);
+    const named = parseHeredocMarker(isSpaced ? `${word} ${words[index + 1] ?? ""}` : word);
+    // Without a line that ends it, `<< 3` is taken for the shift in `$((1 << 3))`.
+    if (named === null || isSpaced && !lines.includes(named.name, next)) continue;
     let content = "";
     for (;;) {
       const found = lines[next++];
@@ -134,11 +141,12 @@ function readHeredocs(
   return { heredocs, next };
 }
 
-/** Parses a heredoc marker such as `<<EOF`. Returns null for any other word. */
-export function parseHeredocMarker(word: string, escape: string): Omit<Heredoc, "content"> | null {
-  const [, dash = "", written = ""] = /^\d*<<(-?)([^<]+)$/.exec(word) ?? [];
-  const name = removeQuotes(written, escape);
-  return name === "" ? null : { name, chomp: dash === "-", expand: name === written };
+/** Parses a heredoc marker such as `<<EOF` or `<< "EOF"`. Returns null for any other text. */
+export function parseHeredocMarker(text: string): Omit<Heredoc, "content"> | null {
+  const [, dash = "", written = ""] = /^\d*<<(-?)\s*([^<\s][^<]*)?$/.exec(text) ?? [];
+  const name = removeQuotes(written, "\\");
+  if (name === "" || splitWords(written, "\\", 2).length > 1) return null;
+  return { name, chomp: dash === "-", expand: !/["']/.test(written) };
 }
 
 export function withoutLeadingTabs(content: string): string {

@@ -89,4 +89,6 @@ export type Instruction =
     | { readonly kind: "healthcheck"; readonly check: Healthcheck }
     /** An unparsed instruction to run in stages that use this image as their base. */
     | { readonly kind: "onbuild"; readonly trigger: string }
+    /** An instruction that BuildKit would parse, but that cannot run here. It only fails a build that needs its stage. */
+    | { readonly kind: "unsupported"; readonly reason: string }
   );

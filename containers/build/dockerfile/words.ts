@@ -46,6 +46,7 @@ export function expandVariables(
   return new Expander(word, escape, lookup, keepsQuotes).all();
 }
 
+/** Removes the quotes and escape characters from a word, and leaves its variables. */
 export function removeQuotes(word: string, escape: string): string {
   let text = "";
   let quote = "";
@@ -157,7 +158,7 @@ class Expander {
     if (isDoubled) this.#position++;
     if (modifier !== "/") return trimPattern(value, modifier.repeat(isDoubled ? 2 : 1), this.#pattern("}"));
     const parts = splitAtPattern(value, this.#pattern("/"), isDoubled);
-    const replacement = this.#nested("}");
+    const replacement = this.#nested("}", this.#escape); // BuildKit keeps the escape characters here.
     if ((parts.length - 1) * replacement.length <= maxWordLength) return parts.join(replacement);
     throw new WordError(`a value is longer than ${maxWordLength} characters`);
   }
@@ -176,7 +177,7 @@ class Expander {
   }
 
   #name(): string {
-    const pattern = /[A-Za-z_][A-Za-z0-9_]*|[0-9]+|[@*#?!-]/y;
+    const pattern = /[\p{L}_][\p{L}\p{Nd}_]*|\p{Nd}+|[@*#?!$-]/uy;
     pattern.lastIndex = this.#position;
     const [name = ""] = pattern.exec(this.#word) ?? [];
     this.#position += name.length;

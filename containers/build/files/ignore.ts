@@ -36,6 +36,7 @@ export class IgnoreRules {
 
   /** Returns whether a path is ignored. A pattern that matches a directory also matches its contents. */
   has(path: string): boolean {
+    if (this.#rules.length === 0) return false;
     let isIgnored = false;
     const parts = path.split("/");
     const paths = parts.map((_, index) => parts.slice(0, index + 1).join("/"));
@@ -54,10 +55,12 @@ export class IgnoreRules {
   }
 }
 
-export function withoutIgnored(ignored: IgnoreRules, files: SourceFiles): SourceFiles {
+/** @param base the directory to which the rules are relative; only the files below it may be asked for */
+export function withoutIgnored(ignored: IgnoreRules, files: SourceFiles, base = ""): SourceFiles {
   const isVisible = (path: string): boolean => {
-    if (path === "" || !ignored.has(path)) return true;
-    if (!ignored.mayHoldExceptions(path) || files.stat(path)?.kind !== "directory") return false;
+    const relative = base === "" ? path : path.slice(base.length + 1);
+    if (relative === "" || !ignored.has(relative)) return true;
+    if (!ignored.mayHoldExceptions(relative) || files.stat(path)?.kind !== "directory") return false;
     return files.list(path).some((name) => isVisible(join(path, name)));
   };
   return {

@@ -1,19 +1,33 @@
 import { pathParts } from "../../../base/paths.ts";
-import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
+import type { FileTree } from "../../../platform/archives.ts";
+import { maxSymlinks } from "../../images/limits.ts";
 import { encodeTarName } from "../../images/tar/writer.ts";
-import { maxSymlinks } from "../limits.ts";
 
 /** Read-only access to a host directory or a container's files. Paths are in {@linkcode FileTree} form. */
 export type SourceFiles = Pick<FileTree, "stat" | "list" | "readLink" | "readExtended" | "read">;
 
-export interface ResolvedPath {
+/** As much of a tree as it takes to resolve a path. */
+export interface LinkedFiles<Entry> {
+  stat(path: string): Entry | null;
+  readLink(path: string): string;
+}
+
+export interface ResolvedPath<Entry> {
   /** The path with symlinks resolved. It may not exist. */
   readonly path: string;
-  readonly entry: TreeEntry | null;
+  readonly entry: Entry | null;
 }
 
 export function join(directory: string, name: string): string {
   return directory === "" || name === "" ? directory + name : `${directory}/${name}`;
+}
+
+export function parentOf(path: string): string {
+  return path.slice(0, Math.max(0, path.lastIndexOf("/")));
+}
+
+export function nameOf(path: string): string {
+  return path.slice(path.lastIndexOf("/") + 1);
 }
 
 /** Normalizes a path into components: `./a//b/../c/` gives `a`, `c`. `..` cannot escape the root. */
@@ -27,7 +41,10 @@ export function normalizedParts(path: string): string[] {
 }
 
 /** Resolves symlinks as in a chroot: neither links nor `..` can escape the root. Returns null on a link loop. */
-export function resolveInRoot(files: SourceFiles, path: string): ResolvedPath | null {
+export function resolveInRoot<Entry extends { readonly kind: string }>(
+  files: LinkedFiles<Entry>,
+  path: string,
+): ResolvedPath<Entry> | null {
   const remainingParts = pathParts(path).reverse();
   const found: string[] = [];
   let entry = files.stat("");

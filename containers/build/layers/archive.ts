@@ -5,12 +5,14 @@ import { TarReader } from "../../images/tar/reader.ts";
 import { blockBytes, paddingOf, type TarEntry, TarError } from "../../images/tar/types.ts";
 import { decodeTarName, encodeEntry } from "../../images/tar/writer.ts";
 import { compressionOf, decompressed } from "../../images/unpack.ts";
-import { join, resolveInRoot, type SourceFiles } from "../files/source.ts";
+import { CopyError } from "../errors.ts";
+import { join, nameOf, parentOf, type SourceFiles } from "../files/source.ts";
 import { chunkBytes } from "../limits.ts";
-import { CopyError, type Owner } from "./copy.ts";
-import { clampModifiedTime, whiteoutPrefix } from "./item.ts";
+import type { CopyPlan } from "./copy.ts";
+import type { LayerDraft } from "./draft.ts";
+import { clampModifiedTime, type LayerItem, whiteoutPrefix } from "./item.ts";
 
-function* chunksOf(files: SourceFiles, path: string): Generator<Uint8Array> {
+export function* chunksOf(files: SourceFiles, path: string): Generator<Uint8Array> {
   for (let at = 0;;) {
     const piece = files.read(path, at, chunkBytes);
     if (piece.length === 0) return;
@@ -58,10 +60,8 @@ function isTarHeader(block: Uint8Array): boolean {
 }
 
 interface ExtractOptions {
-  /** The destination directory, without a leading slash. */
-  readonly target: string;
-  readonly below: SourceFiles;
-  readonly owner: Owner | null;
+  readonly plan: CopyPlan;
+  readonly draft: LayerDraft;
   readonly latest: number | null;
 }
 
@@ -70,7 +70,7 @@ export async function* extractArchive(
   archives: Archives,
   files: SourceFiles,
   path: string,
-  { target, below, owner, latest }: ExtractOptions,
+  { plan, draft, latest }: ExtractOptions,
 ): AsyncGenerator<Uint8Array> {
   let pieces: Uint8Array[] = [];
   let written: number = 0;
@@ -80,26 +80,34 @@ export async function* extractArchive(
       pieces.push(new Uint8Array(Math.min(chunkBytes, to - written)));
     }
   };
-  const destinationOf = (name: string, isDirectory: boolean): string => {
+  const writeHeaders = (items: Iterable<LayerItem>) => {
+    for (const item of items) pieces.push(encodeEntry(clampModifiedTime(item.entry, latest)));
+  };
+  const { owner } = plan;
+  const target = draft.resolve(plan.target);
+  writeHeaders(draft.makeDirectory(target, { owner, mode: 0o755 }));
+  /** As in Docker, links are followed as if the target were the root, and an entry replaces a link of its own name. */
+  const destinationOf = (name: string): string => {
     const parts = pathParts(name);
     if (parts.includes("..")) throw new CopyError(`${decodeTarName(path)}: ${decodeTarName(name)} leads out of it`);
-    const last = isDirectory ? "" : parts.pop() ?? "";
-    const directory = [target, ...parts].filter((part) => part !== "").join("/");
-    return join(resolveInRoot(below, directory)?.path ?? directory, last);
+    return join(draft.resolve(parts.slice(0, -1).join("/"), target), parts.at(-1) ?? "");
   };
   const reader = new TarReader({
     entry(found) {
       const isDirectory = found.kind === "directory";
-      const place = destinationOf(found.path, isDirectory);
-      if (place.slice(place.lastIndexOf("/") + 1).startsWith(whiteoutPrefix)) {
+      const place = destinationOf(found.path);
+      if (nameOf(place).startsWith(whiteoutPrefix)) {
         throw new CopyError(
           `${decodeTarName(path)} holds ${decodeTarName(place)}, which is a whiteout name in an image`,
         );
       }
-      const link = found.kind === "name" ? destinationOf(found.link, false) : found.link;
-      entry = { ...found, path: isDirectory ? `${place}/` : place, link, ...(owner ?? {}) };
+      const link = found.kind === "name" ? destinationOf(found.link) : found.link;
+      entry = { ...found, path: isDirectory ? `${place}/` : place, link, ...owner };
       written = 0;
-      if (place !== "") pieces.push(encodeEntry(clampModifiedTime(entry, latest)));
+      if (place === target && isDirectory) return; // The entry `./` leaves the target as it is.
+      if (place === target) throw new CopyError(`${decodeTarName(path)} holds a file without a name`);
+      writeHeaders(draft.makeDirectory(parentOf(place), { owner: { uid: 0, gid: 0 }, mode: 0o755 }));
+      writeHeaders(draft.add({ entry }));
     },
     data(offset, bytes) {
       fill(offset);

@@ -1,5 +1,5 @@
 import type { FileTree, TreeEntry } from "../../../platform/archives.ts";
-import { entryWithDefaults } from "../../images/tar/writer.ts";
+import { decodeTarName, entryWithDefaults } from "../../images/tar/writer.ts";
 import { BuildError } from "../errors.ts";
 import { isOpaque, isWhiteout } from "../files/layers.ts";
 import { join, type SourceFiles } from "../files/source.ts";
@@ -34,12 +34,7 @@ export function* changedLayerItems(
 
   function* directoryChanges(path: string, found: TreeEntry): Generator<LayerItem> {
     const attributes = upper.readExtended(path);
-    if (attributes.has("trusted.overlay.redirect") || attributes.has("user.overlay.redirect")) {
-      throw new BuildError(
-        0,
-        "this kernel renames directories in layers: echo N >/sys/module/overlay/parameters/redirect_dir",
-      );
-    }
+    if (attributes.has("trusted.overlay.redirect") || attributes.has("user.overlay.redirect")) throw partialError(path);
     const before = below.stat(path);
     const inside = changesIn(path);
     const first = inside.next();
@@ -57,6 +52,7 @@ export function* changedLayerItems(
   }
 
   function* fileChanges(path: string, found: TreeEntry): Generator<LayerItem> {
+    if (upper.readExtended(path).has("trusted.overlay.metacopy")) throw partialError(path);
     const first = found.names > 1 ? seen.get(found.inode) : undefined;
     if (first !== undefined) {
       yield { entry: { ...entryWithDefaults({ path, kind: "name", link: first }), mode: found.mode } };
@@ -69,6 +65,11 @@ export function* changedLayerItems(
   }
 
   yield* changesIn("");
+}
+
+/** Only the overlay of a container that an earlier release has started can refer to lower layers in these ways. */
+function partialError(path: string): BuildError {
+  return new BuildError(0, `the kernel has recorded only a part of /${decodeTarName(path)}: start a new container`);
 }
 
 function markerItem(path: string): LayerItem {

@@ -1,6 +1,6 @@
 import type { Hash, TreeEntry } from "../../../platform/archives.ts";
 import { paddingOf, type TarEntry } from "../../images/tar/types.ts";
-import { decodeTarName, encodeEntry, entryWithDefaults } from "../../images/tar/writer.ts";
+import { decodeTarName, encodeEntry } from "../../images/tar/writer.ts";
 import { BuildError } from "../errors.ts";
 import type { SourceFiles } from "../files/source.ts";
 import { chunkBytes } from "../limits.ts";
@@ -41,10 +41,6 @@ export function layerItemOf(files: SourceFiles, from: string, found: TreeEntry, 
     },
     ...(isFile ? { read: (offset: number, length: number) => files.read(from, offset, length) } : {}),
   };
-}
-
-export function directoryItem(path: string, owner: { readonly uid: number; readonly gid: number }): LayerItem {
-  return { entry: entryWithDefaults({ path: `${path}/`, kind: "directory", uid: owner.uid, gid: owner.gid }) };
 }
 
 function* contentOf({ entry, read }: LayerItem): Generator<Uint8Array> {

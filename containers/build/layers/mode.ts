@@ -7,9 +7,13 @@ const permissionBits: Readonly<Record<string, number>> = { r: 0o444, w: 0o222, x
 const shifts: Readonly<Record<string, number>> = { u: 6, g: 3, o: 0 };
 const clausePattern = /^([ugoa]*)((?:[-+=](?:[ugo]|[rwxXst]*))+)$/;
 
+export function isOctalMode(text: string): boolean {
+  return /^0*[0-7]{1,4}$/.test(text);
+}
+
 /** Parses a mode, or returns null if it is invalid. A clause without a class applies to all, as with umask 0. */
 export function parseMode(text: string): ModeChange | null {
-  if (/^[0-7]{1,5}$/.test(text)) return () => parseInt(text, 8) & 0o7777;
+  if (isOctalMode(text)) return () => parseInt(text, 8);
   const actions: { affected: number; operator: string; letters: string }[] = [];
   for (const clause of text.split(",")) {
     const [, classes, rest = ""] = clausePattern.exec(clause) ?? [];
