@@ -7,6 +7,8 @@ export const connectionsMax = 10_000;
 /** The maximum number of in-flight requests per HTTP/2 connection, and in total. */
 export const streamsMax = 100;
 export const inFlightRequestsMax = 10_000;
+/** The unread bytes that a client may send on one stream. The windows of all its streams fit a connection's buffer. */
+export const clientStreamWindowBytes = 512 * 1024;
 
 /** The time allowed for a client to send its next complete request head. */
 export const clientIdleMs = 75_000;
@@ -23,6 +25,10 @@ export const lingerMs = 2_000;
 export const timeoutSweepMs = 250;
 
 export const attemptsMax = 3;
+/** This much of a streamed body is kept until the response begins, in case an HTTP/2 backend refuses the stream. */
+export const rewindBytesMax = 128 * 1024;
+/** How long a busy HTTP/2 backend may take to send its settings on a new connection. */
+export const backendSettingsMs = 60_000;
 /** An unreachable endpoint is tried last for this long. */
 export const ejectionMs = 3_000;
 export const mirrorBytesMax = 1024 ** 2;

@@ -44,6 +44,11 @@ export interface Http2Options {
   readonly nuisanceBurst?: number;
   /** The limit on received but unconsumed data. Default: `http2Limits.heldBytesMax`. */
   readonly heldBytesMax?: number;
+  /**
+   * The unconsumed bytes that the peer may send on one stream. It must be at least 65,535, which the peer assumes until
+   * it has read our settings. Default: `http2Limits.streamWindowBytes`.
+   */
+  readonly streamWindowBytes?: number;
 }
 
 /** The flags of a HEADERS frame, which apply once its block is complete. */
@@ -62,6 +67,7 @@ const noBytes = new Uint8Array(0);
 export class Http2Connection {
   readonly #options: Http2Options;
   readonly #isServer: boolean;
+  readonly #streamWindowBytes: number;
   readonly #reader = new FrameReader();
   readonly #decoder = new HpackDecoder(http2Limits.headerTableBytes);
   readonly #encoder = new HpackEncoder(http2Limits.headerTableBytes);
@@ -100,6 +106,7 @@ export class Http2Connection {
   constructor(options: Http2Options) {
     this.#options = options;
     this.#isServer = options.role === "server";
+    this.#streamWindowBytes = options.streamWindowBytes ?? http2Limits.streamWindowBytes;
     this.#prefaceLeft = this.#isServer ? preface.length : 0;
     this.#nextStream = this.#isServer ? 2 : 1;
     this.#floodLimiter = new TokenBucket(
@@ -513,7 +520,7 @@ export class Http2Connection {
   }
 
   #makeStream(id: number): Http2Stream {
-    const windows = { send: this.#peerInitialWindow, receive: http2Limits.streamWindowBytes };
+    const windows = { send: this.#peerInitialWindow, receive: this.#streamWindowBytes };
     const stream = new Http2Stream(id, this.#port, windows);
     this.#streams.set(id, stream);
     return stream;
@@ -563,7 +570,7 @@ export class Http2Connection {
     stream.held -= held;
     stream.receiveWindow += bytes;
     stream.credit += bytes;
-    if (stream.closed || stream.remoteEnded || stream.credit < http2Limits.streamWindowBytes / 4) return;
+    if (stream.closed || stream.remoteEnded || stream.credit < this.#streamWindowBytes / 4) return;
     this.#writeWindowUpdate(stream.id, stream.credit);
     stream.credit = 0;
   }
@@ -642,7 +649,7 @@ export class Http2Connection {
 
   #writeSettings(): void {
     const settings: [number, number][] = [
-      [setting.initialWindowSize, http2Limits.streamWindowBytes],
+      [setting.initialWindowSize, this.#streamWindowBytes],
       [setting.maxHeaderListSize, http2Limits.headerListBytesMax],
       this.#isServer
         ? [setting.maxConcurrentStreams, this.#options.concurrentStreamsMax ?? http2Limits.concurrentStreamsMax]

@@ -5,6 +5,7 @@ import * as limits from "../limits.ts";
 import { Http1Pool } from "./upstream_http1.ts";
 import { Http2Pool } from "./upstream_http2.ts";
 import { type Body, NoResponseError, type ProxyResponse, type RequestLifetime } from "./call.ts";
+import { RewindableBody } from "./rewindable_body.ts";
 import type { Watchdog } from "./watchdog.ts";
 import { BufferedConnection } from "./wire.ts";
 
@@ -58,16 +59,21 @@ export class BackendBalancer {
 
   /** Sends a request, retrying on another endpoint only if it was not processed or is idempotent. @throws HttpError */
   async send(target: Target, head: RequestHead, body: Body, call: RequestLifetime): Promise<ProxyResponse> {
+    const rewindable = target.isHttp2 && !(body instanceof Uint8Array) ? new RewindableBody(body) : undefined;
     for (const triedEndpoints: Endpoint[] = [];;) {
       const endpoint = this.#choose(target, triedEndpoints);
       if (endpoint === undefined) throw new HttpError(503, "the backend has no ready endpoints");
       try {
-        return await endpoint.pool.send(head, body, call, triedEndpoints.length > 0);
+        const response = await endpoint.pool.send(head, rewindable?.reader() ?? body, call, triedEndpoints.length > 0);
+        rewindable?.forget();
+        return response;
       } catch (error) {
         if (call.failure !== undefined) throw call.failure;
         const kind = error instanceof NoResponseError ? error.kind : null;
         const isRetryableFailure = kind === "refused" || (kind === "lost" && idempotent.has(head.method));
-        const mayRetry = kind === "unreached" || (isRetryableFailure && body instanceof Uint8Array);
+        const hasWholeBody = body instanceof Uint8Array || (kind === "refused" && rewindable?.canRewind);
+        const mayRetry = (kind === "unreached" && rewindable?.canRewind !== false) ||
+          (isRetryableFailure && hasWholeBody);
         if (triedEndpoints.push(endpoint) < limits.attemptsMax && mayRetry) continue;
         this.#logFailure(endpoint, target, error);
         throw new HttpError(502, kind === null ? "the backend's answer is invalid" : "the backend did not answer");
@@ -117,6 +123,7 @@ export class BackendBalancer {
         return new BufferedConnection(
           await (isTls ? tls.dialUnverified(address, options) : network.streams.dial(address, options)),
           watchdog,
+          "backend",
         );
       } catch (error) {
         endpoint.shunnedUntil = watchdog.now + limits.ejectionMs;

@@ -10,7 +10,7 @@ export interface BodyStream {
   readonly trailers: readonly HeaderField[];
 }
 
-/** A byte array if the whole body arrived with the head. Only such a body can be retried. */
+/** A byte array if the whole body arrived with the head. Only such a body is sent again after a lost connection. */
 export type Body = Uint8Array | BodyStream;
 
 export interface ProxyResponse {

@@ -100,7 +100,7 @@ export class HttpProxy {
     if (this.#connections >= limits.connectionsMax) return connection.close();
     this.#connections++;
     const client = { address: connection.remote.replace(/^tcp:\[?|\]?:\d+$/g, ""), serverName };
-    const wire = new BufferedConnection(connection, this.#watchdog);
+    const wire = new BufferedConnection(connection, this.#watchdog, "client");
     try {
       // A client that chose HTTP/2 cannot read the 400 that HTTP/1.1 gives to a wrong preface.
       await (protocol === "h2" ? serveHttp2Client : serveHttp1Client)(wire, {

@@ -3,6 +3,8 @@ import { Buffer } from "node:buffer";
 import { fromLatin1, toLatin1 } from "../../../base/bytes.ts";
 import { createDenoPlatform, loadTlsStreams, selfSigned } from "../../../platform/deno/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
+import { errorCode, Http2Connection, type Http2Options, type Http2Stream } from "../../../platform/http2/mod.ts";
+import { requestFields } from "../../../platform/http2/testing.ts";
 import type { ByteConnection, StreamListener } from "../../../platform/mod.ts";
 import { ingress, planOf } from "../testing.ts";
 import { HttpProxy } from "./proxy.ts";
@@ -216,4 +218,90 @@ Deno.test("HttpProxy answers a wrong preface with GOAWAY if the client chose HTT
   const connection = await tls.dialUnverified(address, { alpn: "h2", signal: new AbortController().signal });
   await connection.write(fromLatin1("INVALID CONNECTION PREFACE\r\n\r\n"));
   assert.match(await heard(connection).finally(() => connection.close()), /This is not HTTP\/2$/);
+});
+
+Deno.test("HttpProxy accepts a response whose lines end in a bare LF", async () => {
+  const answers = [
+    "HTTP/1.1 200 OK\nA: b\nContent-Length: 3\n\nx\ny",
+    "HTTP/1.1 200 OK\r\nA: b\n\nx\ny",
+    "HTTP/1.1 200 OK\nA: b\nTransfer-Encoding: chunked\n\r\n3\nx\ny\n0\n\n",
+  ];
+  for (const answer of answers) {
+    await using backend = await answering(answer);
+    await using front = await startProxy([backend]);
+    assert.match(await front.say(request("GET")), /^HTTP\/1.1 200 .*\r\na: b\r\n\r\n(3\r\n)?x\ny/s);
+  }
+});
+
+/** Runs one end of an HTTP/2 connection over a socket. `ended` resolves when the peer closes it. */
+function speakHttp2(socket: ByteConnection, options: Omit<Http2Options, "write" | "end" | "now">) {
+  const write = (bytes: Uint8Array) => socket.write(bytes);
+  const connection = new Http2Connection({ ...options, write, end: () => socket.close(), now: () => 0 });
+  async function receive(): Promise<void> {
+    const buffer = new Uint8Array(65_536);
+    for (let count; (count = await socket.read(buffer).catch(() => null)) !== null;) {
+      connection.receive(buffer.subarray(0, count));
+    }
+    connection.ended();
+  }
+  return { connection, ended: receive() };
+}
+
+Deno.test("HttpProxy slows the uploads of an HTTP/2 client whose backend reads nothing, and resets none", async () => {
+  const stalled = Promise.withResolvers<void>();
+  await using backend = await serveBytes((it) => {
+    const { ended } = speakHttp2(it, { role: "server", streamWindowBytes: 65_535, onStream() {} });
+    return Promise.race([ended, stalled.promise]);
+  });
+  await using front = await startProxy([backend], { "backend-protocol": "GRPC" });
+  const { connection, ended } = speakHttp2(await front.dial(), { role: "client" });
+  const body = new Uint8Array(5_000_000);
+  const uploads = Array.from({ length: 20 }, () => connection.open(requestFields, false));
+  for (const stream of uploads) stream.sendData(body, true);
+  await connection.ping();
+  await until(() => uploads.every((it) => it.closed || it.sendWindow === 0));
+  await connection.ping();
+  const resetCount = uploads.filter((it) => it.closed).length;
+  connection.close();
+  stalled.resolve();
+  await ended;
+  assert.equal(resetCount, 0);
+});
+
+/** An HTTP/2 backend that answers each request with its body, unless `refuses` says so on the body's first bytes. */
+function echoingHttp2(concurrentStreamsMax: number, refuses: () => boolean, beforeAnswer = () => Promise.resolve()) {
+  function onStream(stream: Http2Stream): void {
+    const parts: Uint8Array[] = [];
+    stream.onData = async (bytes, ended) => {
+      if (parts.push(bytes.slice()) === 1 && refuses()) return stream.reset(errorCode.refusedStream);
+      if (!ended) return;
+      await beforeAnswer();
+      stream.sendHeaders([[":status", "200"]]);
+      stream.sendParts(parts, true);
+    };
+  }
+  return serveBytes((it) => speakHttp2(it, { role: "server", concurrentStreamsMax, onStream }).ended);
+}
+
+Deno.test("HttpProxy keeps to an HTTP/2 backend's limit on streams from the first request", async () => {
+  const count = 12;
+  const all = Promise.withResolvers<void>();
+  let arrivals = 0;
+  await using backend = await echoingHttp2(2, () => false, () => (++arrivals === count && all.resolve(), all.promise));
+  await using front = await startProxy([backend], { "backend-protocol": "GRPC" });
+  const upload = `${request("POST", "Transfer-Encoding: chunked\r\n")}1\r\na\r\n0\r\n\r\n`;
+  const answers = await Promise.all(Array.from({ length: count }, () => front.say(upload).finally(all.resolve)));
+  assert.deepEqual(answers.map((it) => it.slice(9, 12)), Array(count).fill("200"));
+});
+
+Deno.test("HttpProxy sends a streamed body again, from its start, when an HTTP/2 backend refuses the stream", async () => {
+  let attempts = 0;
+  await using backend = await echoingHttp2(100, () => ++attempts < 3);
+  await using front = await startProxy([backend], { "backend-protocol": "GRPC" });
+  const client = await front.dial();
+  const answer = heard(client).finally(() => client.close());
+  await client.write(fromLatin1(`${request("POST", "Content-Length: 6\r\n")}abc`));
+  await Promise.race([answer, until(() => attempts === 3)]);
+  await client.write(fromLatin1("def"));
+  assert.match(await answer, /^HTTP\/1.1 200 .*abc.*def/s);
 });

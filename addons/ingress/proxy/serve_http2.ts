@@ -1,7 +1,7 @@
 import { emptyBytes } from "../../../base/bytes.ts";
 import { errorCode, type Http2Stream } from "../../../platform/http2/mod.ts";
 import { checkRequestLine, type HeaderField, headerValue, HttpError, type RequestHead } from "../core/message.ts";
-import { clientIdleMs, streamsMax } from "../limits.ts";
+import { clientIdleMs, clientStreamWindowBytes, streamsMax } from "../limits.ts";
 import { type Body, clientClosedError, type ProxyResponse, RequestLifetime, type ServerContext } from "./call.ts";
 import {
   createHttp2Connection,
@@ -28,6 +28,8 @@ export async function serveHttp2(wire: BufferedConnection, begun: Uint8Array, se
     role: "server",
     now: () => serving.watchdog.now,
     concurrentStreamsMax: streamsMax,
+    streamWindowBytes: clientStreamWindowBytes,
+    heldBytesMax: streamsMax * clientStreamWindowBytes,
     async onStream(stream, fields, ended) {
       inFlight++;
       wire.closeIn(Infinity);

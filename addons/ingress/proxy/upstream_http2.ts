@@ -1,7 +1,7 @@
 import { emptyBytes } from "../../../base/bytes.ts";
 import { errorCode, type Http2Connection, http2Limits, type Http2Stream } from "../../../platform/http2/mod.ts";
 import { hasNoBody, headerValue, type RequestHead } from "../core/message.ts";
-import { backendIdleMs } from "../limits.ts";
+import { backendIdleMs, backendSettingsMs } from "../limits.ts";
 import { type Body, NoResponseError, type ProxyResponse, type RequestLifetime } from "./call.ts";
 import {
   createHttp2Connection,
@@ -29,7 +29,7 @@ export class Http2Pool {
   readonly #dial: () => Promise<BufferedConnection>;
   readonly #scheme: string;
   readonly #watchdog: Watchdog;
-  #opening: Promise<PooledConnection> | null = null;
+  #opening: Promise<void> | null = null;
 
   constructor(dial: () => Promise<BufferedConnection>, scheme: string, watchdog: Watchdog) {
     this.#dial = dial;
@@ -38,14 +38,14 @@ export class Http2Pool {
   }
 
   async send(head: RequestHead, body: Body, call: RequestLifetime): Promise<ProxyResponse> {
-    let found = this.#connections.values().find((it) =>
-      it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed
-    );
-    while (found === undefined || found.calls >= callsMax) {
-      found = await (this.#opening ??= this.#open().finally(() => this.#opening = null));
+    let found = this.#usableConnection();
+    while (found === undefined && !call.isOver) {
+      const opening = this.#opening ??= this.#open().finally(() => this.#opening = null);
+      await Promise.race([opening, new Promise<void>((resolve) => call.onEnd(resolve))]);
+      found = this.#usableConnection();
     }
+    if (found === undefined || call.isOver) throw new NoResponseError("unreached", "the request has ended");
     const link = found;
-    if (call.isOver || !link.connection.canOpen) throw new NoResponseError("unreached", "it takes no streams");
     link.calls++;
     link.wire.closeIn(Infinity);
     const stream = link.connection.open([
@@ -65,17 +65,24 @@ export class Http2Pool {
     return await response;
   }
 
-  async #open(): Promise<PooledConnection> {
+  #usableConnection(): PooledConnection | undefined {
+    return this.#connections.values().find((it) => it.calls < callsMax && it.connection.canOpen && !it.wire.isClosed);
+  }
+
+  /** Adds a connection to the pool, once the backend's limit on streams is known. */
+  async #open(): Promise<void> {
     const wire = await this.#dial();
+    wire.closeIn(backendSettingsMs);
+    const connection = createHttp2Connection(wire, { role: "client", now: () => this.#watchdog.now });
+    const link = { wire, connection, calls: 0 };
+    void readLoop(wire, connection).then(() => this.#connections.delete(link));
+    // A server's first frame is SETTINGS, so they have been applied when a PING returns.
+    if (!await connection.ping() || !connection.canOpen || wire.isClosed) {
+      wire.close();
+      throw new NoResponseError("unreached", "it takes no HTTP/2 streams");
+    }
     wire.closeIn(backendIdleMs);
-    const link = {
-      wire,
-      connection: createHttp2Connection(wire, { role: "client", now: () => this.#watchdog.now }),
-      calls: 0,
-    };
     this.#connections.add(link);
-    void readLoop(wire, link.connection).then(() => this.#connections.delete(link));
-    return link;
   }
 }
 

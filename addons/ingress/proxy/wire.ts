@@ -10,6 +10,8 @@ export class BufferedConnection {
   isClosed = false;
   readonly connection: ByteConnection;
   readonly #watchdog: Watchdog;
+  /** RFC 9112 2.2 lets a recipient take a bare LF as a line's end. Requests stay strict, against smuggling. */
+  readonly #acceptsBareLf: boolean;
   #in = new Uint8Array(bufferBytes);
   #out = new Uint8Array(bufferBytes);
   #start = 0;
@@ -18,7 +20,8 @@ export class BufferedConnection {
   #searchedBytes = 0;
   #filling: Promise<boolean> | null = null;
 
-  constructor(connection: ByteConnection, watchdog: Watchdog) {
+  constructor(connection: ByteConnection, watchdog: Watchdog, peer: "client" | "backend") {
+    this.#acceptsBareLf = peer === "backend";
     this.connection = connection;
     this.#watchdog = watchdog;
     watchdog.watched.add(this);
@@ -72,17 +75,20 @@ export class BufferedConnection {
     return count === 0 ? emptyBytes : this.#in.slice(this.#start, this.#start += count);
   }
 
-  /** Takes one line or a whole head, including the CRLFs. Returns null if it is incomplete. @throws HttpError */
+  /** Takes one line or a whole head, each line ending in CRLF. Returns null if it is incomplete. @throws HttpError */
   takeText(what: "line" | "head", bytesMax: number): string | null {
     const bytes = this.#in;
     const start = this.#start;
     const end = Math.min(this.#end, start + bytesMax);
     for (let at = start + this.#searchedBytes; at < end; at++) {
       if (bytes[at] !== 10) continue;
-      if (at === start || bytes[at - 1] !== 13) throw new HttpError(400, "a line does not end with CRLF");
-      if (what === "head" && (at - 2 < start || bytes[at - 2] !== 10)) continue;
+      const hasCr = at > start && bytes[at - 1] === 13;
+      if (!hasCr && !this.#acceptsBareLf) throw new HttpError(400, "a line does not end with CRLF");
+      const beforeLineEnd = at - (hasCr ? 2 : 1);
+      if (what === "head" && (beforeLineEnd < start || bytes[beforeLineEnd] !== 10)) continue;
       this.#searchedBytes = 0;
-      return toLatin1(bytes.subarray(start, this.#start = at + 1));
+      const text = toLatin1(bytes.subarray(start, this.#start = at + 1));
+      return this.#acceptsBareLf ? text.replace(/(?<!\r)\n/g, "\r\n") : text;
     }
     this.#searchedBytes = end - start;
     if (this.#searchedBytes >= bytesMax) throw new HttpError(431, `the ${what} is too long`);
