@@ -143,3 +143,78 @@ Deno.test("endpointsOf() uses terminating pods only when none is ready, and neve
   assert.deepEqual(of(ending, { addresses: ["10.0.0.2"] }), ["10.0.0.2:1"]);
   assert.deepEqual(of(ending, { addresses: ["100.64.0.2"] }, { addresses: ["100.127.0.2"] }), ["10.0.0.1:1"]);
 });
+
+const restricted = { "whitelist-source-range": "192.0.2.0/24" };
+const catchAll = ingress("all", { path: "/(.*)", annotations: { "rewrite-target": "/$1" } });
+
+Deno.test("the longest path of a host wins, whether it is a prefix or a regular expression", () => {
+  const annotations = { "use-regex": "true" };
+  const plan = planOf([
+    catchAll,
+    ingress("orders", { path: "/api/orders" }),
+    ingress("numbered", { path: "/api/orders/[0-9]+", annotations }),
+    ingress("literal", { path: "/docs/", annotations }),
+    ingress("root", { path: "/" }),
+    ingress("odata", { path: "/$metadata" }),
+  ]);
+  expect(plan, {
+    "/api/orders/x": "orders /api/orders/x",
+    "/api/orders/1": "numbered /api/orders/1",
+    "/api/ordersx": "all /api/ordersx",
+    "/docs": "literal /docs",
+    "/$metadata": "odata /$metadata",
+    "/": "all /",
+  });
+});
+
+Deno.test("a catch-all never serves a restricted path, however the request or the path is spelled", () => {
+  const plan = planOf([
+    catchAll,
+    ingress("admin", { path: "/admin/users", annotations: restricted }),
+    ingress("exact", { path: "=/metrics", annotations: restricted }),
+    ingress("letters", { path: "/id/[a-f]+$", annotations: { ...restricted, "use-regex": "true" } }),
+    ingress("invalid", { path: "/secret/s?(?<!", annotations: { ...restricted, "use-regex": "true" } }),
+  ]);
+  const closed = ["/admin/users", "/ADMIN/users", "/admin%2Fusers", "/admin%2F.%2Fusers", "/admin/users.json"];
+  expect(plan, Object.fromEntries([...closed, "/metrics/", "/id/AB", "/secret/x"].map((path) => [path, "503"])));
+  expect(plan, { "/admin": "all /admin", "/id/g": "all /id/g", "/a%2Fb": "all /a%2Fb" });
+  const either = ingress("either", { path: "/secret|/(?<!", annotations: restricted });
+  expect(planOf([catchAll, either]), { "/other": "503" });
+});
+
+Deno.test("an Ingress that demands client certificates closes every path of its host", () => {
+  const guard = ingress("guard", { host: "a.test", path: "/guard", annotations: { "auth-tls-secret": "default/ca" } });
+  const plan = planOf([ingress("a", { host: "a.test" }), guard, ingress("other")]);
+  expect(plan, { "a.test/": "503", "b.test/": "other /" });
+});
+
+Deno.test("every Ingress of a host with TLS redirects to HTTPS, except for ACME challenges", () => {
+  const challenge = "/.well-known/acme-challenge/token";
+  const plan = planOf([
+    ingress("web", { host: "a.test", path: "/web", spec: { tls: [{ hosts: ["a.test"] }] } }),
+    ingress("login", { host: "a.test", path: "/login" }),
+    ingress("any", { path: "/any" }),
+    ingress("solver", { host: "a.test", path: challenge, annotations: { "whitelist-source-range": "0.0.0.0/0,::/0" } }),
+  ]);
+  expect(plan, {
+    "a.test/login": "308 https://a.test/login",
+    "a.test/any": "308 https://a.test/any",
+    "b.test/any": "any /any",
+    [`a.test${challenge}`]: `solver ${challenge}`,
+  });
+  assert.deepEqual(warned(plan), []);
+});
+
+Deno.test("a rewrite leaves a path alone that equals its target, and keeps escapes where it can", () => {
+  const plan = planOf([
+    ingress("root", { annotations: { "rewrite-target": "/" } }),
+    ingress("api", { path: "/api/(.*)", annotations: { "rewrite-target": "/$1" } }),
+    ingress("cafe", { path: "/café%20bar/(.*)", annotations: { "rewrite-target": "/$1" } }),
+  ]);
+  expect(plan, {
+    "/style.css": "root /style.css",
+    "/api/a%2Fb": "api /a%2Fb",
+    "/api%2Fa%3Fb%25": "api /a%3Fb%25",
+    "/caf%C3%A9%20bar/a%20b%25": "cafe /a%20b%25",
+  });
+});

@@ -66,6 +66,18 @@ export function headerValue(fields: readonly HeaderField[], wanted: string, sepa
   return found;
 }
 
+/** The parsers take {@linkcode hopAndFramingHeaders} out of a request's fields. These can be told from its head. */
+export const headersOfHead = new Map<string, (head: RequestHead) => string | undefined>([
+  ["host", ({ authority }) => authority],
+  ["content-length", ({ length }) => length?.toString()],
+  ["upgrade", ({ upgrade }) => upgrade || undefined],
+  ["connection", ({ upgrade }) => upgrade === "" ? undefined : "Upgrade"],
+]);
+
+export function requestHeader(head: RequestHead, name: string): string | undefined {
+  return headersOfHead.get(name)?.(head) ?? headerValue(head.fields, name);
+}
+
 export function hasNoBody(method: string, status: number): boolean {
   return method === "HEAD" || status < 200 || status === 204 || status === 304;
 }

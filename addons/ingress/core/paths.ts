@@ -26,10 +26,20 @@ export function isAmbiguousPath(path: string): boolean {
     /(?:\/|\\|%2F|%5C)\.\.(?:$|[/\\;]|%2F|%5C)/.test(normalizePath(path)));
 }
 
+/** Decodes the escapes of a normalized path to bytes, and drops the empty and `.` segments that this reveals. */
+export function decodePath(path: string): string {
+  if (!path.includes("%")) return path;
+  return path.replace(/%([\da-f]{2})/gi, (_, hex: string) => String.fromCharCode(parseInt(hex, 16)))
+    .replace(/\/(?:\.?\/)+/g, "/").replace(/\/\.$/, "/");
+}
+
+function percentEscape(byte: number): string {
+  return `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
+}
+
 /** Percent-encodes a path from a manifest as it would appear in a request line. */
 export function percentEncodePath(text: string): string {
-  const hex = (byte: number) => `%${byte.toString(16).toUpperCase().padStart(2, "0")}`;
-  return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), hex).join(""));
+  return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), percentEscape).join(""));
 }
 
 export function pathMatch(type: "exact" | "prefix", written: string): PathMatch {
@@ -42,8 +52,14 @@ export function rewritePath(path: string, match: PathMatch, { type, value }: Pat
   let changed = value;
   if (type === "prefix") changed = value.replace(/\/$/, "") + path.slice(match.value.length);
   if (type === "template") {
-    const groups = match.type === "pattern" ? match.pattern.exec(path) : null;
+    const groups = match.type === "pattern" ? groupsOf(match.pattern, path) : undefined;
     changed = value.replace(/\$([1-9])/g, (_, number: string) => groups?.[Number(number)] ?? "");
   }
   return changed.startsWith("/") ? changed : `/${changed}`;
+}
+
+/** Returns a pattern's groups with the client's own escapes, such as `%2F`, unless only the decoded path matches. */
+function groupsOf(pattern: RegExp, path: string): readonly (string | undefined)[] | undefined {
+  const encode = (group = "") => group.replace(/[^!$&-;=@-Z_a-z~]/g, (byte) => percentEscape(byte.charCodeAt(0)));
+  return pattern.exec(path) ?? pattern.exec(decodePath(path))?.map((group) => encode(group));
 }

@@ -84,17 +84,23 @@ export function buildRuleTables(rules: ByHost<readonly Rule[]>, plan: Plan): ByH
   return tables;
 }
 
-/** Finds a Service's TCP port by number or name. Returns an error message if there is none. */
+/**
+ * Finds a Service's TCP port by number or name. Returns an error message if there is none.
+ * @param mode ingress-nginx also takes a target port, and many Ingresses rely on that
+ */
 export function findServicePort(
   lookup: ObjectLookup,
   service: string,
   wanted: number | string | undefined,
+  mode: "port" | "orTargetPort" = "port",
 ): ServicePort | string {
   const spec = lookup.service(service)?.spec;
   if (spec === undefined) return `Service "${service}" not found`;
   // An ExternalName could expose hosts that only the controller can reach (CVE-2021-25740).
   if (spec.type === "ExternalName") return `Service "${service}" is of type ExternalName, which is not supported`;
-  return spec.ports?.find(({ name, port, protocol = "TCP" }) => protocol === "TCP" && [name, port].includes(wanted)) ??
+  const ports = spec.ports?.filter(({ protocol = "TCP" }) => protocol === "TCP") ?? [];
+  return ports.find(({ name, port }) => [name, port].includes(wanted)) ??
+    ports.find(({ targetPort }) => mode === "orTargetPort" && targetPort === wanted) ??
     `Service "${service}" has no TCP port ${wanted}`;
 }
 

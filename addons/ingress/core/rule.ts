@@ -1,3 +1,4 @@
+import type { ByHost } from "./hosts.ts";
 import type { HeaderField } from "./message.ts";
 
 /** A routing rule, built from either an Ingress path or a route match. */
@@ -28,6 +29,8 @@ export type PathMatch =
 
 export interface Match {
   readonly path: PathMatch;
+  /** The matching pattern or prefix with the highest rank wins. A prefix must outrank all shorter prefixes. */
+  readonly rank: number;
   readonly method?: string | undefined;
   readonly headers: readonly ValueMatcher[];
   readonly query: readonly ValueMatcher[];
@@ -81,6 +84,8 @@ export interface Redirect {
 export type Filter =
   | { readonly type: "requestHeaders" | "responseHeaders" } & HeaderChange
   | { readonly type: "redirect" } & Redirect
+  /** Redirects plain HTTP requests for these hosts to HTTPS. */
+  | { readonly type: "httpsRedirect"; readonly hosts: ByHost<true> }
   | { readonly type: "rewrite"; readonly host?: string | undefined; readonly path?: PathChange | undefined }
   | { readonly type: "mirror"; readonly target: Target; readonly share: number }
   /** An unsupported filter. It fails the request instead of being skipped, because it may protect the backend. */

@@ -1,9 +1,9 @@
-import { headerValue, type RequestHead } from "./message.ts";
+import { type RequestHead, requestHeader } from "./message.ts";
 import type { Match, Rule, ValueMatcher } from "./rule.ts";
 
 /**
- * Matches requests against one host's rules in Gateway API precedence, which also suits Ingresses: exact path, regex
- * (longest first), longest prefix; then method, header count, query parameter count; then input order.
+ * Matches requests against one host's rules in Gateway API precedence, which also suits Ingresses: exact path, then
+ * rank; then method, header count, query parameter count; then input order.
  */
 export class RuleTable {
   /** Rules that are shadowed by another object's rule with the same match. */
@@ -15,18 +15,25 @@ export class RuleTable {
   #longestPrefix = 0;
 
   constructor(rules: readonly Rule[]) {
-    const first = new Map<string, Rule>();
-    for (const rule of rules.toSorted((a, b) => precedence(a.match, b.match))) {
-      const { path, method, headers, query } = rule.match;
-      const key = JSON.stringify([path.type, path.value, method, headers.map(String).sort(), query.map(String).sort()]);
-      const shadowingRule = first.getOrInsert(key, rule);
-      if (shadowingRule !== rule) {
-        if (shadowingRule.source !== rule.source) this.hidden.push({ rule, by: shadowingRule });
-      } else if (path.type === "pattern") this.#patterns.push([path.pattern, rule]);
+    for (const rule of this.#withoutHidden(rules).sort((a, b) => precedence(a.match, b.match))) {
+      const { path } = rule.match;
+      if (path.type === "pattern") this.#patterns.push([path.pattern, rule]);
       else if (path.type === "rest") this.#defaultRule = rule;
       else (path.type === "exact" ? this.#exact : this.#prefixes).getOrInsert(path.value, []).push(rule);
       if (path.type === "prefix") this.#longestPrefix = Math.max(this.#longestPrefix, path.value.length);
     }
+  }
+
+  #withoutHidden(rules: readonly Rule[]): Rule[] {
+    const first = new Map<string, Rule>();
+    for (const rule of rules) {
+      const { path, method, headers, query } = rule.match;
+      const place = path.type === "pattern" ? path.pattern.source : path.value;
+      const key = JSON.stringify([path.type, place, method, headers.map(String).sort(), query.map(String).sort()]);
+      const by = first.getOrInsert(key, rule);
+      if (by.source !== rule.source) this.hidden.push({ rule, by });
+    }
+    return [...first.values()];
   }
 
   /** @param query the query string including "?", or "" */
@@ -34,20 +41,25 @@ export class RuleTable {
     let parameters: Map<string, string> | undefined;
     const matchesRequest = ({ match }: Rule) =>
       (match.method === undefined || match.method === head.method) &&
-      match.headers.every((test) => matchesValue(test, headerValue(head.fields, test[0]))) &&
+      match.headers.every((test) => matchesValue(test, requestHeader(head, test[0]))) &&
       match.query.every((test) => matchesValue(test, (parameters ??= readQuery(query)).get(test[0])));
-    let found = this.#exact.get(path)?.find(matchesRequest) ??
-      this.#patterns.find(([pattern, rule]) => pattern.test(path) && matchesRequest(rule))?.[1];
+    const exact = this.#exact.get(path)?.find(matchesRequest);
+    if (exact !== undefined) return exact;
+    let found: Rule | undefined;
     let end = path.length <= this.#longestPrefix ? path.length : path.lastIndexOf("/", this.#longestPrefix);
     for (; found === undefined && end >= 0; end = end === 0 ? -1 : path.lastIndexOf("/", end - 1)) {
       found = this.#prefixes.get(path.slice(0, end))?.find(matchesRequest);
+    }
+    for (const [pattern, rule] of this.#patterns) {
+      if (found !== undefined && precedence(found.match, rule.match) < 0) break;
+      if (pattern.test(path) && matchesRequest(rule)) return rule;
     }
     return found ?? this.#defaultRule;
   }
 }
 
 function precedence(a: Match, b: Match): number {
-  return b.path.value.length - a.path.value.length || Number(b.method !== undefined) - Number(a.method !== undefined) ||
+  return b.rank - a.rank || Number(b.method !== undefined) - Number(a.method !== undefined) ||
     b.headers.length - a.headers.length || b.query.length - a.query.length;
 }
 

@@ -1,6 +1,6 @@
 import { type ByHost, findByHost, hostOf, matchesHostPattern, type WildcardMode } from "./hosts.ts";
 import type { HeaderField, RequestHead } from "./message.ts";
-import { isAmbiguousPath, normalizePath, rewritePath } from "./paths.ts";
+import { decodePath, isAmbiguousPath, normalizePath, rewritePath } from "./paths.ts";
 import type { Backend, HeaderChange, Redirect, Rule, Target } from "./rule.ts";
 import type { RuleTable } from "./rule_table.ts";
 
@@ -9,6 +9,8 @@ export interface Site {
   readonly port: number;
   readonly isTls: boolean;
   readonly wildcards: WildcardMode;
+  /** Whether rules are matched against the percent-decoded path, as by nginx, so that `%2F` cannot evade one. */
+  readonly decodesPaths: boolean;
   /** Rules by listener host, then by route host. A request tries all matching hosts of the best listener only. */
   readonly listeners: ByHost<ByHost<RuleTable>>;
   readonly certificates: ByHost<readonly Certificate[]>;
@@ -77,12 +79,14 @@ export function routeRequest(
   if (listener !== undefined && site.isTls && listener !== listenerOf(site, client.serverName)) {
     return { status: 421, message: "this connection is for another host" };
   }
-  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, matchPath, query));
+  const rulePath = site.decodesPaths ? decodePath(matchPath) : matchPath;
+  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, rulePath, query));
   if (rule === undefined) return { status: 404, message: "no route for this host and path" };
 
   const { action, match } = rule;
   const backend = pickByWeight(action.backends, random);
   const { method, length, upgrade } = head;
+  if ((length ?? 0) > action.bodyBytesMax) return { rule, status: 413, message: "the body is too large" };
   const upstreamHead = {
     method,
     authority: head.authority,
@@ -118,6 +122,10 @@ export function routeRequest(
       case "redirect":
         redirect ??= filter;
         break;
+      case "httpsRedirect": {
+        if (site.isTls || redirect || !findByHost(filter.hosts, host, site.wildcards, (isListed) => isListed)) break;
+        return { rule, status: 308, message: "moved", fields: [["location", `https://${host}${path}${query}`]] };
+      }
       case "invalid":
         return { rule, status: action.invalidStatus, message: "the route asks for something that is not supported" };
     }
@@ -136,7 +144,6 @@ export function routeRequest(
     };
   }
   if (!backend?.target) return { rule, status: action.invalidStatus, message: "the route has no valid backend" };
-  if ((length ?? 0) > action.bodyBytesMax) return { rule, status: 413, message: "the body is too large" };
   return { rule, target: backend.target, head: upstreamHead, mirrors, responseChanges };
 }
 

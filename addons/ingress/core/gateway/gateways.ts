@@ -77,7 +77,7 @@ export function planGateways(objects: GatewayObjects, lookup: GatewayLookup, pla
     isolateErrors(plan, source, () => {
       const gatewayClass = classes.get(gateway.spec.gatewayClassName);
       const isManaged = gatewayClass?.spec.controllerName === controllerName;
-      const listeners = isManaged ? validateListeners(gateway.spec.listeners, source, lookup) : null;
+      const listeners = isManaged ? validateListeners(gateway.spec, source, lookup) : null;
       parents.set(`${source.namespace}/${source.name}`, listeners);
       if (gatewayClass === undefined) {
         const classNames = [...classes.keys()].sort().join(", ") || "none";
@@ -112,6 +112,18 @@ function refusalOf(
     { reason: "UnsupportedAddress", message: `an address of type ${unsupportedAddress.type} is not supported` };
 }
 
+function ignoredFieldsOf({ spec }: Readonly<api.Gateway>): string[] {
+  const fields = {
+    "infrastructure.labels": spec.infrastructure?.labels,
+    "infrastructure.annotations": spec.infrastructure?.annotations,
+    "tls.backend": spec.tls?.backend,
+    "allowedListeners": spec.allowedListeners,
+    "defaultScope": spec.defaultScope,
+    ...Object.fromEntries(spec.listeners.map(({ name, tls }) => [`tls.options of listener "${name}"`, tls?.options])),
+  };
+  return Object.entries(fields).filter(([, value]) => Object.keys(value ?? {}).length > 0).map(([name]) => name);
+}
+
 function planSites(
   ours: ManagedGateway,
   services: GatewayServices,
@@ -142,6 +154,7 @@ function siteOf(port: number, listeners: readonly ListenerState[], plan: Plan): 
     port,
     isTls: listeners[0]?.spec.protocol === "HTTPS",
     wildcards: "anyLabels",
+    decodesPaths: false,
     listeners: byHost(({ invalid, rules }) => buildRuleTables(invalid ? new Map() : rules, plan)),
     certificates: byHost(({ invalid, certificates }) => invalid ? [] : certificates),
   };
@@ -180,6 +193,13 @@ function planStatus(
   const notProgrammedFault = whyNotProgrammed();
 
   if (refusal) plan.warnings.push({ about: source, ...refusal });
+  for (const field of ignoredFieldsOf(gateway)) {
+    plan.warnings.push({
+      about: source,
+      reason: "UnsupportedValue",
+      message: `${field} is not supported and is ignored`,
+    });
+  }
   for (const { spec, invalid, unresolved } of listeners) {
     const fault = invalid ?? unresolved;
     if (fault) plan.warnings.push({ about: source, ...fault, message: `listener "${spec.name}": ${fault.message}` });

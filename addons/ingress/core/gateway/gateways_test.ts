@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import { getPath, items } from "../../../../api/json_value.ts";
 import { outcome, testLookup } from "../../testing.ts";
+import { headerValue } from "../message.ts";
 import { controllerName, emptyPlan, type Plan } from "../plan.ts";
+import { routeRequest } from "../site.ts";
 import { planGateways } from "./gateways.ts";
-import { group, type Listener, type ReferenceGrant, type Route, type RouteRule } from "./objects.ts";
+import { group, type Listener, type ReferenceGrant, type Route, type RouteRule, type ValueMatch } from "./objects.ts";
 import { GatewayServices } from "./services.ts";
 
 const parent = { group, kind: "Gateway", name: "gateway" };
@@ -25,7 +27,7 @@ function route(name: string, rule: RouteRule = {}, spec: Route["spec"] = {}): Ro
 }
 
 /** The second plan: the Services of the first have been made, and given an address. */
-function planned(listeners: Listener[], httpRoutes: Route[], grants: ReferenceGrant[] = []) {
+function planned(listeners: Listener[], httpRoutes: Route[], grants: ReferenceGrant[] = [], grpcRoutes: Route[] = []) {
   const classes = [{ ...named("class"), spec: { controllerName } }];
   const gateways = [{ ...named("gateway"), spec: { gatewayClassName: "class", listeners } }];
   function after(before: Plan): Plan {
@@ -33,7 +35,7 @@ function planned(listeners: Listener[], httpRoutes: Route[], grants: ReferenceGr
     const services = [...before.services.values()].map((each) => ({ ...each, status }));
     const plan = emptyPlan();
     planGateways(
-      { classes, gateways, httpRoutes, grpcRoutes: [], services },
+      { classes, gateways, httpRoutes, grpcRoutes, services },
       { ...testLookup, grantsIn: () => grants },
       plan,
     );
@@ -149,4 +151,39 @@ Deno.test("no two Gateways get the same targetPort on the shared proxy pods, and
   assert.deepEqual(["0", "1"].map((it) => services.podPort(sourceOf(it), 80)), [11_000, undefined]);
   const wanted = Array.from({ length: 1000 }, (_, at) => services.wanted(sourceOf(`${at}`), [80], undefined, {}));
   assert.equal(new Set(wanted.map((each) => each.spec?.ports?.[0]?.targetPort)).size, 1000);
+});
+
+Deno.test("GRPCRoute matches rank by the length of their service, then of their method, then by headers", () => {
+  const call = (name: string, method: object, headers: ValueMatch[] = []) =>
+    route(name, { matches: [{ method: { type: "Exact", ...method }, headers }] });
+  const { site } = planned([listener("http")], [], [], [
+    call("method", { method: "Get" }, [{ type: "Exact", name: "v", value: "1" }]),
+    call("service", { service: "a.B" }),
+    call("both", { type: "RegularExpression", service: "a.B", method: "L.*" }),
+  ]);
+  const found = ["/a.B/Get", "/a.B/List", "/a.C/Get"].map((url) => outcome(site, url, { fields: [["v", "1"]] }));
+  assert.deepEqual(found, ["service /a.B/Get", "both /a.B/List", "method /a.C/Get"]);
+});
+
+Deno.test("a route matches the headers Host and Upgrade, and sets only the first of equivalent header names", () => {
+  const header = (name: string, value: string) => ({ matches: [{ headers: [{ type: "Exact", name, value }] }] });
+  const requestHeaderModifier = { set: [{ name: "A", value: "1" }, { name: "a", value: "2" }] };
+  const { site = assert.fail() } = planned([listener("http")], [
+    route("host", header("Host", "a.test")),
+    route("socket", { ...header("Upgrade", "websocket"), filters: [{ type: "", requestHeaderModifier }] }),
+  ]);
+  assert.deepEqual(["a.test/", "b.test/"].map((url) => outcome(site, url)), ["host /", "404"]);
+  const head = { method: "GET", authority: "b.test", target: "/", fields: [], length: null, upgrade: "websocket" };
+  const decision = routeRequest(site, head, { address: "192.0.2.1", serverName: "" }, () => 0);
+  assert.equal("head" in decision && headerValue(decision.head.fields, "a"), "1");
+});
+
+Deno.test("HTTPS listeners of one port whose host names overlap get the condition OverlappingTLSConfig", () => {
+  const hostnames = ["foo.example.com", "foo.example.org", "*.example.com"];
+  const { reasons } = planned(hostnames.map((hostname) => listener(hostname, { protocol: "HTTPS", hostname })), []);
+  assert.deepEqual(reasons("gateway", "listeners").map((it) => it.endsWith("OverlappingHostnames")), [
+    true,
+    false,
+    true,
+  ]);
 });

@@ -1,9 +1,10 @@
 import { matchesLabelSelector, validateLabelSelector } from "../../../../api/labels.ts";
+import { matchesHostPattern } from "../hosts.ts";
 import type { Rule, Source } from "../rule.ts";
 import type { Certificate } from "../site.ts";
 import { type ConditionFailure, conditionOf, type ConditionValue } from "./conditions.ts";
 import { type GatewayLookup, resolveReference } from "./grants.ts";
-import { group, type GroupKind, type Listener, type Reference } from "./objects.ts";
+import { type Gateway, group, type GroupKind, type Listener, type Reference } from "./objects.ts";
 
 export interface ListenerState {
   readonly spec: Listener;
@@ -11,6 +12,8 @@ export interface ListenerState {
   readonly kinds: readonly GroupKind[];
   readonly certificates: readonly Certificate[];
   readonly conflict: ConditionFailure | undefined;
+  /** Another HTTPS listener of the port that shares a host name, so that clients may reuse a connection for it. */
+  readonly overlapping: Listener | undefined;
   readonly refusal: ConditionFailure | undefined;
   readonly unresolved: ConditionFailure | undefined;
   readonly invalid: ConditionFailure | undefined;
@@ -22,12 +25,16 @@ export interface ListenerState {
 const protocols = ["HTTP", "HTTPS"];
 const routeKinds = [{ group, kind: "HTTPRoute" }, { group, kind: "GRPCRoute" }];
 
-export function validateListeners(all: readonly Listener[], gateway: Source, lookup: GatewayLookup): ListenerState[] {
+export function validateListeners(
+  { listeners: all, tls }: Gateway["spec"],
+  gateway: Source,
+  lookup: GatewayLookup,
+): ListenerState[] {
   return all.map((spec) => {
     const isKnown = protocols.includes(spec.protocol);
     const conflict = isKnown ? conflictOf(spec, all) : undefined;
     const refusal = isKnown
-      ? conflict
+      ? conflict ?? clientCertificateFault(spec, tls)
       : { reason: "UnsupportedProtocol", message: `${spec.protocol} is not HTTP or HTTPS` };
     const supportedKinds = isKnown ? routeKinds : [];
     const requestedKinds = spec.allowedRoutes.kinds?.length ? spec.allowedRoutes.kinds : supportedKinds;
@@ -46,6 +53,7 @@ export function validateListeners(all: readonly Listener[], gateway: Source, loo
       kinds,
       certificates: found.filter((each) => "cert" in each),
       conflict,
+      overlapping: all.find((other) => other !== spec && overlaps(spec, other)),
       refusal,
       unresolved: certificateFault ?? kindsFault,
       invalid: refusal ?? certificateFault ?? (kinds.length === 0 ? kindsFault : undefined),
@@ -62,6 +70,22 @@ function conflictOf({ port, protocol }: Listener, all: readonly Listener[]): Con
   );
   return other &&
     { reason: "ProtocolConflict", message: `listener "${other.name}" has ${other.protocol} at port ${port}` };
+}
+
+function overlaps(a: Listener, b: Listener): boolean {
+  const includes = (outer: Listener, inner: Listener) =>
+    matchesHostPattern(outer.hostname ?? "", inner.hostname ?? "", "anyLabels");
+  return a.protocol === "HTTPS" && b.protocol === "HTTPS" && a.port === b.port && (includes(a, b) || includes(b, a));
+}
+
+/** Refuses a listener that must check client certificates, because serving without that check would expose it. */
+function clientCertificateFault(
+  { protocol, port }: Listener,
+  tls: Gateway["spec"]["tls"],
+): ConditionFailure | undefined {
+  const settings = tls?.frontend?.perPort?.find((each) => each.port === port)?.tls ?? tls?.frontend?.default;
+  if (protocol !== "HTTPS" || settings?.validation === undefined) return undefined;
+  return { reason: "UnsupportedValue", message: "the validation of client certificates is not supported" };
 }
 
 function certificateOf(
@@ -95,8 +119,8 @@ export function listenerAllowsRoute(
 
 /** @param waiting the reason that a valid listener is not serving yet */
 export function listenerConditions(listener: ListenerState, waiting: ConditionFailure | undefined): ConditionValue[] {
-  const { conflict, refusal, unresolved, invalid } = listener;
-  return [
+  const { conflict, overlapping, refusal, unresolved, invalid } = listener;
+  const conditions: ConditionValue[] = [
     conditionOf("Accepted", refusal),
     conditionOf(
       "Programmed",
@@ -105,4 +129,8 @@ export function listenerConditions(listener: ListenerState, waiting: ConditionFa
     conditionOf("ResolvedRefs", unresolved),
     { type: "Conflicted", status: conflict ? "True" : "False", ...conflict ?? { reason: "NoConflicts", message: "" } },
   ];
+  // The specification forbids this condition where it would be false.
+  if (overlapping === undefined) return conditions;
+  const message = `its host names overlap with those of listener "${overlapping.name}"`;
+  return [...conditions, { type: "OverlappingTLSConfig", status: "True", reason: "OverlappingHostnames", message }];
 }

@@ -38,7 +38,14 @@ export interface Gateway extends KubeObject {
     gatewayClassName: string;
     listeners: Listener[];
     addresses?: { type: string; value?: string }[];
-    infrastructure?: { parametersRef?: Reference };
+    infrastructure?: { parametersRef?: Reference; labels?: object; annotations?: object };
+    /** The remaining fields exist only in the CRDs of the experimental channel or of later versions. */
+    tls?: {
+      backend?: object;
+      frontend?: { default?: { validation?: object }; perPort?: { port: number; tls?: { validation?: object } }[] };
+    };
+    allowedListeners?: object;
+    defaultScope?: string;
   };
 }
 
@@ -47,7 +54,7 @@ export interface Listener {
   hostname?: string;
   port: number;
   protocol: string;
-  tls?: { certificateRefs?: Reference[] };
+  tls?: { certificateRefs?: Reference[]; options?: object };
   allowedRoutes: { kinds?: GroupKind[]; namespaces: { from: string; selector?: LabelSelector } };
 }
 
@@ -64,6 +71,9 @@ export interface RouteRule {
   filters?: RouteFilter[];
   backendRefs?: (Reference & { weight: number; filters?: RouteFilter[] })[];
   timeouts?: { request?: string; backendRequest?: string };
+  /** These two fields exist only in the CRDs of the experimental channel. */
+  retry?: object;
+  sessionPersistence?: object;
 }
 
 export interface RouteMatch {

@@ -1,7 +1,7 @@
 import { toLatin1, utf8 } from "../../../../base/bytes.ts";
 import { goDurationMs } from "../../../../base/go_duration.ts";
 import { routeIdleTimeoutMs } from "../../limits.ts";
-import { type HeaderField, hopAndFramingHeaders } from "../message.ts";
+import { type HeaderField, headersOfHead, hopAndFramingHeaders } from "../message.ts";
 import { pathMatch, percentEncodePath } from "../paths.ts";
 import { compileRegex, findServicePort, speaksHttp2 } from "../plan.ts";
 import type {
@@ -26,17 +26,23 @@ export interface RouteRules {
   readonly unresolved: ConditionFailure | undefined;
   /** The reason that some rules were dropped. */
   readonly dropped: ConditionFailure | undefined;
+  /** Describes each setting of the remaining rules that cannot take effect. */
+  readonly notes: ReadonlySet<string>;
 }
 
 interface RouteContext {
   readonly source: Source;
   readonly lookup: GatewayLookup;
   readonly unresolved: ConditionFailure[];
+  readonly notes: Set<string>;
 }
+
+/** This exceeds the length of any path, gRPC service or method that the schema allows. */
+const rankStep = 2048;
 
 /** Converts an HTTPRoute or GRPCRoute into one rule per match, preserving their order. */
 export function readRules(route: Readonly<api.Route>, source: Source, lookup: GatewayLookup): RouteRules {
-  const routeContext: RouteContext = { source, lookup, unresolved: [] };
+  const routeContext: RouteContext = { source, lookup, unresolved: [], notes: new Set() };
   const droppedRuleReasons: string[] = [];
   const rules = (route.spec.rules ?? []).flatMap((rule, at) => {
     try {
@@ -51,7 +57,7 @@ export function readRules(route: Readonly<api.Route>, source: Source, lookup: Ga
   const fault = droppedRuleReasons.length === 0
     ? undefined
     : { reason: "UnsupportedValue", message: droppedRuleReasons.join("; ") };
-  return { rules, unresolved: routeContext.unresolved[0], dropped: fault };
+  return { rules, unresolved: routeContext.unresolved[0], dropped: fault, notes: routeContext.notes };
 }
 
 function rulesOf(rule: api.RouteRule, reading: RouteContext): Rule[] {
@@ -69,23 +75,48 @@ function rulesOf(rule: api.RouteRule, reading: RouteContext): Rule[] {
     silenceMs: Math.max(routeIdleTimeoutMs, ...timeouts),
     bodyBytesMax: Infinity,
   };
-  const { source, lookup } = reading;
-  return (rule.matches?.length ? rule.matches : [{}]).map((each) => ({ source, match: matchOf(each, lookup), action }));
+  const { source, notes } = reading;
+  for (const field of ["retry", "sessionPersistence"] as const) {
+    if (rule[field]) notes.add(`${field} is not supported and is ignored`);
+  }
+  return (rule.matches?.length ? rule.matches : [{}]).map((each) => ({
+    source,
+    match: matchOf(each, reading),
+    action,
+  }));
 }
 
-function matchOf(match: api.RouteMatch, lookup: GatewayLookup): Match {
+function matchOf(match: api.RouteMatch, { lookup, notes }: RouteContext): Match {
   const test = ({ type, name, value }: api.ValueMatch): ValueMatcher => [
     name,
     type === "Exact" ? toLatin1(utf8(value)) : compileRegex(lookup, value, "whole"),
   ];
-  // If header names differ only in case, the first one wins.
-  const headers = new Map(match.headers?.toReversed().map((each) => test({ ...each, name: each.name.toLowerCase() })));
+  const headers = distinctHeaders(match.headers ?? []).map(test);
+  for (const [name] of headers) {
+    if (hopAndFramingHeaders.has(name) && !headersOfHead.has(name)) notes.add(`the header ${name} never matches`);
+  }
+  if (match.method === "CONNECT") notes.add("the method CONNECT never matches");
+  const path = pathOf(match, lookup);
   return {
-    path: pathOf(match, lookup),
+    path,
+    rank: rankOf(match, path),
     method: typeof match.method === "string" ? match.method : undefined,
-    headers: [...headers],
+    headers,
     query: match.queryParams?.map(test) ?? [],
   };
+}
+
+/** Lowercases the names. Of those that differ only in case, the specification keeps the first. */
+function distinctHeaders<T extends { name: string }>(all: readonly T[]): T[] {
+  const byName = new Map<string, T>();
+  for (const each of all) byName.getOrInsert(each.name.toLowerCase(), { ...each, name: each.name.toLowerCase() });
+  return [...byName.values()];
+}
+
+/** Ranks a gRPC match by the length of its service, then of its method, and an HTTP expression above all prefixes. */
+function rankOf({ method: call }: api.RouteMatch, path: PathMatch): number {
+  if (typeof call === "object") return (call.service?.length ?? 0) * rankStep + (call.method?.length ?? 0);
+  return path.value.length + (path.type === "pattern" ? rankStep : 0);
 }
 
 function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): PathMatch {
@@ -131,8 +162,8 @@ function targetOf(reference: api.Reference, { source, lookup, unresolved }: Rout
 
 function filterOf(filter: api.RouteFilter, reading: RouteContext): Filter[] {
   const { requestHeaderModifier, responseHeaderModifier, requestRedirect, urlRewrite, requestMirror } = filter;
-  if (requestHeaderModifier) return [{ type: "requestHeaders", ...headerChangeOf(requestHeaderModifier) }];
-  if (responseHeaderModifier) return [{ type: "responseHeaders", ...headerChangeOf(responseHeaderModifier) }];
+  if (requestHeaderModifier) return [{ type: "requestHeaders", ...headerChangeOf(requestHeaderModifier, reading) }];
+  if (responseHeaderModifier) return [{ type: "responseHeaders", ...headerChangeOf(responseHeaderModifier, reading) }];
   if (urlRewrite) return [{ type: "rewrite", host: urlRewrite.hostname, path: pathChangeOf(urlRewrite.path) }];
   if (requestRedirect) {
     const { statusCode: status, scheme, hostname: host, port, path } = requestRedirect;
@@ -148,15 +179,23 @@ function filterOf(filter: api.RouteFilter, reading: RouteContext): Filter[] {
   return [{ type: "invalid" }];
 }
 
-function headerChangeOf({ set = [], add = [], remove = [] }: api.HeaderModifier): HeaderChange {
+function headerChangeOf(
+  { set = [], add = [], remove = [] }: api.HeaderModifier,
+  { notes }: RouteContext,
+): HeaderChange {
+  for (const name of remove) {
+    if (/^(?:host|content-length|transfer-encoding|upgrade)$/i.test(name)) {
+      notes.add(`the header ${name} cannot be removed`);
+    }
+  }
   return {
     remove: new Set([...remove, ...set.map(({ name }) => name)].map((name) => name.toLowerCase())),
-    add: [...set, ...add].map(({ name, value }): HeaderField => {
-      if (hopAndFramingHeaders.has(name.toLowerCase())) {
+    add: [...distinctHeaders(set), ...distinctHeaders(add)].map(({ name, value }): HeaderField => {
+      if (hopAndFramingHeaders.has(name)) {
         throw new UnsupportedError(`the header ${name} cannot be modified`);
       }
       if (/[^\t -~\x80-\uffff]/.test(value)) throw new UnsupportedError(`the value of ${name} has a control character`);
-      return [name.toLowerCase(), toLatin1(utf8(value.trim()))];
+      return [name, toLatin1(utf8(value.trim()))];
     }),
   };
 }

@@ -29,7 +29,7 @@ export function attachRoute(
       plan.warnings.push({ about: source, reason: "NoMatchingParent", message: `Gateway "${key}" not found` });
     }
     if (!listeners) continue;
-    const { rules, unresolved, dropped } = routeRules ??= readRules(route, source, lookup);
+    const { rules, unresolved, dropped, notes } = routeRules ??= readRules(route, source, lookup);
     const selectedListeners = dropped && rules.length === 0
       ? dropped
       : selectListeners(listeners, parentRef, route, source, lookup);
@@ -42,6 +42,7 @@ export function attachRoute(
     const routeConditions = [conditionOf("Accepted", refusal), conditionOf("ResolvedRefs", unresolved)];
     if (dropped && !refusal) routeConditions.push({ type: "PartiallyInvalid", status: "True", ...dropped });
     for (const fault of [refusal ?? dropped, unresolved]) if (fault) plan.warnings.push({ about: source, ...fault });
+    for (const message of notes) plan.warnings.push({ about: source, reason: "UnsupportedValue", message });
     parentResults.push({ parentRef, verdicts: routeConditions });
   }
   plan.statuses.set(source.uid, (status, nowMs) => {
