@@ -15,6 +15,11 @@ export const promises: Readonly<Record<string, string>> = {
     Scaling up returns to their members => federation/core/claims_test.ts => a StatefulSet returns to its claims
     No move deletes a claim => tests/soak/sim/federation/claims_test.ts => claims outlast every move
   `,
+  "ingress.md": `
+    so that a catch-all does not serve them => addons/ingress/core/ingresses_test.ts => a catch-all never serves a restricted path
+    stay on HTTP => addons/ingress/core/ingresses_test.ts => except for ACME challenges
+    demands client certificates is not accepted => addons/ingress/effects_test.ts => client certificates close a listener
+  `,
   "timers.md": `
     a fault of the control plane makes no healthy node NotReady => tests/sim/bystanders/run_test.ts => harm no healthy node or pod
     spares the pod if the node is Ready again => tests/sim/bystanders/run_test.ts => harms neither that node's pods

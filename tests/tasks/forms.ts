@@ -45,6 +45,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   "soak:pod-life-real": onlyLoaded,
   // tests/long replays the recorded seeds of this task, so it is only loaded, and refuses an argument.
   "soak:kubelet": { args: ["0"], prints: /Usage: deno task soak:kubelet/, exitCodes: [2] },
+  "soak:ingresses": {
+    args: ["1", "--replay", "tests/ingresses/testdata/answers.json"],
+    prints: /^0 of 20 sets of Ingresses differ/m,
+  },
   // One history takes ten seconds, because kube-proxy drops connections.
   "soak:kube-proxy": onlyLoaded,
   "soak:service-flows": { args: ["--filter", "userspace"], env: { SERVICE_SEEDS: "1" }, prints: passed },
