@@ -99,7 +99,7 @@ Deno.test("startDns() answers over UDP and TCP, caches upstream answers, and rel
     }
     assert.deepEqual(await ask("far.shop.svc.cluster.local"), [
       "far.shop.svc.cluster.local. 5 IN CNAME www.example.org.",
-      "www.example.org. 300 IN A 192.0.2.53",
+      "www.example.org. 5 IN A 192.0.2.53",
     ]);
     assert.equal((await ask("www.example.org") as string[]).length, 1);
     assert.deepEqual(await ask("web.shop.svc.clusterset.local"), ["web.shop.svc.clusterset.local. 5 IN A 10.0.0.30"]);
@@ -125,9 +125,9 @@ Deno.test("startDns() answers over UDP and TCP, caches upstream answers, and rel
     while (await ask("printer.example.org") === rcodes.nameError) assert.ok(performance.now() < deadline);
     assert.deepEqual(await ask("printer.example.org"), ["printer.example.org. 3600 IN A 192.0.2.7"]);
     assert.deepEqual(await ask("web.shop.svc.set.example"), ["web.shop.svc.set.example. 5 IN A 10.0.0.30"]);
-    assert.equal(await ask("web.shop.svc.clusterset.local"), rcodes.refused);
-    assert.equal(await ask("www.example.org"), rcodes.refused);
-    assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.refused);
+    assert.equal(await ask("web.shop.svc.clusterset.local"), rcodes.serverFailure);
+    assert.equal(await ask("www.example.org"), rcodes.serverFailure);
+    assert.equal(await ask("gone.shop.svc.cluster.local"), rcodes.serverFailure);
   } finally {
     await dns.stop();
     await upstream.socket.close();

@@ -1,5 +1,6 @@
 import { type ByteConnection, NetworkError, type Platform } from "../../platform/mod.ts";
 import { tcpAddress } from "../../platform/address.ts";
+import { addressKey } from "./core/addresses.ts";
 import type { Message } from "./core/message.ts";
 import { nameKey } from "./core/names.ts";
 import { decodeMessage, encodeMessage, MessageError } from "./core/wire.ts";
@@ -72,7 +73,7 @@ async function exchangeUdp(
   const answered = Promise.withResolvers<ExchangeResult>();
   const bindHost = host.includes(":") ? "::" : "0.0.0.0";
   const socket = await network.datagrams.bind({ host: bindHost, port: 0 }, (datagram, from) => {
-    if (from.port !== port || from.host !== host) return;
+    if (from.port !== port || addressKey(from.host) !== addressKey(host)) return;
     const answer = readAnswer(datagram, message);
     if (answer !== null) answered.resolve(answer);
   });

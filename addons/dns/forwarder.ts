@@ -1,6 +1,6 @@
 import { NetworkError, type Platform } from "../../platform/mod.ts";
 import { buildQuery, type Message, type Question } from "./core/message.ts";
-import { labelsBeforeZone, nameKey } from "./core/names.ts";
+import { isInAnyZone, labelsBeforeZone, nameKey } from "./core/names.ts";
 import type { ForwardSettings } from "./core/settings.ts";
 import { type DnsServer, exchange, type ExchangeDeps, type ExchangeResult } from "./exchange.ts";
 import * as limits from "./limits.ts";
@@ -14,13 +14,15 @@ export interface QueryOptions {
   readonly checkingDisabled: boolean;
 }
 
+export class TooManyQueriesError extends NetworkError {}
+
 export class Forwarder {
   readonly #settings: ForwardSettings;
   readonly #servers: readonly DnsServer[];
   readonly #deps: ForwarderDeps;
   /** Servers that failed to respond are tried last until this time. */
   readonly #backoffUntil = new Map<DnsServer, number>();
-  /** Names for which all servers failed are rejected immediately until this time. The oldest entry is first. */
+  /** Questions for which all servers failed are rejected immediately until this time. The oldest entry is first. */
   readonly #failedUntil = new Map<string, number>();
   #roundRobinIndex = 0;
   #inFlight = 0;
@@ -37,17 +39,18 @@ export class Forwarder {
 
   takes({ name }: Question): boolean {
     const { zone, except } = this.#settings;
-    return labelsBeforeZone(name, zone) !== null && !except.some((each) => labelsBeforeZone(name, each) !== null);
+    const below = labelsBeforeZone(name, zone);
+    return below !== null && (below.length === 0 || !isInAnyZone(name, except));
   }
 
   /** Tries the servers in turn and returns the first response. @throws {NetworkError} if none responds in time */
   async ask(question: Question, options: QueryOptions): Promise<ExchangeResult> {
     const { clock, random } = this.#deps;
     if (this.#servers.length === 0) throw new NetworkError("no upstream resolver is configured");
-    if (this.#inFlight >= this.#settings.maxConcurrent) throw new NetworkError("too many queries in flight");
-    const key = nameKey(question.name);
+    if (this.#inFlight >= this.#settings.maxConcurrent) throw new TooManyQueriesError("too many queries in flight");
+    const key = `${nameKey(question.name)} ${question.type}`;
     if ((this.#failedUntil.get(key) ?? -Infinity) > clock.monotonic()) {
-      throw new NetworkError("no server answered for this name a moment ago");
+      throw new NetworkError("no server answered this question a moment ago");
     }
     this.#inFlight++;
     try {
@@ -62,6 +65,8 @@ export class Forwarder {
         const message: Message = {
           ...buildQuery(random.int(0x10000), question, edns),
           checkingDisabled: options.checkingDisabled,
+          // This asks the server to say whether it has validated the answer (RFC 6840 section 5.7).
+          authenticData: true,
         };
         // Try UDP first, whatever the client used, because some resolvers support only UDP.
         const overTcp = this.#settings.forceTcp;

@@ -22,13 +22,14 @@ Deno.test("the DNS forwarder caches a failed lookup briefly, and queries the ups
       network: { ...platform.network, streams: { ...platform.network.streams, dial } },
     },
   );
-  async function dialsFor(name: string): Promise<number> {
+  async function dialsFor(name: string, type: number = recordTypes.A): Promise<number> {
     const before = dials;
-    const question = { name: [name], type: recordTypes.A, class: 1 };
+    const question = { name: [name], type, class: 1 };
     await assert.rejects(forwarder.ask(question, { overTcp: true, dnssecOk: false, checkingDisabled: false }));
     return dials - before;
   }
   assert.deepEqual([await dialsFor("a"), await dialsFor("a"), await dialsFor("b")], [3, 0, 3]);
+  assert.equal(await dialsFor("a", recordTypes.AAAA), 3);
   now += failureCacheMs;
   assert.equal(await dialsFor("a"), 3);
 });

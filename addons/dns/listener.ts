@@ -14,7 +14,7 @@ export interface ListenerDeps extends Pick<Platform, "clock" | "timers" | "log">
   /** Returns a counter that increases whenever the server's authoritative data changes. */
   readonly version: () => number;
   /** Resolves a query, or returns null to send no response. */
-  readonly answer: (query: Message, overTcp: boolean) => Promise<Answer | null>;
+  readonly answer: (query: Message, overTcp: boolean, client: string) => Promise<Answer | null>;
 }
 
 export interface DnsListener {
@@ -39,7 +39,7 @@ export async function listenForQueries(
     }
     if (inFlight >= limits.maxConcurrentQueries || datagram.length > limits.maxQueryBytes) return;
     inFlight++;
-    respond(datagram, false, deps, replies).then((answer) => {
+    respond(datagram, false, `${from.host}:${from.port}`, deps, replies).then((answer) => {
       if (answer !== null) socket.send(answer, from);
     }, (error) => log.error("failed to answer a query", { error })).finally(() => inFlight--);
   });
@@ -49,7 +49,7 @@ export async function listenForQueries(
     for (;;) {
       const idle = timers.schedule(limits.connectionIdleMs, () => connection.close());
       const bytes = await stream.next(limits.maxQueryBytes).finally(() => idle.cancel());
-      const answer = bytes === null ? null : await respond(bytes, true, deps);
+      const answer = bytes === null ? null : await respond(bytes, true, connection.remote, deps);
       if (answer === null) return;
       await connection.write(withLengthPrefix(answer));
     }
@@ -80,6 +80,7 @@ export async function listenForQueries(
 async function respond(
   bytes: Uint8Array,
   overTcp: boolean,
+  client: string,
   deps: ListenerDeps,
   replies?: ReplyCache<RecordAnswerDuration>,
 ): Promise<Uint8Array | null> {
@@ -103,7 +104,7 @@ async function respond(
   if (refusal !== null || question === undefined) return encodeMessage(replyTo(query, errorAnswer(refusal ?? 1)));
   const startedAt = clock.monotonic();
   const version = deps.version();
-  const answer = await deps.answer(query, overTcp);
+  const answer = await deps.answer(query, overTcp, client);
   if (answer === null) return null;
   const count = metrics.answered(question, overTcp ? "tcp" : "udp", answer.rcode);
   count((clock.monotonic() - startedAt) / 1000);
@@ -140,7 +141,7 @@ function replyTo(query: Message, answer: Answer): Message {
     // A response code of more than four bits can only be sent with EDNS.
     rcode: edns === null && answer.rcode > 15 ? rcodes.serverFailure : answer.rcode,
     recursionAvailable: true,
-    authenticData: false,
+    authenticData: answer.authenticData === true && (query.authenticData || edns?.dnssecOk === true),
     edns,
   };
 }

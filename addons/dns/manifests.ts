@@ -50,6 +50,7 @@ const namespace = "kube-system";
 const labels = { "k8s-app": "kube-dns" };
 /** The Service keeps its pre-CoreDNS name, because dashboards and clients look for it. */
 const service = "kube-dns";
+export const dnsServiceKey = `${namespace}/${service}`;
 
 /** Returns the cluster DNS objects in creation order, with the names that kubeadm uses. */
 export function dnsObjects(place: DnsOptions): readonly (readonly [ResourceInfo, KubeObject])[] {
@@ -134,7 +135,8 @@ function deployment({ replicas, hostAddress }: DnsOptions): KubeObject {
   return object("apps/v1", "Deployment", { name: "coredns", namespace, labels }, {
     spec: {
       replicas,
-      strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: 1 } },
+      // With up to three replicas, no pod is stopped until its successor has accepted the Corefile.
+      strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "25%" } },
       selector: { matchLabels: labels },
       template: {
         metadata: { labels, annotations: quietStartupAnnotations },

@@ -1,5 +1,5 @@
 import type { Metrics } from "../../platform/mod.ts";
-import { type Question, rcodes, typeText } from "./core/message.ts";
+import { type Question, rcodeText, typeText } from "./core/message.ts";
 
 export type RecordAnswerDuration = (seconds: number) => void;
 
@@ -10,14 +10,6 @@ export interface DnsMetrics {
 }
 
 const buckets = [0.00025, 0.0005, 0.001, 0.002, 0.004, 0.008, 0.016, 0.032, 0.064, 0.128, 0.256, 0.512, 1, 2, 4, 8];
-const rcodeNames = new Map<number, string>([
-  [rcodes.noError, "NOERROR"],
-  [rcodes.formatError, "FORMERR"],
-  [rcodes.serverFailure, "SERVFAIL"],
-  [rcodes.nameError, "NXDOMAIN"],
-  [rcodes.notImplemented, "NOTIMP"],
-  [rcodes.refused, "REFUSED"],
-]);
 
 /** Creates the metrics, with CoreDNS's names so that existing dashboards work. */
 export function dnsMetrics(metrics: Metrics): DnsMetrics {
@@ -32,7 +24,7 @@ export function dnsMetrics(metrics: Metrics): DnsMetrics {
       // Group unknown types, or clients could create an unbounded number of series.
       const name = typeText(type);
       const request = requests.with({ proto, type: name.startsWith("TYPE") ? "other" : name });
-      const response = responses.with({ rcode: rcodeNames.get(rcode) ?? "other" });
+      const response = responses.with({ rcode: rcodeText(rcode) });
       return (seconds) => {
         request.add();
         response.add();

@@ -78,6 +78,8 @@ export const promises: Readonly<Record<string, string>> = {
     read-only in every container, privileged ones too => tests/long/node_options.ts => a privileged one cannot change
   `,
   "dns.md": `
+    Running pods keep the last valid Corefile => tests/corefiles/refusal_test.ts => the previous one stays in use
+    A new pod does not become Ready while another one is => tests/corefiles/refusal_test.ts => is not Ready beside a working one
     listens on 127.0.0.1 alone is not reached => tests/long/node_options.ts => none that listens on the loopback alone
   `,
   "safety.md": `

@@ -1,4 +1,12 @@
-import { ipBytes, parseIpv4, parseIpWithEmbeddedIpv4 } from "../../../base/ip.ts";
+import {
+  type CidrValue,
+  clearHostBits,
+  ipBytes,
+  ipText,
+  IpValue,
+  parseIpv4,
+  parseIpWithEmbeddedIpv4,
+} from "../../../base/ip.ts";
 import type { Name } from "./names.ts";
 
 /** Returns the 4 or 16 bytes of an address, or null if the text is not one. */
@@ -31,4 +39,19 @@ export function reverseName(address: string): Name | null {
   if (bytes.length === 4) return [...bytes].map(String).reverse().concat("in-addr", "arpa");
   return [...bytes].flatMap((byte) => [(byte >> 4).toString(16), (byte & 15).toString(16)]).reverse()
     .concat("ip6", "arpa");
+}
+
+/** Returns the reverse zones that cover a range exactly. There are several if its prefix ends within a label. */
+export function reverseZones(range: CidrValue): Name[] {
+  const { address: { bits, width }, prefix } = clearHostBits(range);
+  const labelBits = width === 32 ? 8 : 4;
+  const labels = Math.ceil(prefix / labelBits);
+  return Array.from({ length: 2 ** (labels * labelBits - prefix) }, (_, i) => {
+    const first = new IpValue(bits + (BigInt(i) << BigInt(width - labels * labelBits)), width);
+    return reverseName(ipText(first))?.slice(-2 - labels) ?? [];
+  });
+}
+
+export function isReverseName(name: Name): boolean {
+  return name.at(-1)?.toLowerCase() === "arpa" && /^(in-addr|ip6)$/i.test(name.at(-2) ?? "");
 }

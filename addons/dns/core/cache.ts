@@ -1,11 +1,10 @@
 import { type Message, type Question, rcodes, recordTypes, type ResourceRecord } from "./message.ts";
-import { isInAnyZone, nameKey } from "./names.ts";
+import { isInAnyZone, type Name, nameKey } from "./names.ts";
 import type { CacheLimits, CacheSettings } from "./settings.ts";
 
 interface CacheEntry {
   readonly message: Message;
   readonly bytes: number;
-  readonly storedAt: number;
   readonly expiresAt: number;
 }
 
@@ -13,7 +12,16 @@ export interface CacheBounds {
   readonly maxBytes: number;
 }
 
-/** Caches upstream responses until their TTL expires. The caller supplies all times, in milliseconds. */
+/** The flags of a query that change its response, and the time in milliseconds. */
+export interface CacheQuery {
+  readonly now: number;
+  readonly dnssecOk: boolean;
+  readonly checkingDisabled?: boolean;
+}
+
+type Sections = Pick<Message, "rcode" | "answers" | "authorities" | "additionals">;
+
+/** Caches upstream responses until their TTL expires. */
 export class AnswerCache {
   readonly #settings: CacheSettings;
   readonly #maxBytes: number;
@@ -30,41 +38,46 @@ export class AnswerCache {
     return this.#entries.success.size + this.#entries.denial.size;
   }
 
-  /** @param stale also return an expired entry, if the settings allow it; used when no upstream responds */
-  get(question: Question, { now, dnssecOk, stale = false }: { now: number; dnssecOk: boolean; stale?: boolean }) {
-    const key = keyOf(question, dnssecOk);
+  /** Returns a response with its remaining TTL. An expired one is returned, with 0, as long as the settings allow. */
+  get(question: Question, query: CacheQuery): { message: Message; isStale: boolean } | null {
+    const key = keyOf(question, query);
     for (const entries of [this.#entries.success, this.#entries.denial]) {
       const found = entries.get(key);
       if (found === undefined) continue;
-      const isExpired = now >= found.expiresAt;
-      if (isExpired && !(stale && now < found.expiresAt + this.#settings.staleSeconds * 1000)) continue;
+      const staleSeconds = found.message.rcode === rcodes.serverFailure ? 0 : this.#settings.staleSeconds;
+      if (query.now >= found.expiresAt + staleSeconds * 1000) continue;
       entries.delete(key);
       entries.set(key, found);
-      return withReducedTtls(found.message, isExpired ? null : Math.floor((now - found.storedAt) / 1000));
+      const seconds = Math.max(0, Math.ceil((found.expiresAt - query.now) / 1000));
+      return { message: withTtl(found.message, seconds), isStale: seconds === 0 };
     }
     return null;
   }
 
-  /** @param bytes the message's encoded size */
-  put(
-    question: Question,
-    message: Message,
-    { now, dnssecOk, bytes }: { now: number; dnssecOk: boolean; bytes: number },
-  ) {
+  /** Gives all records of a fresh response the TTL for which it would be cached, as CoreDNS does. */
+  limit<T extends Sections>({ name }: Question, response: T): T {
+    const rules = this.#settings[kindOf(response)];
+    return limitsTtls(this.#settings, rules, name) ? withTtl(response, lifetime(response, rules)) : response;
+  }
+
+  /** @param query.bytes the message's encoded size */
+  put(question: Question, message: Message, query: CacheQuery & { readonly bytes: number }): void {
+    const { now, bytes } = query;
     const isFailure = message.rcode === rcodes.serverFailure;
-    const isSuccess = message.rcode === rcodes.noError && message.answers.length > 0;
-    if (message.isTruncated || !(isFailure || message.rcode === rcodes.noError || message.rcode === rcodes.nameError)) {
-      return;
-    }
-    const rules = isSuccess ? this.#settings.success : this.#settings.denial;
+    const kind = kindOf(message);
+    // A denial says for how long it holds by its SOA record (RFC 2308 section 5).
+    const isDenial = (message.rcode === rcodes.noError || message.rcode === rcodes.nameError) && hasSoa(message);
+    if (message.isTruncated || !(isFailure || kind === "success" || isDenial)) return;
+    const rules = this.#settings[kind];
     if (!isInAnyZone(question.name, this.#settings.zones) || isInAnyZone(question.name, rules.disabled)) return;
-    const seconds = isFailure ? this.#settings.failureSeconds : lifetime(message, isSuccess, rules);
-    if (seconds <= 0) return;
-    const key = keyOf(question, dnssecOk);
+    const seconds = isFailure ? this.#settings.failureSeconds : lifetime(message, rules);
+    // A failure must not replace a response that may still be served.
+    if (seconds <= 0 || (isFailure && this.get(question, query) !== null)) return;
+    const key = keyOf(question, query);
     this.#drop(this.#entries.success, key);
     this.#drop(this.#entries.denial, key);
-    const kept = isSuccess ? this.#entries.success : this.#entries.denial;
-    kept.set(key, { message, bytes, storedAt: now, expiresAt: now + seconds * 1000 });
+    const kept = this.#entries[kind];
+    kept.set(key, { message, bytes, expiresAt: now + seconds * 1000 });
     this.#bytes += bytes;
     while (kept.size > rules.capacity) this.#drop(kept, kept.keys().next().value);
     for (const each of [this.#entries.denial, this.#entries.success]) {
@@ -79,33 +92,46 @@ export class AnswerCache {
   }
 }
 
-function keyOf({ name, type, class: questionClass }: Question, dnssecOk: boolean): string {
-  return `${nameKey(name)} ${type} ${questionClass} ${dnssecOk}`;
+/** Returns the TTL with which clients get a record that the server has made itself. */
+export function limitedTtl(settings: CacheSettings | null, name: Name, ttlSeconds: number): number {
+  if (settings === null || !limitsTtls(settings, settings.success, name)) return ttlSeconds;
+  return within(settings.success, ttlSeconds);
 }
 
-/** Returns the cache lifetime in seconds. Negative responses take it from the SOA record (RFC 2308 section 5). */
-function lifetime(message: Message, isSuccess: boolean, { minSeconds, maxSeconds }: CacheLimits): number {
-  const soa = message.authorities.find(({ type }) => type === recordTypes.SOA);
-  if (!isSuccess && soa === undefined) return 0;
-  const ttls = (isSuccess ? message.answers : soa === undefined ? [] : [soa]).map(({ ttlSeconds }) => ttlSeconds);
-  const numbers = soa?.data.at(-1);
-  if (!isSuccess && numbers instanceof Uint8Array) {
-    ttls.push(numbers.subarray(-4).reduce((sum, byte) => sum * 256 + byte, 0));
-  }
-  return Math.min(maxSeconds, Math.max(minSeconds, Math.min(...ttls)));
+function limitsTtls({ zones }: CacheSettings, { maxSeconds }: CacheLimits, name: Name): boolean {
+  return maxSeconds > 0 && isInAnyZone(name, zones);
 }
 
-/** Reduces the TTLs by the message's age. @param seconds the age, or null for a stale entry, which gets TTL 0 */
-function withReducedTtls(message: Message, seconds: number | null): Message {
-  const age = (records: readonly ResourceRecord[]) =>
-    records.map((record) => ({
-      ...record,
-      ttlSeconds: seconds === null ? 0 : Math.max(0, record.ttlSeconds - seconds),
-    }));
+function within({ minSeconds, maxSeconds }: CacheLimits, seconds: number): number {
+  return Math.min(maxSeconds, Math.max(minSeconds, seconds));
+}
+
+function keyOf({ name, type }: Question, { dnssecOk, checkingDisabled = false }: CacheQuery): string {
+  return `${nameKey(name)} ${type} ${dnssecOk} ${checkingDisabled}`;
+}
+
+function hasSoa({ authorities }: Sections): boolean {
+  return authorities.some(({ type }) => type === recordTypes.SOA);
+}
+
+/** An alias whose target has no record of the type counts as a denial. */
+function kindOf(response: Sections): "success" | "denial" {
+  const hasData = response.answers.some(({ type }) => type !== recordTypes.CNAME || !hasSoa(response));
+  return response.rcode === rcodes.noError && hasData ? "success" : "denial";
+}
+
+/** Returns the cache lifetime in seconds, which is the lowest TTL of the records within the limits. */
+function lifetime({ answers, authorities, additionals }: Sections, limits: CacheLimits): number {
+  const lowest = Math.min(...[...answers, ...authorities, ...additionals].map(({ ttlSeconds }) => ttlSeconds));
+  return within(limits, lowest);
+}
+
+function withTtl<T extends Sections>(response: T, ttlSeconds: number): T {
+  const set = (records: readonly ResourceRecord[]) => records.map((record) => ({ ...record, ttlSeconds }));
   return {
-    ...message,
-    answers: age(message.answers),
-    authorities: age(message.authorities),
-    additionals: age(message.additionals),
+    ...response,
+    answers: set(response.answers),
+    authorities: set(response.authorities),
+    additionals: set(response.additionals),
   };
 }

@@ -5,7 +5,14 @@ import { addressRecord, soaRecord } from "./records.ts";
 import type { CacheSettings } from "./settings.ts";
 
 const kept = { capacity: 2, maxSeconds: 30, minSeconds: 0, disabled: [["local"]] };
-const settings: CacheSettings = { zones: [[]], success: kept, denial: kept, failureSeconds: 5, staleSeconds: 60 };
+const settings: CacheSettings = {
+  zones: [[]],
+  success: kept,
+  denial: kept,
+  failureSeconds: 5,
+  staleSeconds: 0,
+  verifiesStale: false,
+};
 const at = (now: number) => ({ now: now * 1000, dnssecOk: false });
 
 function ask(name: string) {
@@ -17,13 +24,16 @@ function answer(name: string, more: Partial<Message> = {}): Message {
   return { ...buildQuery(1, ask(name), null), isResponse: true, answers, ...more };
 }
 
-Deno.test("AnswerCache keeps DNS answers for their TTL, and serves the remaining TTL", () => {
-  const cache = new AnswerCache(settings, { maxBytes: 1000 });
+Deno.test("AnswerCache serves the remaining TTL, and an expired answer as stale, also after a failure", () => {
+  const cache = new AnswerCache({ ...settings, staleSeconds: 60 }, { maxBytes: 1000 });
+  const found = (second: number) => {
+    const hit = cache.get(ask("A.org"), at(second));
+    return hit && [hit.message.answers[0]?.ttlSeconds, hit.isStale];
+  };
   cache.put(ask("a.org"), answer("a.org"), { ...at(0), bytes: 50 });
-  assert.equal(cache.get(ask("A.org"), at(20))?.answers[0]?.ttlSeconds, 280);
-  assert.equal(cache.get(ask("a.org"), at(30)), null);
-  assert.equal(cache.get(ask("a.org"), { ...at(80), stale: true })?.answers[0]?.ttlSeconds, 0);
-  assert.equal(cache.get(ask("a.org"), { ...at(90), stale: true }), null);
+  assert.equal(cache.get(ask("a.org"), { ...at(0), checkingDisabled: true }), null);
+  cache.put(ask("a.org"), answer("a.org", { rcode: rcodes.serverFailure, answers: [] }), { ...at(30), bytes: 50 });
+  assert.deepEqual([20, 30, 89, 90].map(found), [[10, false], [0, true], [0, true], null]);
   cache.put(ask("a.local"), answer("a.local"), { ...at(0), bytes: 50 });
   assert.equal(cache.get(ask("a.local"), at(1)), null);
 });
@@ -36,7 +46,7 @@ Deno.test("AnswerCache caches NXDOMAIN as long as the zone's SOA allows, and not
     bytes: 50,
   });
   cache.put(ask("b.org"), answer("b.org", missing), { ...at(0), bytes: 50 });
-  assert.equal(cache.get(ask("a.org"), at(7))?.rcode, rcodes.nameError);
+  assert.equal(cache.get(ask("a.org"), at(7))?.message.rcode, rcodes.nameError);
   assert.equal(cache.get(ask("a.org"), at(8)), null);
   assert.equal(cache.get(ask("b.org"), at(1)), null);
 });

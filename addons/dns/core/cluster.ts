@@ -42,6 +42,7 @@ export type LookupResult =
 
 /** The version of Kubernetes's DNS specification that this server implements. */
 const schemaVersion = "1.1.0";
+const schemaVersionTtlSeconds = 28_800;
 
 interface Endpoint {
   /** The DNS label that precedes the Service's name. */
@@ -83,7 +84,7 @@ export function answerClusterQuery(
     return found([nameServerRecord(zone, server, ttlSeconds)], glue === null ? [] : [glue]);
   }
   if (kind === "dns-version" && namespace === undefined) {
-    return type === recordTypes.TXT ? found([textRecord(name, schemaVersion, ttlSeconds)]) : noData;
+    return type === recordTypes.TXT ? found([textRecord(name, schemaVersion, schemaVersionTtlSeconds)]) : noData;
   }
   if (kind === "dns" && rest.length === 0) {
     if (namespace === undefined) return noData;
@@ -91,7 +92,7 @@ export function answerClusterQuery(
   }
   if (kind !== "svc" && (kind !== "pod" || options.isClusterSet)) return nameError;
   if (namespace === undefined) return noData;
-  if (!view.hasNamespace(namespace)) return nameError;
+  if (!view.hasNamespace(namespace) || (kind === "pod" && options.pods === "disabled")) return nameError;
   if (rest.length === 0) return noData;
   if (kind === "svc") return answerService(question, { namespace, rest, zone }, view, options);
   const address = podAddress(rest[0] ?? "");
@@ -203,7 +204,8 @@ function endpointTargets(
 }
 
 function targets({ name }: Question, all: readonly Target[], { ttlSeconds }: ClusterOptions): LookupResult {
-  const weight = Math.max(1, Math.floor(100 / Math.max(1, all.length)));
+  const addressCount = all.reduce((sum, { addresses }) => sum + addresses.length, 0);
+  const weight = Math.max(1, Math.floor(100 / Math.max(1, addressCount)));
   const glue = new Map<string, ResourceRecord>();
   for (const { target, addresses } of all) {
     for (const address of addresses) {
@@ -233,8 +235,11 @@ export function answerReverseQuery(
   const { name } = question;
   const address = addressKeyOfReverseName(name);
   if (address === null) return nameError;
-  const services = view.servicesAt(address).map(({ metadata }) => [metadata?.name ?? "", metadata?.namespace ?? ""]);
-  const endpoints = services.length > 0 ? [] : view.slicesAt(address).flatMap((slice) => {
+  const isExposed = ({ metadata }: Readonly<Service | EndpointSlice>) => view.hasNamespace(metadata?.namespace ?? "");
+  const services = view.servicesAt(address).filter(isExposed).map((
+    { metadata },
+  ) => [metadata?.name ?? "", metadata?.namespace ?? ""]);
+  const endpoints = services.length > 0 ? [] : view.slicesAt(address).filter(isExposed).flatMap((slice) => {
     const service = slice.metadata?.labels?.["kubernetes.io/service-name"];
     if (service === undefined) return [];
     return endpointsOf([slice], options.endpointPodNames).filter((each) => each.key === address).map((each) => [
@@ -255,7 +260,8 @@ function endpointsOf(slices: readonly Readonly<EndpointSlice>[], byPodName: bool
     (endpoints ?? []).filter(({ conditions }) => conditions?.ready !== false).flatMap((endpoint) =>
       (endpoint.addresses ?? []).map((address) => {
         const pod = byPodName && endpoint.targetRef?.kind === "Pod" ? endpoint.targetRef.name ?? "" : "";
-        const name = endpoint.hostname || (pod.length <= maxLabel && pod) || address.replace(/[.:]/g, "-");
+        const name = endpoint.hostname || (pod.length <= maxLabel && pod) ||
+          address.replace(/:$/, ":0").replace(/[.:]/g, "-");
         const cluster = metadata?.labels?.[sourceClusterLabel]?.toLowerCase() ?? "";
         return { name: name.toLowerCase(), cluster, address, key: addressKey(address), ports: ports ?? [] };
       })

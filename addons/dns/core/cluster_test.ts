@@ -84,7 +84,7 @@ function ask(text: string, type = "A", more: Partial<ClusterOptions> = {}): stri
 Deno.test("answerClusterQuery() returns A and AAAA records for a Service, and SRV records for its named ports", () => {
   assert.deepEqual(ask("web.shop.svc"), ["A 10.0.0.20"]);
   assert.deepEqual(ask("WEB.Shop.svc", "AAAA"), ["AAAA fd00:0:0:0:0:0:0:20"]);
-  assert.deepEqual(ask("_http._tcp.web.shop.svc", "SRV"), ["SRV 0 100 80 web.shop.svc.cluster.local."]);
+  assert.deepEqual(ask("_http._tcp.web.shop.svc", "SRV"), ["SRV 0 50 80 web.shop.svc.cluster.local."]);
   assert.equal(ask("_http._udp.web.shop.svc", "SRV"), "no such name");
   assert.equal(ask("_ftp._tcp.web.shop.svc", "SRV"), "no such name");
 });
@@ -115,7 +115,7 @@ Deno.test("answerClusterQuery() serves CNAME aliases, pod records and the DNS sc
   assert.equal(ask("10-9-8-7.shop.pod", "A", { pods: "verified" }), "no such name");
   assert.deepEqual(ask("10-1-0-1.shop.pod", "A", { pods: "verified" }), ["A 10.1.0.1"]);
   assert.equal(ask("10-1-0-1.shop.pod", "A", { pods: "disabled" }), "no such name");
-  assert.deepEqual(ask("dns-version", "TXT"), ['TXT "1.1.0"']);
+  assert.deepEqual(ask("dns-version", "TXT"), ['dns-version.cluster.local. 28800 IN TXT "1.1.0"']);
 });
 
 Deno.test("answerReverseQuery() returns the PTR record of a Service or endpoint IP, and NXDOMAIN for other IPs", () => {

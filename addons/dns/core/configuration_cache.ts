@@ -1,43 +1,66 @@
 import * as limits from "../limits.ts";
-import { CorefileError, type Directive } from "./corefile.ts";
-import { readDuration, readNumber, readZones } from "./directive_values.ts";
-import type { Name } from "./names.ts";
-import type { CacheSettings } from "./settings.ts";
+import type { Directive } from "./corefile.ts";
+import { readChoice, readDuration, readNumber, readZones } from "./directive_values.ts";
+import { type Keyword, type Keywords, type Mutable, type Reading, readKeywords } from "./keywords.ts";
+import type { CacheLimits, CacheSettings } from "./settings.ts";
 
-const maxSeconds = 86_400;
+type Draft = Mutable<Omit<CacheSettings, "success" | "denial">> & Record<"success" | "denial", Mutable<CacheLimits>>;
 
-export function parseCacheDirective({ args, block, line, name }: Directive, own: readonly Name[]): CacheSettings {
-  const ttl = /^\d+$/.test(args[0] ?? "") ? readNumber(args[0], { args, block, line, name }, maxSeconds) : null;
-  const zones = readZones(ttl === null ? args : args.slice(1), line, own);
+/** Reads `CAPACITY [TTL [MINTTL]]`. */
+function limitsOption(kind: "success" | "denial"): Keyword<Draft> {
+  return {
+    maxArgs: 3,
+    read(cache, option, reading) {
+      const [first = "", second, third] = option.args;
+      const capacity = readNumber(first, option);
+      if (capacity > limits.maxCachedAnswers) {
+        reading.ignore(option.line, first, `at most ${limits.maxCachedAnswers} responses are kept`);
+      }
+      cache[kind].capacity = Math.min(Math.max(capacity, limits.minCachedAnswers), limits.maxCachedAnswers);
+      if (second !== undefined) cache[kind].maxSeconds = readNumber(second, option);
+      if (third !== undefined) cache[kind].minSeconds = readNumber(third, option);
+    },
+  };
+}
+
+export const cacheOptions: Keywords<Draft> = {
+  success: limitsOption("success"),
+  denial: limitsOption("denial"),
+  disable: {
+    maxArgs: Infinity,
+    read(cache, option) {
+      const [kind, ...zones] = option.args;
+      cache[readChoice(kind, option, ["success", "denial"])].disabled = readZones(zones, option.line, [[]]);
+    },
+  },
+  servfail: { maxArgs: 1, read: (cache, option) => cache.failureSeconds = Math.min(readDuration(option) / 1000, 300) },
+  serve_stale: {
+    maxArgs: 2,
+    read(cache, option, reading) {
+      const [duration, mode = "immediate"] = option.args;
+      cache.staleSeconds = duration === undefined ? 3600 : readDuration(option) / 1000;
+      cache.verifiesStale = mode.toLowerCase() === "verify";
+      if (!/^(immediate|verify)$/i.test(mode)) reading.ignore(option.line, mode, "the modes are immediate and verify");
+    },
+  },
+};
+
+/** Parses `cache [TTL] [ZONES...] { OPTIONS }`. */
+export function parseCacheDirective(given: Directive, reading: Reading): CacheSettings {
+  const { args, line } = given;
+  const ttl = /^\d+$/.test(args[0] ?? "") ? readNumber(args[0], given) : null;
   const defaultLimits = (seconds: number) => ({
     capacity: limits.maxCachedAnswers,
     maxSeconds: ttl ?? seconds,
-    minSeconds: 0,
-    disabled: [] as readonly Name[],
+    minSeconds: 5,
+    disabled: [],
   });
-  const cache = {
-    zones,
+  return readKeywords(given, cacheOptions, {
+    zones: readZones(ttl === null ? args : args.slice(1), line, reading.zones),
     success: defaultLimits(3600),
     denial: defaultLimits(1800),
     failureSeconds: 5,
     staleSeconds: 0,
-  };
-  for (const option of block) {
-    const [first, second, third] = option.args;
-    if (option.name === "success" || option.name === "denial") {
-      const target = cache[option.name];
-      target.capacity = Math.min(readNumber(first, option, 1_000_000_000), limits.maxCachedAnswers);
-      if (second !== undefined) target.maxSeconds = readNumber(second, option, maxSeconds);
-      if (third !== undefined) target.minSeconds = readNumber(third, option, maxSeconds);
-    } else if (option.name === "disable") {
-      if (first !== "success" && first !== "denial") {
-        throw new CorefileError(option.line, `disable success or denial, not "${first ?? ""}"`);
-      }
-      cache[first].disabled = readZones(option.args.slice(1), option.line, zones);
-    } else if (option.name === "servfail") cache.failureSeconds = Math.min(readDuration(option) / 1000, 300);
-    else if (option.name === "serve_stale") {
-      cache.staleSeconds = first === undefined ? 3600 : readDuration({ ...option, args: [first] }) / 1000;
-    } else throw new CorefileError(option.line, `cache has no "${option.name}" here`);
-  }
-  return cache;
+    verifiesStale: false,
+  }, reading);
 }

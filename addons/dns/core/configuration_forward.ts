@@ -1,57 +1,55 @@
 import * as limits from "../limits.ts";
 import { addressBytes } from "./addresses.ts";
 import { CorefileError, type Directive } from "./corefile.ts";
-import { readDuration, readNumber, readZone } from "./directive_values.ts";
+import { readChoice, readDuration, readNumber, readZone, readZones } from "./directive_values.ts";
+import { type Keywords, type Mutable, type Reading, readKeywords } from "./keywords.ts";
 import type { ForwardSettings, ForwardTarget } from "./settings.ts";
 
+const noHealthChecks = "a server's health is inferred from real queries";
+
+export const forwardOptions: Keywords<Mutable<ForwardSettings>> = {
+  except: {
+    maxArgs: Infinity,
+    read: (forward, { args, line }) => forward.except = [...forward.except, ...readZones(args, line, [])],
+  },
+  force_tcp: { maxArgs: 0, read: (forward) => forward.forceTcp = true },
+  policy: {
+    maxArgs: 1,
+    read(forward, option) {
+      forward.policy = readChoice(option.args[0], option, ["random", "round_robin", "sequential"]);
+    },
+  },
+  max_concurrent: {
+    maxArgs: 1,
+    read(forward, option, reading) {
+      const wanted = readNumber(option.args[0], option) || Infinity;
+      forward.maxConcurrent = Math.min(wanted, limits.maxForwards);
+      if (wanted > limits.maxForwards) reading.ignore(option.line, option.name, `the most is ${limits.maxForwards}`);
+    },
+  },
+  prefer_udp: { maxArgs: Infinity, ignored: "UDP is always tried first", read() {} },
+  health_check: { maxArgs: Infinity, ignored: noHealthChecks, read: (_, option) => readDuration(option) },
+  max_fails: { maxArgs: Infinity, ignored: noHealthChecks, read: (_, option) => readNumber(option.args[0], option) },
+  expire: { maxArgs: Infinity, ignored: "connections are not reused", read: (_, option) => readDuration(option) },
+};
+
 /** Parses `forward FROM TO... { OPTIONS }`. */
-export function parseForwardDirective({ args, block, line }: Directive): ForwardSettings {
-  const [from, ...to] = args;
+export function parseForwardDirective(given: Directive, reading: Reading): ForwardSettings {
+  const { args: [from, ...to], line } = given;
   if (from === undefined || to.length === 0) {
     throw new CorefileError(line, "forward needs a zone and where to: forward . /etc/resolv.conf");
   }
   if (to.length > limits.maxUpstreams) throw new CorefileError(line, `forward to more than ${limits.maxUpstreams}`);
-  const forward = {
-    zone: readZone(from, line),
-    except: [] as ForwardSettings["except"],
+  const [zone = [], ...more] = readZone(from, line);
+  if (more.length > 0) reading.ignore(line, from, "as in CoreDNS, only its first reverse zone is forwarded");
+  return readKeywords(given, forwardOptions, {
+    zone,
+    except: [],
     to: to.map((each) => readTarget(each, line)),
-    policy: "random" as ForwardSettings["policy"],
+    policy: "random",
     forceTcp: false,
     maxConcurrent: limits.maxForwards,
-  };
-  for (const option of block) {
-    const [first = ""] = option.args;
-    switch (option.name) {
-      case "except":
-        forward.except = option.args.map((zone) => readZone(zone, option.line));
-        break;
-      case "force_tcp":
-        forward.forceTcp = true;
-        break;
-      case "prefer_udp": // UDP is always preferred.
-        break;
-      case "policy":
-        if (first !== "random" && first !== "round_robin" && first !== "sequential") {
-          throw new CorefileError(option.line, `policy is random, round_robin or sequential, not "${first}"`);
-        }
-        forward.policy = first;
-        break;
-      case "max_concurrent":
-        forward.maxConcurrent = Math.min(readNumber(first, option, 1_000_000), limits.maxForwards);
-        break;
-      // These are validated but ignored: health is inferred from real queries, and connections are not reused.
-      case "health_check":
-      case "expire":
-        readDuration({ ...option, args: option.args.slice(0, 1) });
-        break;
-      case "max_fails":
-        readNumber(first, option, 1_000_000);
-        break;
-      default:
-        throw new CorefileError(option.line, `forward has no "${option.name}" here`);
-    }
-  }
-  return forward;
+  }, reading);
 }
 
 /** Parses an upstream: an IP address with an optional port, or the path of a resolv.conf. */

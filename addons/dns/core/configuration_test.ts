@@ -12,7 +12,7 @@ function block(lines: string): string {
 Deno.test("settingsFromCorefile() parses the default Corefile plus a server block for a stub domain", () => {
   const settings = settingsFromCorefile(`${defaultCorefile}corp.example:53 {\n  forward . 192.0.2.1 192.0.2.2:5353\n}`);
   const [usual, stub] = settings.blocks;
-  assert.deepEqual([settings.healthPort, settings.readyPort, settings.metricsPort], [8080, 8181, 9153]);
+  assert.deepEqual([settings.httpPorts, settings.notes], [[8080, 8181, 9153], []]);
   assert.deepEqual(usual?.cluster?.zones.map(nameText), ["cluster.local.", "in-addr.arpa.", "ip6.arpa."]);
   assert.deepEqual(usual?.forwards[0]?.to, [{ kind: "file", path: "/etc/resolv.conf" }]);
   assert.deepEqual(stub?.zone, ["corp", "example"]);
@@ -45,10 +45,15 @@ Deno.test("rewriteName() applies the first matching exact, suffix or regex rule"
     "rewrite name exact shop.example.org web.shop.svc.cluster.local",
     "rewrite name suffix .internal .svc.cluster.local answer auto",
     "rewrite name regex (.*)\\.old\\.example {1}.example",
+    "rewrite name regex ^(.*)\\.test$ {1}.example",
+    "rewrite name prefix staging- live-",
   ].join("\n")));
-  const rewritten = (text: string) => nameText(rewriteName(parseName(text) ?? [], blocks[0]?.rewrites ?? []));
+  const rewritten = (text: string) =>
+    nameText(rewriteName(parseName(text) ?? [], blocks[0]?.rewrites ?? [])?.name ?? []);
   assert.equal(rewritten("Shop.example.org"), "web.shop.svc.cluster.local.");
   assert.equal(rewritten("db.shop.internal"), "db.shop.svc.cluster.local.");
   assert.equal(rewritten("a.b.old.example"), "a.b.example.");
+  assert.equal(rewritten("a.test"), "a.example.");
+  assert.equal(rewritten("staging-db.org"), "live-db.org.");
   assert.equal(rewritten("example.org"), "example.org.");
 });

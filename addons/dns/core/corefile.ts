@@ -17,8 +17,8 @@ export interface Block {
 
 export class CorefileError extends Error {
   override readonly name = "CorefileError";
-  constructor(line: number, message: string) {
-    super(`Corefile line ${line}: ${message}`);
+  constructor(line: number | null, message: string) {
+    super(`Corefile${line === null ? "" : ` line ${line}`}: ${message}`);
   }
 }
 
@@ -27,12 +27,20 @@ interface Line {
   readonly number: number;
 }
 
+/** The values for `{$NAME}`. */
+export type Environment = Readonly<Record<string, string>>;
+
 /** @throws {CorefileError} */
-export function parseCorefile(text: string): Block[] {
-  const lines = linesOf(text);
+export function parseCorefile(text: string, environment: Environment): Block[] {
+  const lines = linesOf(text, environment);
   const blocks: Block[] = [];
   for (let at = 0; at < lines.length;) {
-    const { words, number } = lines[at] ?? { words: [], number: 0 };
+    const { words: first, number } = lines[at] ?? { words: [], number: 0 };
+    const words = [...first];
+    // The keys go on in the next line after a comma, and their brace may stand alone.
+    while (words.at(-1)?.endsWith(",") || (words.at(-1) !== "{" && lines[at + 1]?.words[0] === "{")) {
+      words.push(...lines[++at]?.words ?? [""]);
+    }
     if (words.at(-1) !== "{") {
       throw new CorefileError(number, `"${words.join(" ")}" needs a block: end the line with {`);
     }
@@ -55,10 +63,7 @@ function readBlock(lines: readonly Line[], from: number, depth: number): { direc
       throw new CorefileError(lines[from - 1]?.number ?? 1, "the block that begins here has no end");
     }
     const [name = "", ...args] = line.words;
-    if (name === "}") {
-      if (args.length > 0) throw new CorefileError(line.number, `"${args.join(" ")}" after }`);
-      return { directives, next: at + 1 };
-    }
+    if (name === "}") return { directives, next: at + 1 };
     if (name === "{") throw new CorefileError(line.number, "a block needs a name before its {");
     if (args.at(-1) !== "{") {
       directives.push({ name, args, block: [], line: line.number });
@@ -72,23 +77,30 @@ function readBlock(lines: readonly Line[], from: number, depth: number): { direc
   }
 }
 
-function linesOf(text: string): Line[] {
-  return text.split("\n").flatMap((line, i) => {
-    const words = wordsOf(line, i + 1);
-    return words.length === 0 ? [] : [{ words, number: i + 1 }];
-  });
+/** Splits a text into lines of words. A `{` ends its line, and a `}` is a line of its own. */
+function linesOf(text: string, environment: Environment): Line[] {
+  const lines: Line[] = [];
+  for (const [i, line] of text.split("\n").entries()) {
+    let words: string[] = [];
+    for (const word of wordsOf(line, i + 1)) {
+      if (word === "}") words = [];
+      if (words.length === 0) lines.push({ words, number: i + 1 });
+      words.push(
+        word.replace(/\{\$(\w+)\}/g, (_, name) => Object.hasOwn(environment, name) ? environment[name] ?? "" : ""),
+      );
+      if (word === "{" || word === "}") words = [];
+    }
+  }
+  return lines;
 }
 
-/** Splits a line into words, which may be quoted. A `#` at the start of a word begins a comment. */
+/** Splits a line into words, which may be quoted. A `#` outside quotes begins a comment. */
 function wordsOf(line: string, number: number): string[] {
   const words: string[] = [];
-  let rest = line.trimStart();
-  while (rest !== "" && !rest.startsWith("#")) {
-    const quoted = /^"((?:[^"\\]|\\.)*)"/.exec(rest);
-    if (rest.startsWith('"') && quoted === null) throw new CorefileError(number, "a quote has no end");
-    const word = quoted?.[0] ?? /^\S+/.exec(rest)?.[0] ?? "";
-    words.push(quoted === null ? word : (quoted[1] ?? "").replace(/\\(["\\])/g, "$1"));
-    rest = rest.slice(word.length).trimStart();
+  for (const [word, quoted] of line.matchAll(/#.*|"((?:[^"\\]|\\.)*)"|[^\s#]+/gs)) {
+    if (word.startsWith("#")) break;
+    if (word.startsWith('"') && quoted === undefined) throw new CorefileError(number, "a quote has no end");
+    words.push(quoted?.replace(/\\(["\\])/g, "$1") ?? word);
   }
   return words;
 }

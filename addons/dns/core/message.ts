@@ -70,6 +70,12 @@ export const rcodes = {
   badVersion: 16,
 } as const;
 
+const rcodeNames = ["NOERROR", "FORMERR", "SERVFAIL", "NXDOMAIN", "NOTIMP", "REFUSED"];
+
+export function rcodeText(rcode: number): string {
+  return rcodeNames[rcode] ?? "other";
+}
+
 const typeNames = new Map<number, string>(Object.entries(recordTypes).map(([name, type]) => [type, name]));
 
 export function typeText(type: number): string {

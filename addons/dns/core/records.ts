@@ -47,9 +47,14 @@ export function serviceRecord(name: Name, { port, target, weight }: ServiceTarge
   return record(name, recordTypes.SRV, ttlSeconds, [numbers(0, weight, port), target]);
 }
 
+const maxSoaTtlSeconds = 300;
+
 /** Builds an SOA record. @param ttlSeconds also used as the negative caching TTL (RFC 2308) */
 export function soaRecord(zone: Name, serial: number, ttlSeconds: number): ResourceRecord {
   const times = [serial, 7200, 1800, 86_400, ttlSeconds];
   const bytes = numbers(...times.flatMap((value) => [value >>> 16, value & 0xffff]));
-  return record(zone, recordTypes.SOA, ttlSeconds, [["ns", "dns", ...zone], ["hostmaster", ...zone], bytes]);
+  return record(zone, recordTypes.SOA, Math.min(ttlSeconds, maxSoaTtlSeconds), [["ns", "dns", ...zone], [
+    "hostmaster",
+    ...zone,
+  ], bytes]);
 }

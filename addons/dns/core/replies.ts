@@ -7,7 +7,7 @@ export interface CachedReply<T> {
   readonly note: T;
 }
 
-/** Caches authoritative replies by query bytes, without a TTL: a new `version` of the source data clears all. */
+/** Caches the server's own replies by query bytes, without a TTL: a new `version` of the source data clears all. */
 export class ReplyCache<T> {
   readonly #entries = new Map<string, CachedReply<T>>();
   #version = 0;
@@ -25,11 +25,11 @@ export class ReplyCache<T> {
   put(
     query: Uint8Array,
     version: number,
-    said: Pick<Message, "isAuthoritative" | "answers">,
+    said: Pick<Message, "answers"> & { readonly isReusable?: boolean },
     reply: CachedReply<T>,
   ): void {
     // Multiple addresses are shuffled per response, and a CNAME may resolve through an upstream server.
-    const isCacheable = said.isAuthoritative && said.answers.length <= 1 && said.answers[0]?.type !== recordTypes.CNAME;
+    const isCacheable = said.isReusable && said.answers.length <= 1 && said.answers[0]?.type !== recordTypes.CNAME;
     if (!isCacheable || version !== this.#version || query.length + reply.bytes.length > plainUdpBytes) return;
     if (this.#entries.size >= maxCachedReplies) this.#entries.clear();
     this.#entries.set(keyOf(query), { bytes: reply.bytes.slice(), note: reply.note });

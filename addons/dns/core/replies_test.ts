@@ -4,7 +4,7 @@ import { ReplyCache } from "./replies.ts";
 
 const query = Uint8Array.of(1, 2, 7);
 const reply = { bytes: Uint8Array.of(1, 2, 9), note: null };
-const own = { isAuthoritative: true, answers: [] };
+const own = { isReusable: true, answers: [] };
 
 Deno.test("ReplyCache returns a cached DNS reply with the new query ID, and misses once the cluster's data has changed", () => {
   const replies = new ReplyCache<null>();
@@ -16,10 +16,10 @@ Deno.test("ReplyCache returns a cached DNS reply with the new query ID, and miss
   assert.equal(replies.get(query, 1), undefined, "made before the change");
 });
 
-Deno.test("ReplyCache does not cache non-authoritative replies, or those whose record order matters", () => {
+Deno.test("ReplyCache does not cache forwarded replies, or those whose record order matters", () => {
   const alias = cnameRecord(["a"], ["b"], 5);
   const pointer = pointerRecord(["a"], ["b"], 5);
-  for (const other of [{ isAuthoritative: false }, { answers: [alias] }, { answers: [pointer, pointer] }]) {
+  for (const other of [{ isReusable: false }, { answers: [alias] }, { answers: [pointer, pointer] }]) {
     const replies = new ReplyCache<null>();
     replies.put(query, 0, { ...own, ...other }, reply);
     assert.equal(replies.get(query, 0), undefined);

@@ -1,87 +1,94 @@
-import { CorefileError, type Directive } from "./corefile.ts";
+/** Applies the rules of `rewrite name` to a query's name, and to its response. */
 import type { Message, ResourceRecord } from "./message.ts";
 import { type Name, nameKey, parseName } from "./names.ts";
-import type { Rewrite } from "./settings.ts";
+import type { AnswerRule, Rewrite } from "./settings.ts";
 
-const matchTypes = ["exact", "prefix", "suffix", "substring", "regex"] as const;
-
-/** Parses `rewrite [continue|stop] name [MATCH] FROM TO [answer ...]`, on one line or as a block of rules. */
-export function parseRewriteDirective(directive: Directive): Rewrite[] {
-  const { args, block, line } = directive;
-  if (block.length > 0) {
-    if (args.length > 1) throw new CorefileError(line, "rewrite takes a rule or a block of rules, not both");
-    return block.flatMap((rule) => parseRewriteDirective({ ...rule, args: [...args, rule.name, ...rule.args] }));
-  }
-  const shouldContinue = args[0] === "continue";
-  const [field, ...rest] = shouldContinue || args[0] === "stop" ? args.slice(1) : args;
-  if (field !== "name") throw new CorefileError(line, `rewrite "${field ?? ""}" is not served here; what is: name`);
-  const match = matchTypes.find((each) => each === rest[0]);
-  const [from, to, answer] = match === undefined ? rest : rest.slice(1);
-  if (from === undefined || to === undefined) {
-    throw new CorefileError(line, "rewrite name needs two names: rewrite name exact FROM TO");
-  }
-  if (answer !== undefined && answer !== "answer") {
-    throw new CorefileError(line, `rewrite name has no "${answer}" here`);
-  }
-  if (match === "regex") requireSafePattern(from, line);
-  return [{ match: match ?? "exact", from, to, goesOn: shouldContinue }];
+/** A change to the names of a response. It returns null for a name that it leaves alone. */
+interface ResponseEdit {
+  readonly part: AnswerRule["part"];
+  readonly apply: (name: string) => string | null;
 }
 
-const maxRepeats = 3;
-
-/** Rejects patterns that risk catastrophic backtracking, because clients control the names being matched. */
-function requireSafePattern(pattern: string, line: number): void {
-  const plain = pattern.replace(/\\./g, "_").replace(/\[[^\]]*\]/g, "_");
-  if (/\)[*+{]/.test(plain)) throw new CorefileError(line, `"${pattern}" repeats a group, which can take for ever`);
-  if ((plain.match(/[*+{]/g) ?? []).length > maxRepeats) {
-    throw new CorefileError(line, `"${pattern}" repeats more than ${maxRepeats} things, which can take for ever`);
-  }
-  try {
-    new RegExp(pattern);
-  } catch {
-    throw new CorefileError(line, `"${pattern}" is no regular expression`);
-  }
+export interface Rewriting {
+  readonly name: Name;
+  /** The edits for the response, in the order in which they apply. */
+  readonly edits: readonly ResponseEdit[];
 }
 
-export function rewriteName(name: Name, rules: readonly Rewrite[]): Name {
-  let current = name;
+/** Returns null if a rule makes an invalid name. */
+export function rewriteName(asked: Name, rules: readonly Rewrite[]): Rewriting | null {
+  let name = asked;
+  const edits: ResponseEdit[] = [];
   for (const rule of rules) {
-    const text = nameKey(current);
-    const changed = apply(text, rule);
-    const next = changed === null || changed === text ? null : parseName(changed);
-    if (next === null) continue;
-    current = next;
+    const before = nameKey(name);
+    const after = apply(before, rule);
+    if (after === null) continue;
+    const next = parseName(after);
+    if (next === null) return null;
+    name = next;
+    edits.unshift(...editsOf(rule, { before, after: nameKey(next) }).reverse());
     if (!rule.goesOn) break;
   }
-  return current;
+  return { name, edits };
 }
 
-function apply(text: string, { match, from, to }: Rewrite): string | null {
-  const lower = from.toLowerCase();
-  const dotted = (name: string) => name.endsWith(".") ? name : `${name}.`;
+function editsOf(rule: Rewrite, { before, after }: { before: string; after: string }): ResponseEdit[] {
+  const undo = (text: string) =>
+    rule.match === "suffix"
+      ? apply(text, { match: "suffix", from: rule.to, to: rule.from })
+      : apply(`.${text}`, { match: "suffix", from: `.${after}`, to: `.${before}` })?.slice(1) ?? null;
+  return [
+    ...rule.isUndone ? (["name", "value"] as const).map((part) => ({ part, apply: undo })) : [],
+    ...rule.answerRules.map((each) => ({
+      part: each.part,
+      apply: (text: string) => apply(text, { ...each, match: "regex" }),
+    })),
+  ];
+}
+
+function apply(text: string, { match, from, to }: Pick<Rewrite, "match" | "from" | "to">): string | null {
   switch (match) {
     case "exact":
-      return text === dotted(lower) ? dotted(to) : null;
+      return text === from ? to : null;
     case "prefix":
-      return text.startsWith(lower) ? to + text.slice(lower.length) : null;
+      return text.startsWith(from) ? to + text.slice(from.length) : null;
     case "suffix":
-      return text.endsWith(dotted(lower)) ? text.slice(0, -dotted(lower).length) + dotted(to) : null;
+      return text.endsWith(from) ? text.slice(0, -from.length) + to : null;
     case "substring":
-      return text.includes(lower) ? text.split(lower).join(to) : null;
+      return text.includes(from) ? text.split(from).join(to) : null;
     case "regex": {
       // Users write patterns both with and without the trailing dot.
       const found = new RegExp(from, "i").exec(text) ?? new RegExp(from, "i").exec(text.slice(0, -1));
-      return found === null ? null : dotted(to.replace(/\{(\d)\}/g, (_, group) => found[Number(group)] ?? ""));
+      return found === null ? null : to.replace(/\{(\d+)\}/g, (_, group) => found[Number(group)] ?? "");
     }
   }
 }
 
-export function restoreQueriedName<T extends Pick<Message, "answers" | "additionals">>(
-  message: T,
+/** Edits a response. Records of the rewritten name always get the asked one, because clients discard any others. */
+export function rewriteResponse<T extends Pick<Message, "answers" | "authorities" | "additionals">>(
+  response: T,
   asked: Name,
-  rewritten: Name,
+  { name: rewritten, edits }: Rewriting,
 ): T {
-  const key = nameKey(rewritten);
-  const restore = (record: ResourceRecord) => nameKey(record.name) === key ? { ...record, name: asked } : record;
-  return { ...message, answers: message.answers.map(restore), additionals: message.additionals.map(restore) };
+  if (rewritten === asked) return response;
+  function edited(name: Name, part: ResponseEdit["part"]): Name {
+    return edits.reduce((current, edit) => {
+      const text = edit.part === part ? edit.apply(nameKey(current)) : null;
+      return text === null ? current : parseName(text) ?? current;
+    }, name);
+  }
+  function edit(record: ResourceRecord, restoresOwner: boolean): ResourceRecord {
+    const isAsked = restoresOwner && nameKey(record.name) === nameKey(rewritten);
+    const target = record.data.findIndex((part) => !(part instanceof Uint8Array));
+    const data = record.data.map((part, i) =>
+      i !== target || part instanceof Uint8Array ? part : edited(part, "value")
+    );
+    return { ...record, name: isAsked ? asked : edited(record.name, "name"), data };
+  }
+  return {
+    ...response,
+    answers: response.answers.map((record) => edit(record, true)),
+    authorities: response.authorities.map((record) => edit(record, false)),
+    additionals: response.additionals.map((record) => edit(record, false)),
+  };
 }

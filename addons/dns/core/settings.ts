@@ -2,21 +2,21 @@ import type { Name } from "./names.ts";
 
 export interface Settings {
   readonly blocks: readonly ServerBlock[];
-  /** The port that serves `/health`, or null if it is disabled. */
-  readonly healthPort: number | null;
-  readonly readyPort: number | null;
-  readonly metricsPort: number | null;
+  /** The ports of `health`, `ready` and `prometheus`. */
+  readonly httpPorts: readonly number[];
   /** How long the server keeps answering queries after shutdown begins. */
   readonly lameduckMs: number;
   /** Whether Corefile changes are applied without a restart. */
   readonly reload: boolean;
+  /** A sentence for each part of the Corefile that has no effect. */
+  readonly notes: readonly string[];
 }
 
 /** The plugins configured for one zone. They are tried in turn until one answers. */
 export interface ServerBlock {
   readonly zone: Name;
   readonly errors: boolean;
-  readonly log: boolean;
+  readonly logs: readonly LogRule[];
   readonly loadbalance: boolean;
   readonly loop: boolean;
   readonly cache: CacheSettings | null;
@@ -24,6 +24,15 @@ export interface ServerBlock {
   readonly hosts: HostsSettings | null;
   readonly cluster: ClusterSettings | null;
   readonly forwards: readonly ForwardSettings[];
+}
+
+export const responseClasses = ["success", "denial", "error", "all"] as const;
+
+/** The first rule whose zones contain a name decides whether its query is logged. */
+export interface LogRule {
+  readonly zones: readonly Name[];
+  /** The classes of responses to log. Empty means all. */
+  readonly classes: readonly typeof responseClasses[number][];
 }
 
 /** The zones in which unknown names fall through to the next plugin, or null for none. */
@@ -61,8 +70,10 @@ export interface CacheSettings {
   readonly denial: CacheLimits;
   /** How long a SERVFAIL response is cached. */
   readonly failureSeconds: number;
-  /** How long an expired response may be served while no upstream responds. */
+  /** How long an expired response may be served. */
   readonly staleSeconds: number;
+  /** An expired response is served only after the upstream servers have failed, and not while they are asked. */
+  readonly verifiesStale: boolean;
 }
 
 export interface CacheLimits {
@@ -74,7 +85,9 @@ export interface CacheLimits {
 }
 
 export interface HostsSettings {
-  readonly path: string | null;
+  readonly path: string;
+  /** The file is read again when it changes. */
+  readonly reload: boolean;
   readonly zones: readonly Name[];
   readonly lines: readonly string[];
   readonly ttlSeconds: number;
@@ -89,4 +102,14 @@ export interface Rewrite {
   readonly to: string;
   /** Further rules are tried on the result. */
   readonly goesOn: boolean;
+  /** The rewriting is undone in all names of the response, and not only in the owners of the answer. */
+  readonly isUndone: boolean;
+  readonly answerRules: readonly AnswerRule[];
+}
+
+/** A regular expression and its replacement, for the owners of a response's records or the names in their data. */
+export interface AnswerRule {
+  readonly part: "name" | "value";
+  readonly from: string;
+  readonly to: string;
 }

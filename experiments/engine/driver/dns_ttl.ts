@@ -1,4 +1,6 @@
 /** Reads how long clients may cache the answers of the cluster's DNS. */
+import { isReverseName } from "../../../addons/dns/core/addresses.ts";
+import { limitedTtl } from "../../../addons/dns/core/cache.ts";
 import { settingsFromCorefile } from "../../../addons/dns/core/configuration.ts";
 import { CorefileError } from "../../../addons/dns/core/corefile.ts";
 import { defaultCorefile } from "../../../addons/dns/manifests.ts";
@@ -7,7 +9,10 @@ import { configMaps } from "../../../api/resources.ts";
 import { ApiError, type RestClient } from "../../../client/mod.ts";
 
 function ttlMsOf(corefile: string): number | undefined {
-  const [seconds] = settingsFromCorefile(corefile).blocks.flatMap(({ cluster }) => cluster?.ttlSeconds ?? []);
+  const [seconds] = settingsFromCorefile(corefile).blocks.flatMap(({ cluster, cache }) => {
+    if (cluster === null) return [];
+    return limitedTtl(cache, cluster.zones.find((zone) => !isReverseName(zone)) ?? [], cluster.ttlSeconds);
+  });
   return seconds === undefined ? undefined : seconds * 1_000;
 }
 
