@@ -14,6 +14,7 @@ const hiddenPrograms: readonly string[] = [
   "actionlint",
   "busybox",
   "bwrap",
+  "coredns",
   "curl",
   "dig",
   "etcd",

@@ -49,6 +49,10 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
     args: ["1", "--replay", "tests/ingresses/testdata/answers.json"],
     prints: /^0 of 20 sets of Ingresses differ/m,
   },
+  "soak:corefiles": {
+    args: ["1", "--answers", "tests/corefiles/testdata/recorded.json"],
+    prints: /0 of 1 Corefiles differ/,
+  },
   // One history takes ten seconds, because kube-proxy drops connections.
   "soak:kube-proxy": onlyLoaded,
   "soak:service-flows": { args: ["--filter", "userspace"], env: { SERVICE_SEEDS: "1" }, prints: passed },
