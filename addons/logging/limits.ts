@@ -34,6 +34,8 @@ export const bucketsMax = 65_536;
 export const heldValuesMax = 250_000;
 /** The maximum total size of the documents in one response. */
 export const responseLengthMax = 64 * mebibyte;
+/** A response's warning names at most this many options that have no effect. */
+export const ignoredNamesMax = 10;
 export const multiSearchQueriesMax = 64;
 export const searchTimeoutMs = 30_000;
 /** A search yields to other requests after this long. */

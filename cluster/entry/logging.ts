@@ -64,13 +64,19 @@ async function collector(given: Settings<typeof collectorFlags>): Promise<void> 
   if (given.elasticsearch && given.loki) exitWithUsageError("Give --elasticsearch or --loki, not both");
   const port = given["forward-port"] ?? (given.kubeconfig === undefined ? logging.logCollector.port : null);
   const gunzip = (bytes: Uint8Array, maxOutputLength: number) => gunzipSync(bytes, { maxOutputLength });
-  await runInPod(logging.logCollector.name, (pod) =>
-    logging.startCollector({
+  const unused = [
+    ...given.elasticsearch || given.loki ? [] : ["output-ca", "output-authorization", "loki-tenant"],
+    ...port === null ? ["shared-key"] : [],
+  ].filter((flag) => flag in given);
+  await runInPod(logging.logCollector.name, (pod) => {
+    if (unused.length > 0) pod.platform.log.warn("these settings have no effect without their URL or port", { unused });
+    return logging.startCollector({
       node: given.node ?? "",
       directory: directoryOf(given),
       output: outputOf(given, pod),
       forward: port === null ? null : { address: listenAddress(pod, port), sharedKey: given["shared-key"] ?? "" },
-    }, { ...pod.platform, client: pod.client, transport: pod.transport, gunzip }), given);
+    }, { ...pod.platform, client: pod.client, transport: pod.transport, gunzip });
+  }, given);
 }
 
 function outputOf(given: Settings<typeof collectorFlags>, pod: PodContext): logging.Output {

@@ -15,6 +15,7 @@ import {
 } from "./errors.ts";
 import { findSortableField, initialFields, isString } from "./fields.ts";
 import type { Filter } from "./filter.ts";
+import { expectOptions, type Ignore } from "./options.ts";
 import { compileQuery } from "./query.ts";
 
 /** Receives every matching line, in any order. */
@@ -32,13 +33,14 @@ interface Bucket extends Aggregator {
 
 interface Context {
   readonly nowMs: number;
+  readonly ignore: Ignore;
   /** `hold` counts a value against the memory limit, and `show` counts a bucket against the response limit. */
   hold(): void;
   show(): void;
 }
 
 /** Parses the `aggs` of a search. @throws ElasticsearchError, as do the returned aggregator's methods */
-export function readAggregations(given: unknown, nowMs: number): Aggregator {
+export function readAggregations(given: unknown, nowMs: number, ignore: Ignore): Aggregator {
   function counter(max: number): () => void {
     let count = 0;
     return () => {
@@ -47,7 +49,7 @@ export function readAggregations(given: unknown, nowMs: number): Aggregator {
       }
     };
   }
-  return readAll(given, { nowMs, hold: counter(limits.heldValuesMax), show: counter(limits.bucketsMax) }, 0)();
+  return readAll(given, { nowMs, ignore, hold: counter(limits.heldValuesMax), show: counter(limits.bucketsMax) }, 0)();
 }
 
 function readAll(given: unknown, context: Context, depth: number): AggregatorFactory {
@@ -67,11 +69,12 @@ function combine(named: readonly { name: string; begin: AggregatorFactory }[], c
 }
 
 function readOne(
-  { aggs, aggregations = aggs, meta: _meta, ...rest }: Json,
+  { aggs, aggregations = aggs, meta, ...rest }: Json,
   context: Context,
   depth: number,
 ): AggregatorFactory {
   const [kind, body] = expectSingleEntry(rest, "aggregation");
+  if (meta !== undefined) context.ignore("aggs.meta");
   const createInner = readAll(aggregations, context, depth + 1);
   function bucket(): Bucket {
     context.hold();
@@ -92,14 +95,12 @@ function readOne(
   switch (kind) {
     case "terms":
       return terms(
-        expectObject(body, kind, "field size shard_size order min_doc_count missing"),
+        expectOptions(body, kind, context.ignore),
         bucket,
         asRecord(aggregations),
       );
-    case "date_histogram": {
-      const known = "field fixed_interval calendar_interval interval time_zone min_doc_count extended_bounds format";
-      return dateHistogram(expectObject(body, kind, known), bucket, context);
-    }
+    case "date_histogram":
+      return dateHistogram(expectOptions(body, kind, context.ignore), bucket, context);
     case "filter":
       return filtered(body, bucket, context);
     case "filters": {
@@ -111,7 +112,7 @@ function readOne(
       };
     }
     case "cardinality":
-      return cardinality(new Column(expectObject(body, kind, "field precision_threshold"), "any"), context);
+      return cardinality(new Column(expectOptions(body, kind, context.ignore), "any"), context);
     case "value_count":
       return statistics(new Column(expectObject(body, kind, "field"), "any"), "count");
     case "min":
@@ -237,9 +238,9 @@ function dateHistogram(given: Json, bucket: () => Bucket, { nowMs }: Context): A
   };
 }
 
-function filtered(query: unknown, bucket: () => Bucket, { nowMs }: Context): AggregatorFactory {
+function filtered(query: unknown, bucket: () => Bucket, { nowMs, ignore }: Context): AggregatorFactory {
   const filters = new Map<Fields, Filter>();
-  const compile = (fields: Fields) => compileQuery(query, fields, nowMs);
+  const compile = (fields: Fields) => compileQuery(query, fields, nowMs, ignore);
   // Compile once up front, so that an invalid query is reported even if no line matches.
   compile(initialFields());
   return () => {

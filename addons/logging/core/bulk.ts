@@ -9,6 +9,7 @@ import {
   oneOf,
   parseObject,
 } from "./errors.ts";
+import { type Ignore, ignoreOthers } from "./options.ts";
 
 export interface BulkOperation {
   readonly action: "create" | "index" | "update" | "delete";
@@ -24,7 +25,7 @@ export type BulkItemResult = number | ElasticsearchError;
 export const singleShardStats = { total: 1, successful: 1, failed: 0 };
 
 /** Parses a `_bulk` body but not its documents, so an invalid one fails only its item. @throws ElasticsearchError */
-export function parseBulkBody(body: string, defaultIndex: string): BulkOperation[] {
+export function parseBulkBody(body: string, defaultIndex: string, ignore: Ignore = () => {}): BulkOperation[] {
   if (!body.endsWith("\n")) throw illegalArgument("a bulk request must end with a newline");
   const writes: BulkOperation[] = [];
   let at = 0;
@@ -35,7 +36,9 @@ export function parseBulkBody(body: string, defaultIndex: string): BulkOperation
     const what = `action ${writes.length + 1}`;
     const [verb, target] = expectSingleEntry(parseObject(line, what), what);
     const action = oneOf(verb, what, ["create", "index", "update", "delete"]);
-    const { _index = defaultIndex, _id = null, pipeline } = expectObject(target, what);
+    const metadata = expectObject(target, what);
+    const { _index = defaultIndex, _id = null, pipeline } = metadata;
+    ignoreOthers(metadata, action, "_index _id pipeline", ignore);
     if (pipeline) throw illegalArgument("ingest pipelines are not supported");
     if (action !== "delete" && at === body.length) throw illegalArgument(`[${what}] has no document`);
     const id = _id === null ? null : expectString(_id, "_id");

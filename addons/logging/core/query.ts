@@ -1,4 +1,4 @@
-import { isRecord, type Json } from "../../../api/json_value.ts";
+import { asRecord, isRecord, type Json } from "../../../api/json_value.ts";
 import { clausesMax, depthMax } from "../limits.ts";
 import type { Field, Fields } from "../types.ts";
 import {
@@ -22,51 +22,52 @@ import {
 } from "./field_filters.ts";
 import { findField, idField } from "./fields.ts";
 import { allOf, anyOf, type Filter, limitDepth, matchAll, matchNone, not } from "./filter.ts";
+import { expectOptions, type Ignore, ignoreOthers, type SearchPart } from "./options.ts";
 import { type Clause, type Expression, parseQueryString } from "./query_string.ts";
 import { compileWildcard, wordsOf } from "./words.ts";
 
 /** Compiles Query DSL to a filter on one index. Nothing is scored, so boosts are ignored. @throws ElasticsearchError */
-export function compileQuery(query: unknown, fields: Fields, nowMs: number): Filter {
+export function compileQuery(query: unknown, fields: Fields, nowMs: number, ignore: Ignore = () => {}): Filter {
   let clauses = 0;
   function countClauses(more: number): void {
     if ((clauses += more) > clausesMax) {
       throw illegalArgument(`a query may have ${clausesMax} clauses: name the fields to search`);
     }
   }
-  return limitDepth(compile(query, { fields, nowMs, spend: countClauses }, 0));
+  return limitDepth(compile(query, { fields, nowMs, spend: countClauses, ignore }, 0));
 }
 
-function compile(query: unknown, scope: QueryContext, depth: number): Filter {
+function compile(query: unknown, scope: QueryContext & { readonly ignore: Ignore }, depth: number): Filter {
   if (depth > depthMax) throw illegalArgument(`a query may be ${depthMax} levels deep`);
   scope.spend(1);
   const [kind, body] = expectSingleEntry(query, "query");
-  const options = (known: string, of = body) => expectObject(of, kind, `${known} boost _name`);
+  const options = (part: SearchPart, of = body) => expectOptions(of, part, scope.ignore);
   const inner = (queries: unknown) => toArray(queries).map((each) => compile(each, scope, depth + 1));
 
   /** Parses `{FIELD: VALUE}` or `{FIELD: {KEY: VALUE, ...}}`. */
-  function ofField(key: string, known: string, make: (field: Field, text: string, given: Json) => Filter): Filter {
+  function ofField(key: string, part: SearchPart, make: (field: Field, text: string, given: Json) => Filter): Filter {
     const [name, value] = expectSingleEntry(body, kind);
-    const given = options(`${key} ${known}`, isRecord(value) ? value : { [key]: value });
+    const given = options(part, isRecord(value) ? value : { [key]: value });
     const text = expectString(given[key], key);
     return inFields([name], given, scope, (field) => make(field, text, given));
   }
 
   switch (kind) {
     case "match_all":
-      return matchAll;
     case "match_none":
-      return matchNone;
+      ignoreOthers(asRecord(body), kind, "", scope.ignore);
+      return kind === "match_all" ? matchAll : matchNone;
     case "bool": {
-      const given = options("must filter should must_not minimum_should_match adjust_pure_negative");
+      const given = options(kind);
       const must = [...inner(given.must), ...inner(given.filter)];
       return bool(must, inner(given.should), inner(given.must_not), given.minimum_should_match);
     }
     case "constant_score":
-      return compile(options("filter").filter, scope, depth + 1);
+      return compile(options(kind).filter, scope, depth + 1);
     case "term":
       return ofField(
         "value",
-        "case_insensitive",
+        kind,
         (field, text, { case_insensitive }) =>
           case_insensitive === true
             ? wildcardFilter(field, escapeWildcards(text), true, scope)
@@ -75,15 +76,16 @@ function compile(query: unknown, scope: QueryContext, depth: number): Filter {
     case "terms": {
       const { boost: _boost, _name, ...rest } = expectObject(body, kind);
       const [name, values] = expectSingleEntry(rest, kind);
+      ignoreOthers(asRecord(body), kind, name, scope.ignore);
       return inFields([name], {}, scope, (field) => terms(field, values, scope));
     }
     case "ids":
-      return terms(idField, options("values").values, scope);
+      return terms(idField, options(kind).values, scope);
     case "prefix":
     case "wildcard":
       return ofField(
         "value",
-        "case_insensitive rewrite",
+        kind,
         (field, text, { case_insensitive }) =>
           wildcardFilter(
             field,
@@ -93,10 +95,10 @@ function compile(query: unknown, scope: QueryContext, depth: number): Filter {
           ),
       );
     case "exists":
-      return inFields([options("field").field], {}, scope, existsFilter);
+      return inFields([options(kind).field], {}, scope, existsFilter);
     case "range": {
       const [name, bounds] = expectSingleEntry(body, kind);
-      const given = options("gt gte lt lte from to include_lower include_upper format time_zone", bounds);
+      const given = options(kind, bounds);
       return inFields([name], {}, scope, (field) => rangeFilter(field, given, scope));
     }
     case "match":
@@ -104,11 +106,11 @@ function compile(query: unknown, scope: QueryContext, depth: number): Filter {
     case "match_phrase_prefix":
       return ofField(
         "query",
-        "operator minimum_should_match lenient",
+        kind,
         (field, text, given) => match(field, text, { ...given, type: kind.slice("match_".length) }, scope),
       );
     case "multi_match": {
-      const given = options("query fields type operator minimum_should_match lenient");
+      const given = options(kind);
       const type = oneOf(given.type ?? "best_fields", "type", [
         "best_fields",
         "most_fields",
@@ -119,7 +121,7 @@ function compile(query: unknown, scope: QueryContext, depth: number): Filter {
       return inFields(toArray(given.fields), given, scope, (field) => match(field, text, { ...given, type }, scope));
     }
     case "query_string": {
-      const given = options("query default_field fields default_operator analyze_wildcard lenient time_zone");
+      const given = options(kind);
       const operator = oneOf(given.default_operator ?? "or", "default_operator", ["and", "or"]);
       return ofExpression(
         parseQueryString(expectString(given.query, "query"), operator),

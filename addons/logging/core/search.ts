@@ -13,12 +13,8 @@ import {
   toArray,
 } from "./errors.ts";
 import { findSortableField, initialFields, sequenceNumberField, timeField } from "./fields.ts";
+import { expectOptions, type Ignore } from "./options.ts";
 import { compileQuery } from "./query.ts";
-
-const knownOptions = "query from size sort search_after track_total_hits aggs aggregations timeout _source fields " +
-  "docvalue_fields version seq_no_primary_term";
-/** These options are accepted but ignored, because Kibana and Grafana send them with every search. */
-const ignoredOptions = "highlight stored_fields track_scores script_fields runtime_mappings";
 
 interface SortKey {
   readonly name: string;
@@ -52,23 +48,23 @@ export class Search {
   #total = 0;
 
   /** @throws ElasticsearchError */
-  constructor(request: Json, nowMs: number) {
+  constructor(request: Json, nowMs: number, ignore: Ignore = () => {}) {
     const { query = { match_all: {} }, aggs, aggregations = aggs, track_total_hits: counts = limits.totalHitsMax } =
-      expectObject(request, "search", `${knownOptions} ${ignoredOptions}`);
+      expectOptions(request, "search", ignore);
     for (const key of ["script_fields", "runtime_mappings"]) {
       if (Object.keys(expectObject(request[key] ?? {}, key)).length > 0) {
         throw illegalArgument(`[${key}] are not supported`);
       }
     }
     // Compile now, so that an invalid query is reported even if no index exists.
-    compileQuery(this.query = query, initialFields(), nowMs);
+    compileQuery(this.query = query, initialFields(), nowMs, ignore);
     this.timeoutMs = Math.min(limits.searchTimeoutMs, intervalMs(request.timeout ?? "1d", "timeout"));
     this.#from = expectCount(request.from ?? 0, "from");
     this.#window = this.#from + expectCount(request.size ?? 10, "size");
     if (this.#window > limits.resultWindowMax) {
       throw illegalArgument(`from + size may be ${limits.resultWindowMax}: page with search_after`);
     }
-    const keys = toArray(request.sort).map(readSortKey);
+    const keys = toArray(request.sort).map((each) => readSortKey(each, ignore));
     if (keys.length > limits.depthMax) throw illegalArgument(`a search may be sorted by ${limits.depthMax} fields`);
     this.#keys = keys.length > 0 ? keys : [{ name: timeField.name, sign: -1 }];
     this.direction = keys[0]?.sign ?? -1;
@@ -76,7 +72,7 @@ export class Search {
       ? null
       : readAfter(toArray(request.search_after), keys, nowMs);
     this.#totalHitsLimit = counts === true ? Infinity : counts === false ? -1 : expectCount(counts, "track_total_hits");
-    this.#aggregator = aggregations === undefined ? null : readAggregations(aggregations, nowMs);
+    this.#aggregator = aggregations === undefined ? null : readAggregations(aggregations, nowMs, ignore);
   }
 
   /** Returns whether lines at `timeMs`, or beyond it in `direction`, can still affect the hits or aggregations. */
@@ -138,9 +134,9 @@ export class Search {
   }
 }
 
-function readSortKey(given: unknown): SortKey {
+function readSortKey(given: unknown, ignore: Ignore): SortKey {
   const [name, how] = typeof given === "string" ? [given, {}] : expectSingleEntry(given, "sort");
-  const { order = "asc" } = isRecord(how) ? expectObject(how, "sort", "order unmapped_type format") : { order: how };
+  const { order = "asc" } = isRecord(how) ? expectOptions(how, "sort", ignore) : { order: how };
   return {
     name: name === "_doc" || name === "_shard_doc" ? sequenceNumberField.name : name,
     sign: oneOf(order, "order", ["asc", "desc"]) === "asc" ? 1 : -1,

@@ -1,21 +1,22 @@
 import type { Json } from "../../../api/json_value.ts";
 import { type BulkOperation, bulkResponseItem, parseBulkBody } from "../core/bulk.ts";
 import { ElasticsearchError, expectString, illegalArgument, parseObject, toArray } from "../core/errors.ts";
+import { ignoreOthers, urlParameters } from "../core/options.ts";
 import { multiSearchQueriesMax } from "../limits.ts";
 import { bodyOf, indicesOf, type Route, route, type RouteContext } from "./route.ts";
 
 export const documentRoutes: readonly Route[] = [
-  route("POST PUT", "/INDEX?/_bulk", "write", bulk),
-  route("POST PUT", "/INDEX/_(doc|create)/NAME?", "write", writeOne),
-  route("GET POST", "/INDEX?/_search", "read", search),
-  route("GET POST", "/INDEX?/_msearch", "read", searchMany),
-  route("GET POST", "/INDEX?/_count", "read", count),
+  route("POST PUT", "/INDEX?/_bulk", "write", bulk, urlParameters.write),
+  route("POST PUT", "/INDEX/_(doc|create)/NAME?", "write", writeOne, urlParameters.write),
+  route("GET POST", "/INDEX?/_search", "read", search, urlParameters.search),
+  route("GET POST", "/INDEX?/_msearch", "read", searchMany, urlParameters.search),
+  route("GET POST", "/INDEX?/_count", "read", count, urlParameters.count),
   route("GET", "/INDEX/_doc/NAME", "read", (call) => {
     const [hit] = indicesOf(call).flatMap((index) => call.reader.get(index, call.name) ?? []);
     return hit
       ? { ...hit, found: true }
       : Response.json({ _index: call.index, _id: call.name, found: false }, { status: 404 });
-  }),
+  }, urlParameters.indices),
 ];
 
 async function applyWrites({ store, query }: RouteContext, writes: readonly BulkOperation[]) {
@@ -28,7 +29,7 @@ async function applyWrites({ store, query }: RouteContext, writes: readonly Bulk
 }
 
 async function bulk(call: RouteContext): Promise<object> {
-  const all = await applyWrites(call, parseBulkBody(call.body, call.index));
+  const all = await applyWrites(call, parseBulkBody(call.body, call.index, call.ignore));
   return {
     errors: all.some(({ outcome }) => outcome instanceof ElasticsearchError),
     took: call.reader.tookMs,
@@ -68,14 +69,16 @@ function requestOf(call: RouteContext): Json {
 }
 
 async function search(call: RouteContext): Promise<object> {
-  if (call.query.rest_total_hits_as_int !== "true") return await call.reader.search(indicesOf(call), requestOf(call));
-  const answer = await call.reader.search(indicesOf(call), { ...requestOf(call), track_total_hits: true });
+  if (call.query.rest_total_hits_as_int !== "true") {
+    return await call.reader.search(indicesOf(call), requestOf(call), call.ignore);
+  }
+  const answer = await call.reader.search(indicesOf(call), { ...requestOf(call), track_total_hits: true }, call.ignore);
   return { ...answer, hits: { ...answer.hits, total: answer.hits.total?.value } };
 }
 
 async function count(call: RouteContext): Promise<object> {
   const request = { ...requestOf(call), size: 0, track_total_hits: true };
-  const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request);
+  const { hits, _shards, timed_out } = await call.reader.search(indicesOf(call), request, call.ignore);
   // A count response has no field to mark it as partial, so fail instead.
   if (timed_out) throw new ElasticsearchError(504, "timeout_exception", "not all lines were counted in time");
   return { count: hits.total?.value, _shards };
@@ -90,7 +93,9 @@ async function searchMany(call: RouteContext): Promise<object> {
   const responses: object[] = [];
   while (lines.length > 0) {
     const [header, body = ""] = lines.splice(0, 2);
-    const { index: names = call.index, ignore_unavailable } = parseObject(header || "{}", "header");
+    const given = parseObject(header || "{}", "header");
+    const { index: names = call.index, ignore_unavailable } = given;
+    ignoreOthers(given, "header", "index ignore_unavailable", call.ignore);
     const index = toArray(names).map((each) => expectString(each, "index")).join(",");
     const query = { ...call.query, ...ignore_unavailable === true ? { ignore_unavailable: "true" } : {} };
     try {

@@ -4,6 +4,7 @@ import { readUpTo } from "../../../platform/async/mod.ts";
 import { DiskError, type HttpHandler, type Platform, type RequestContext } from "../../../platform/mod.ts";
 import { type RequestAuth, requireAccess } from "../../common/extension_server.ts";
 import { ElasticsearchError, illegalArgument, oneOf } from "../core/errors.ts";
+import type { Ignore } from "../core/options.ts";
 import * as limits from "../limits.ts";
 import { logsApi, logsPath } from "../names.ts";
 import { authorize } from "./access.ts";
@@ -26,7 +27,7 @@ export function createHandler(
   // Count searches separately, so that slow searches cannot block writes.
   const inFlight = { searches: 0, others: 0 };
 
-  async function answer(request: Request, context: RequestContext): Promise<object> {
+  async function answer(request: Request, context: RequestContext, ignore: Ignore): Promise<object> {
     const { pathname, searchParams } = new URL(request.url);
     if (pathname === "/livez" || pathname === "/readyz") return new Response("ok");
     if (pathname === `/apis/${groupVersion}`) {
@@ -51,11 +52,14 @@ export function createHandler(
     inFlight[kind]++;
     try {
       const { index = "", name = "" } = route.path.exec(path)?.groups ?? {};
+      const isUsed = ([key]: readonly string[]) => route.parameters.split(" ").some((each) => each === key);
+      for (const [key] of searchParams.entries().filter((each) => !isUsed(each))) ignore(`?${key}`);
       return await route.answer({
+        ignore,
         body: await textOf(request, route.right === "write" ? limits.bulkBytesMax : limits.requestBytesMax),
         index: decodeURIComponent(index),
         name: decodeURIComponent(name),
-        query: Object.fromEntries(searchParams),
+        query: Object.fromEntries(searchParams.entries().filter(isUsed)),
         store,
         reader: new ScopedLogReader(store, readableNamespaces, deps),
       });
@@ -74,13 +78,20 @@ export function createHandler(
   }
 
   return async (request, context) => {
-    const body = await answer(request, context).catch((error) => {
+    const ignored = new Set<string>();
+    const ignore = (what: string) =>
+      ignored.size < limits.ignoredNamesMax && ignored.add(what.slice(0, limits.fieldNameMax));
+    const body = await answer(request, context, ignore).catch((error) => {
       const { body, status } = toElasticsearchError(error);
       return Response.json(body, { status });
     });
     const response = body instanceof Response ? body : Response.json(body);
     // Elastic's client libraries reject responses without this header.
     response.headers.set("x-elastic-product", "Elasticsearch");
+    if (ignored.size > 0) {
+      const names = [...ignored].join(", ").replace(/[^\w?@.*, -]/g, "_");
+      response.headers.set("warning", `299 log-store "these have no effect: ${names}"`);
+    }
     return request.method === "HEAD" ? new Response(null, response) : response;
   };
 }

@@ -8,8 +8,9 @@ import {
   putTemplateOrPolicy,
   type SettingsKind,
 } from "../core/catalogue.ts";
-import { ElasticsearchError, expectString, illegalArgument, toArray } from "../core/errors.ts";
-import { readMapping, toMapping, withFieldTypes } from "../core/fields.ts";
+import { ElasticsearchError, expectString, illegalArgument, resultOrError, toArray } from "../core/errors.ts";
+import { flatten, readMapping, toMapping, withFieldTypes } from "../core/fields.ts";
+import { urlParameters } from "../core/options.ts";
 import { compileWildcard } from "../core/words.ts";
 import { bodyOf, indicesOf, type Route, route, type RouteContext } from "./route.ts";
 
@@ -26,33 +27,37 @@ export const indexRoutes: readonly Route[] = [
   ),
   // Acknowledged lines are already on the disk and searchable, so there is nothing to do.
   route("GET POST", "/INDEX?/_(refresh|flush)", "greet", () => ({ _shards: singleShardStats })),
-  route("GET", "/_cat/indices/INDEX?", "inspect", listIndices),
-  route("GET POST", "/INDEX?/_field_caps", "inspect", fieldCapabilities),
+  route("GET", "/_cat/indices/INDEX?", "inspect", listIndices, urlParameters.list),
+  route("GET POST", "/INDEX?/_field_caps", "inspect", fieldCapabilities, urlParameters.fields),
   route(
     "GET",
     "/INDEX?/_mapping",
     "inspect",
     (call) => byIndex(call, ({ fields }) => ({ mappings: toMapping(fields) })),
+    urlParameters.indices,
   ),
   route("GET", "/INDEX", "inspect", (call) =>
     byIndex(call, ({ fields, policy }) => ({
       aliases: {},
       mappings: toMapping(fields),
       settings: { index: { number_of_shards: "1", ...policy === "" ? {} : { lifecycle: { name: policy } } } },
-    }))),
+    })), urlParameters.indices),
   mutationRoute("PUT POST", "/INDEX/_mapping", (catalogue, call) => {
     for (const index of findIndices(catalogue, call.index, false)) {
-      catalogue.indices.set(index.name, { ...index, fields: withFieldTypes(index.fields, readMapping(bodyOf(call))) });
+      catalogue.indices.set(index.name, {
+        ...index,
+        fields: withFieldTypes(index.fields, readMapping(definitionOf(call))),
+      });
     }
   }),
   route("PUT", "/INDEX", "manage", async (call) => {
-    await call.store.change((catalogue) => addIndex(catalogue, call.index, bodyOf(call)));
+    await call.store.change((catalogue) => addIndex(catalogue, call.index, definitionOf(call)));
     return { acknowledged: true, shards_acknowledged: true, index: call.index };
   }),
   mutationRoute("DELETE", "/INDEX", ({ indices }, call) => {
     if (/[*?]|^_all$/.test(call.index)) throw illegalArgument("indices are deleted by their names, not by a pattern");
     for (const { name } of indicesOf(call)) indices.delete(name);
-  }),
+  }, urlParameters.indices),
   ...settingsRoutes(
     "_index_template",
     (all) => ({ index_templates: all.map(([name, index_template]) => ({ name, index_template })) }),
@@ -61,11 +66,28 @@ export const indexRoutes: readonly Route[] = [
   ...settingsRoutes("_ilm/policy", Object.fromEntries),
 ];
 
-function mutationRoute(methods: string, path: string, edit: (catalogue: Catalogue, call: RouteContext) => void): Route {
+function mutationRoute(
+  methods: string,
+  path: string,
+  edit: (catalogue: Catalogue, call: RouteContext) => void,
+  parameters = "",
+): Route {
   return route(methods, path, "manage", async (call) => {
     await call.store.change((catalogue) => edit(catalogue, call));
     return { acknowledged: true };
-  });
+  }, parameters);
+}
+
+const effectiveSetting =
+  /^(index_patterns|priority|order|policy\.phases\.delete\.min_age)$|(^|\.)properties\..*\.type$|\.lifecycle\.name$/;
+
+/** Returns the body that defines an index, a mapping, a template or a policy, and reports its ignored values. */
+function definitionOf(call: RouteContext): Json {
+  const body = bodyOf(call);
+  // A mapping may be nested more deeply than a document.
+  const values = resultOrError(() => flatten(body));
+  for (const path of values instanceof Map ? values.keys() : []) if (!effectiveSetting.test(path)) call.ignore(path);
+  return body;
 }
 
 function settingsRoutes(kind: SettingsKind, show: (entries: [string, Json][]) => object): Route[] {
@@ -82,8 +104,8 @@ function settingsRoutes(kind: SettingsKind, show: (entries: [string, Json][]) =>
       if (call.query.create === "true" && catalogue.shelves[kind].has(call.name)) {
         throw illegalArgument(`[${call.name}] already exists`);
       }
-      putTemplateOrPolicy(catalogue, kind, call.name, bodyOf(call));
-    }),
+      putTemplateOrPolicy(catalogue, kind, call.name, definitionOf(call));
+    }, urlParameters.template),
     mutationRoute("DELETE", `/${kind}/NAME`, ({ shelves }, { name }) => {
       if (!shelves[kind].delete(name)) throw missing(name);
     }),

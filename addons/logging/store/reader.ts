@@ -16,6 +16,7 @@ import {
 } from "../core/fields.ts";
 import { allOf, anyOf, type Filter, matchAll } from "../core/filter.ts";
 import { hitFormatter } from "../core/hits.ts";
+import type { Ignore } from "../core/options.ts";
 import { compileQuery } from "../core/query.ts";
 import { Search } from "../core/search.ts";
 import * as limits from "../limits.ts";
@@ -52,9 +53,9 @@ export class ScopedLogReader {
   }
 
   /** Runs a `_search` request. @throws ElasticsearchError */
-  async search(indices: readonly Index[], request: Json) {
+  async search(indices: readonly Index[], request: Json, ignore: Ignore) {
     const nowMs = this.#time.clock.now();
-    const search = new Search(request, nowMs);
+    const search = new Search(request, nowMs, ignore);
     const write = hitFormatter(request);
     const parts = indices.flatMap((index) => {
       const filter = allOf([compileQuery(search.query, index.fields, nowMs), this.#visibilityFilter(index)]);

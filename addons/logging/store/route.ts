@@ -1,6 +1,7 @@
 import type { Json } from "../../../api/json_value.ts";
 import { findIndices, type Index } from "../core/catalogue.ts";
 import { parseObject } from "../core/errors.ts";
+import type { Ignore } from "../core/options.ts";
 import type { ScopedLogReader } from "./reader.ts";
 import type { LogStore } from "./store.ts";
 
@@ -14,8 +15,10 @@ export interface RouteContext {
   /** Path parameters, or "" if the path has none. */
   readonly index: string;
   readonly name: string;
+  /** The URL parameters that the route has declared. */
   readonly query: Readonly<Record<string, string>>;
   readonly body: string;
+  readonly ignore: Ignore;
 }
 
 export interface Route {
@@ -24,14 +27,22 @@ export interface Route {
   /** The path pattern, with the named groups `index` and `name`. */
   readonly path: RegExp;
   readonly right: Permission;
+  /** The URL parameters that have an effect, space-separated. */
+  readonly parameters: string;
   /** Returns a Response, or an object to send as JSON. @throws ElasticsearchError */
   readonly answer: (call: RouteContext) => object | Promise<object>;
 }
 
 /** @param path `/INDEX` and `/NAME` are placeholders for a segment, and a trailing `?` makes one optional */
-export function route(methods: string, path: string, right: Permission, answer: Route["answer"]): Route {
+export function route(
+  methods: string,
+  path: string,
+  right: Permission,
+  answer: Route["answer"],
+  parameters = "",
+): Route {
   const pattern = path.replace("/INDEX", "(?:/(?<index>_all|[^_/][^/]*))").replace("/NAME", "(?:/(?<name>[^/]+))");
-  return { methods, path: new RegExp(`^${pattern}/?$`), right, answer };
+  return { methods, path: new RegExp(`^${pattern}/?$`), right, answer, parameters };
 }
 
 export function indicesOf({ store, index, query }: RouteContext): Index[] {
