@@ -32,6 +32,7 @@ export interface ContainerPolicy {
   minAllowed?: Amounts;
   maxAllowed?: Amounts;
   controlledResources?: string[];
+  controlledValues?: string;
 }
 
 export interface ContainerRecommendation {
@@ -46,6 +47,7 @@ export interface VerticalAutoscaler extends KubeObject {
   spec?: {
     targetRef?: V2CrossVersionObjectReference;
     recommenders?: { name: string }[];
+    updatePolicy?: { updateMode?: string; minReplicas?: number; evictionRequirements?: unknown[] };
     resourcePolicy?: { containerPolicies?: ContainerPolicy[] };
   };
   status?: {

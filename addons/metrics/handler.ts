@@ -3,7 +3,10 @@ import type { Clock, HttpHandler } from "../../platform/mod.ts";
 import { type RequestAuth, requireAccess } from "../common/extension_server.ts";
 import { handleRequest, parseMetricsPath } from "./core/apis.ts";
 import { handleModelRequest, modelAuthorizationScope, modelPath } from "./core/model_api.ts";
-import type { MetricsView } from "./types.ts";
+import { type MetricsView, queryParameters } from "./types.ts";
+
+/** Clients add the last four to every list. A complete and current response satisfies them. */
+const silentParameters = new Set<string>([...queryParameters, "limit", "resourceVersion", "timeout", "timeoutSeconds"]);
 
 export interface HandlerDeps extends RequestAuth {
   readonly view: MetricsView;
@@ -52,7 +55,15 @@ export function createAnonymousModelHandler(view: MetricsView, clock: Clock): Ht
 function withStatus(handler: HttpHandler): HttpHandler {
   return async (request, context) => {
     try {
-      return await handler(request, context);
+      const response = await handler(request, context);
+      const ignored = [...new URL(request.url).searchParams.keys()].find((name) => !silentParameters.has(name));
+      if (ignored !== undefined) {
+        response.headers.set(
+          "warning",
+          `299 - "the parameter ${ignored.slice(0, 64).replace(/\W/g, "_")} has no effect"`,
+        );
+      }
+      return response;
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       return Response.json(error.status, { status: error.code });

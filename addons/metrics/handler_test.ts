@@ -2,9 +2,16 @@ import assert from "node:assert/strict";
 import type { PeerIdentity, RequestContext } from "../../platform/mod.ts";
 import { VirtualTime } from "../../platform/testing.ts";
 import { readExposition } from "./core/exposition.ts";
-import { metricsUrlOf, type PodSeries, readSeries } from "./core/pod_series.ts";
+import {
+  metricsUrlOf,
+  type PodSeries,
+  readSeries,
+  scrapeAnnotationProblem,
+  scrapeAnnotations,
+} from "./core/pod_series.ts";
 import { type NodeMeters, updateMeters } from "./core/usage.ts";
 import { createHandler } from "./handler.ts";
+import { queryParameters } from "./types.ts";
 
 const pod = {
   metadata: { name: "web", namespace: "shop", uid: "u", labels: { app: "web" } },
@@ -35,6 +42,7 @@ function server() {
     isReady: () => true,
   });
   return {
+    handler,
     hear(text: string, atMs: number) {
       meters.set("n", updateMeters(readExposition(text, atMs), meters.get("n")));
       series.set("u", readSeries(readExposition(text, atMs), series.get("u"), atMs));
@@ -147,4 +155,45 @@ Deno.test("metrics.k8s.io/v1 answers as v1beta1 does, under its own version", as
   const beta = await get(usage);
   const stable = await get(usage.replace("v1beta1", "v1"));
   assert.deepEqual(stable, { ...beta, kind: "PodMetricsList", apiVersion: "metrics.k8s.io/v1" });
+});
+
+Deno.test("each query parameter of the metrics add-on changes the response, and any other gets a warning", async () => {
+  const { hear, handler } = server();
+  for (const at of [0, 2000]) hear(`${container("a", at)}queue{code="1"} 1\n`, at);
+  const context = {
+    peer: { commonName: "ann", organizations: [] },
+    remoteAddress: "",
+    upgradeWebSocket: () => assert.fail(),
+  };
+  const get = async (path: string) => await handler(new Request(`https://test${path}`), context);
+  const model = "/api/v1/model/namespaces/shop/pods/web/metrics/cpu/usage_rate";
+  const examples = {
+    labelSelector: [`/apis/${usage}`, "app=db"],
+    fieldSelector: [`/apis/${usage}`, "metadata.name=db"],
+    metricLabelSelector: ["/apis/custom.metrics.k8s.io/v1beta2/namespaces/shop/pods/*/queue", "code=2"],
+    watch: [`/apis/${usage}`, "true"],
+    start: [model, "2100-01-01T00:00:00Z"],
+    end: [model, "1960-01-01T00:00:00Z"],
+  } as const;
+  for (const name of queryParameters) {
+    const [path, value] = examples[name];
+    const plain = await get(path);
+    assert.deepEqual([plain.status, plain.headers.get("warning")], [200, null], name);
+    assert.notEqual(await (await get(`${path}?${name}=${value}`)).text(), await plain.text(), name);
+  }
+  assert.match((await get(`${model}?limit=1&labels=a`)).headers.get("warning") ?? "", /labels has no effect/);
+});
+
+Deno.test("each prometheus.io annotation changes what is scraped, and any other gets a note", () => {
+  const annotated = (key: string, value: string) => ({
+    metadata: { annotations: { "prometheus.io/scrape": "true", [`prometheus.io/${key}`]: value } },
+    spec: { containers: [{ name: "a", ports: [{ containerPort: 80 }] }] },
+    status: { phase: "Running", podIP: "192.0.2.1" },
+  });
+  for (const key of scrapeAnnotations) {
+    assert.notEqual(metricsUrlOf(annotated(key, "81")), metricsUrlOf(annotated("scrape", "true")), key);
+    assert.equal(scrapeAnnotationProblem(annotated(key, "81")), undefined);
+  }
+  assert.match(scrapeAnnotationProblem(annotated("scheme", "https")) ?? "", /scheme has no effect/);
+  assert.match(scrapeAnnotationProblem(annotated("port", "web")) ?? "", /not scraped/);
 });

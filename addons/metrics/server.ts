@@ -6,7 +6,7 @@ import { createEventRecorder, createInformer, referenceTo, type RestClient } fro
 import type { Address, Component, HttpListener, Platform, TlsIdentity } from "../../platform/mod.ts";
 import { type ExtensionOptions, serveExtension } from "../common/extension_server.ts";
 import { UsageHistory } from "./core/history.ts";
-import { metricsUrlOf, readSeries } from "./core/pod_series.ts";
+import { metricsUrlOf, readSeries, scrapeAnnotationProblem } from "./core/pod_series.ts";
 import { guardUsageFunction, simulateMeters, usageAnnotationError } from "./core/simulated.ts";
 import { type NodeMeters, updateMeters } from "./core/usage.ts";
 import { createAnonymousModelHandler, createHandler } from "./handler.ts";
@@ -86,10 +86,15 @@ export function startMetricsServer(config: MetricsConfig, deps: MetricsDeps): Co
     return simulated.meters.get(node);
   }
 
-  function onPod(pod: Readonly<Pod>): void {
+  function onPod(pod: Readonly<Pod>, old?: Readonly<Pod>): void {
     podScraper.follow(pod.metadata?.uid ?? "");
     const problem = usageAnnotationError(pod);
     if (problem !== undefined) events.event(referenceTo(kinds.pods, pod), "Warning", "InvalidAnnotation", problem);
+    // This is no warning, because the annotations may be meant for a Prometheus.
+    const note = scrapeAnnotationProblem(pod);
+    if (note !== undefined && note !== (old && scrapeAnnotationProblem(old))) {
+      events.event(referenceTo(kinds.pods, pod), "Normal", "IgnoredAnnotation", note);
+    }
   }
 
   const view: MetricsView = {
@@ -107,7 +112,7 @@ export function startMetricsServer(config: MetricsConfig, deps: MetricsDeps): Co
     await Promise.all([nodes.synced, pods.synced]);
     const onNode = ({ metadata }: Readonly<Node>) => kubeletScraper.follow(metadata?.name ?? "");
     nodes.subscribe({ added: onNode, updated: (_, node) => onNode(node) });
-    pods.subscribe({ added: onPod, updated: (_, pod) => onPod(pod) });
+    pods.subscribe({ added: (pod) => onPod(pod), updated: (old, pod) => onPod(pod, old) });
     const isReady = () => kubeletScraper.states.values().some(({ node }) => node.usage !== undefined);
     listeners.push(
       await serveExtension(config, (requestAuth) => createHandler({ ...requestAuth, view, clock, isReady }), deps),

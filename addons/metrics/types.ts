@@ -21,7 +21,7 @@ export interface MetricsRequest {
   readonly resource: string;
   readonly name: string;
   readonly subresource: string;
-  readonly query: Readonly<Record<string, string>>;
+  readonly query: Query;
   readonly wantsTable: boolean;
 }
 
@@ -32,3 +32,15 @@ export interface MetricsRequest {
 export type UsageFunction = (
   asked: { readonly pod: Readonly<Pod>; readonly nowMs: number; readonly replicas: number },
 ) => { readonly cores: number; readonly memoryBytes: number } | undefined;
+
+/** The query parameters that have an effect. A response warns of any other. */
+export const queryParameters = [
+  "labelSelector",
+  "fieldSelector",
+  "metricLabelSelector",
+  "watch",
+  "start",
+  "end",
+] as const;
+
+export type Query = { readonly [Name in typeof queryParameters[number]]?: string };

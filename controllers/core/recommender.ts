@@ -76,12 +76,21 @@ export function recommendationStatus(
   const policyOf = (name: string) => policies.get(name) ?? policies.get("*") ?? {};
   const wanted = [...history].filter(([name]) => policyOf(name).mode !== "Off").sort(([a], [b]) => a < b ? -1 : 1);
   const containerRecommendations = wanted.map(([name, usage]) => recommend(name, usage, policyOf(name), wanted.length));
-  const verdicts = conditionsFor(measured, wanted.length > 0);
+  const verdicts = [...conditionsFor(measured, wanted.length > 0), ...ignoredFields(spec)];
   const retainedConditions = status?.conditions?.filter(({ type }) => verdicts.some((each) => each.type === type));
   return {
     recommendation: wanted.length === 0 ? {} : { containerRecommendations },
     conditions: setConditions(retainedConditions, verdicts, now),
   };
+}
+
+/** Names the fields that only an updater would read, since the add-on has none. */
+function ignoredFields(spec: VerticalAutoscaler["spec"]): NewCondition[] {
+  const names = Object.entries(spec?.updatePolicy ?? {}).filter(([, value]) => value !== "Off").map(([name]) => name);
+  if (spec?.resourcePolicy?.containerPolicies?.some((each) => each.controlledValues)) names.push("controlledValues");
+  if (names.length === 0) return [];
+  const message = `No pod is changed, so these fields have no effect: ${names.sort().join(", ")}`;
+  return [{ type: "FieldsIgnored", status: "True", reason: "NoUpdater", message }];
 }
 
 function conditionsFor(measured: UsageMeasurement, isProvided: boolean): NewCondition[] {

@@ -1,6 +1,6 @@
 import { badRequest, pathNotFound } from "../../../api/status.ts";
 import { formatTime, parseTime } from "../../../api/time.ts";
-import type { MetricsView } from "../types.ts";
+import type { MetricsView, Query } from "../types.ts";
 import { sumContainerUsage, type Usage } from "./usage.ts";
 
 /** Heapster's model API, for the tools that still read it. @see docs/model.md of kubernetes-retired/heapster */
@@ -22,7 +22,7 @@ export function modelAuthorizationScope(path: string): { resource: string; names
 /** @throws ApiError */
 export function handleModelRequest(
   path: string,
-  query: Readonly<Record<string, string>>,
+  query: Query,
   view: MetricsView,
   nowMs: number,
 ): object {
@@ -79,7 +79,7 @@ function resultOf(points: readonly Usage[], metric: string): object {
   return { metrics: values, latestTimestamp: values.at(-1)?.timestamp ?? "0001-01-01T00:00:00Z" };
 }
 
-function timeOf(query: Readonly<Record<string, string>>, name: string, absent: number): number {
+function timeOf(query: Query, name: "start" | "end", absent: number): number {
   const ms = query[name] ? parseTime(query[name]) : absent;
   if (typeof ms !== "number") throw badRequest(`${name} must be a time such as 2026-01-01T10:00:00Z`);
   return ms;

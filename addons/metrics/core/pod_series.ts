@@ -13,9 +13,24 @@ export interface Series {
 /** A pod's scraped metrics, by name and then by labels. Counter names drop the `_total` suffix. */
 export type PodSeries = ReadonlyMap<string, ReadonlyMap<string, Series>>;
 
+/** The `prometheus.io/` annotations that have an effect. */
+export const scrapeAnnotations = ["scrape", "port", "path"] as const;
+
+/** Explains why a pod that asks to be scraped is not, or not as its annotations say. */
+export function scrapeAnnotationProblem(pod: Readonly<Pod>): string | undefined {
+  const annotations = pod.metadata?.annotations ?? {};
+  if (annotations["prometheus.io/scrape"] !== "true" || !pod.status?.podIP) return undefined;
+  if (metricsUrlOf(pod) === null) return "the pod is not scraped: prometheus.io/port must be a port number";
+  const ignored = Object.entries(annotations).find(([key, value]) =>
+    key.startsWith("prometheus.io/") && !scrapeAnnotations.some((each) => key === `prometheus.io/${each}`) &&
+    `${key}=${value}` !== "prometheus.io/scheme=http"
+  );
+  return ignored && `${ignored[0]} has no effect on custom metrics`;
+}
+
 /** Returns the metrics URL from a pod's prometheus.io annotations, or null if it is not to be scraped. */
 export function metricsUrlOf({ metadata, spec, status }: Readonly<Pod>): string | null {
-  const annotation = (key: string) => metadata?.annotations?.[`prometheus.io/${key}`];
+  const annotation = (key: typeof scrapeAnnotations[number]) => metadata?.annotations?.[`prometheus.io/${key}`];
   const address = status?.podIP;
   if (annotation("scrape") !== "true" || status?.phase !== "Running" || !address) return null;
   const port = Number(annotation("port") ?? spec?.containers.flatMap(({ ports }) => ports ?? [])[0]?.containerPort);
