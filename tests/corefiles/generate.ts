@@ -1,9 +1,7 @@
 /** Draws a Corefile and the queries for it. */
 import { chooser } from "../sim/pod_life/generate.ts";
 import type { Query } from "./network.ts";
-import { generateQueries, slowQueries } from "./queries.ts";
-
-export type Pick = <T>(...choices: T[]) => T;
+import { generateQueries, type Pick, slowQueries } from "./queries.ts";
 
 export interface Scenario {
   /** The text, with the placeholders that {@linkcode render} fills. */

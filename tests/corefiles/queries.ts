@@ -1,7 +1,8 @@
 /** Draws queries for the names that the Corefiles, the cluster and the upstream resolvers know. */
-import type { Pick } from "./generate.ts";
 import type { Query } from "./network.ts";
 import type { RecordType } from "./wire.ts";
+
+export type Pick = <T>(...choices: T[]) => T;
 
 export const slowQueries: readonly Query[] = [
   { name: "slow.example.net.", type: "A" },
