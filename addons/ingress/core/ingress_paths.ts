@@ -17,9 +17,7 @@ export function literalMatch(type: "exact" | "prefix", path: string): PathMatch 
 
 /** Matches the paths that start with a match of the expression `path`. @throws UnsupportedError */
 export function regexMatch(path: string, lookup: ObjectLookup, letterCase: "exact" | "any"): PathMatch {
-  // The API says that the prefix `/a/` matches `/a` too.
-  const written = hasRegexSyntax(path) ? path : path.replace(/(?<=.)\/$/, () => "(?:/|$)");
-  const expression = toLatin1(utf8(written)).replace(/%([\da-f]{2})/gi, "\\x$1");
+  const expression = toLatin1(utf8(path)).replace(/%([\da-f]{2})/gi, "\\x$1");
   const pattern = compileRegex(lookup, letterCase === "any" ? inAnyCase(expression) : expression, "start");
   return { type: "pattern", value: path, pattern };
 }

@@ -70,15 +70,15 @@ export function rulesOfHost(entries: readonly HostEntry[], tlsHosts: ByHost<true
     // A default backend without rules names no host whose other paths it could restrict.
     settings.restricts === "hosts" && (host !== "" || type !== "defaultBackend")
   );
-  if (closing) return [ruleOf(closing, { type: "rest", value: "" }, 0, actionOf(closing, [{ type: "invalid" }]))];
+  if (closing) return [ruleOf(closing, { type: "rest", value: "" }, 0, directAction(closing, { type: "invalid" }))];
 
   const rules: Rule[] = [];
   const paths = entries.filter(({ type }) => type === "exact" || type === "prefix");
   for (const entry of entries.filter((it) => it.type === "defaultBackend" || it.type === "hostOnly")) {
     const { appRoot } = entry.settings;
     if (appRoot !== undefined) {
-      const redirect = actionOf(entry, [{ type: "redirect", status: 302, location: percentEncodePath(appRoot) }]);
-      rules.push(ruleOf(entry, literalMatch("exact", "/"), 0, { ...redirect, bodyBytesMax: Infinity }));
+      const redirect = directAction(entry, { type: "redirect", status: 302, location: percentEncodePath(appRoot) });
+      rules.push(ruleOf(entry, literalMatch("exact", "/"), 0, redirect));
     }
     if (entry.type === "hostOnly") continue;
     rules.push(ruleOf(entry, { type: "rest", value: "" }, 0, actionOf(entry, filtersOf(entry, tlsHosts))));
@@ -124,8 +124,10 @@ function matchesOf(entry: HostEntry, hostUsesRegex: boolean): PathMatch[] {
   const literal = type === "exact" || !usesRegex(entry) ? [literalMatch(type === "exact" ? type : "prefix", path)] : [];
   const isRegex = isRestricted || (type !== "exact" && (usesRegex(entry) || hasRegexSyntax(path)));
   if (!hostUsesRegex || !isRegex) return literal;
+  // The API says that the prefix `/a/` matches `/a` too.
+  const expression = type === "exact" || hasRegexSyntax(path) ? path : path.replace(/(?<=.)\/$/, () => "(?:/|$)");
   try {
-    return [...literal, regexMatch(path, lookup, isRestricted ? "any" : "exact")];
+    return [...literal, regexMatch(expression, lookup, isRestricted ? "any" : "exact")];
   } catch (error) {
     if (!(error instanceof UnsupportedError)) throw error;
     if (isRestricted) {
@@ -150,6 +152,11 @@ function filtersOf(entry: HostEntry, tlsHosts: ByHost<true>): Filter[] {
   }
   if (upstreamHost !== undefined) filters.push({ type: "rewrite", host: upstreamHost });
   return filters;
+}
+
+/** Builds an answer of the whole host, to which no Ingress's limit on bodies applies. */
+function directAction(entry: HostEntry, filter: Filter): Action {
+  return { ...actionOf(entry, [filter]), bodyBytesMax: Infinity };
 }
 
 function actionOf({ backends, settings: { silenceMs, bodyBytesMax } }: HostEntry, filters: readonly Filter[]): Action {

@@ -172,12 +172,13 @@ Deno.test("a catch-all never serves a restricted path, however the request or th
     catchAll,
     ingress("admin", { path: "/admin/users", annotations: restricted }),
     ingress("exact", { path: "=/metrics", annotations: restricted }),
+    ingress("folder", { path: "=/folder/", annotations: restricted }),
     ingress("letters", { path: "/id/[a-f]+$", annotations: { ...restricted, "use-regex": "true" } }),
     ingress("invalid", { path: "/secret/s?(?<!", annotations: { ...restricted, "use-regex": "true" } }),
   ]);
   const closed = ["/admin/users", "/ADMIN/users", "/admin%2Fusers", "/admin%2F.%2Fusers", "/admin/users.json"];
   expect(plan, Object.fromEntries([...closed, "/metrics/", "/id/AB", "/secret/x"].map((path) => [path, "503"])));
-  expect(plan, { "/admin": "all /admin", "/id/g": "all /id/g", "/a%2Fb": "all /a%2Fb" });
+  expect(plan, { "/admin": "all /admin", "/folder": "all /folder", "/id/g": "all /id/g", "/a%2Fb": "all /a%2Fb" });
   const either = ingress("either", { path: "/secret|/(?<!", annotations: restricted });
   expect(planOf([catchAll, either]), { "/other": "503" });
 });
