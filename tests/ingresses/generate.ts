@@ -155,8 +155,10 @@ function generateIngress(name: string, state: SetState): Ingress {
   const hosts = isHostless
     ? pick([""], [""], [""], [])
     : pick([first], [first], [first], [first], [first], [first, `b.${domain}`], [`*.${domain}`], [`b.${domain}`]);
-  const rules = hosts.map((host): IngressRule => {
+  const rules = hosts.flatMap((host): IngressRule | [] => {
     const paths = oneIn(25, pick) ? [] : pathsFor(host, hosts.length > 1 ? 2 : pick(1, 1, 2, 3, 4));
+    // ingress-nginx panics on a canary's rule without paths.
+    if (isCanary && paths.length === 0) return [];
     return { ...host === "" ? {} : { host }, ...paths.length === 0 ? {} : { http: { paths } } };
   });
   const tls = isHostless || !oneIn(3, pick) ? undefined : pick<IngressTLS>(

@@ -75,23 +75,17 @@ export const keptDifferences: Readonly<Record<string, KeptDifference>> = {
   "regular expressions are case-sensitive": {
     fields: routing,
     applies: (each) =>
-      !isRefusal(each.theirs) && chosenPath(each) !== undefined &&
-      new RegExp(`^${each.theirs.path}`, "i").test(pathOf(each)) &&
-      !new RegExp(`^${each.theirs.path}`).test(pathOf(each)),
+      !isRefusal(each.theirs) &&
+      possibleChoices(each).some(([, { path }]) => !new RegExp(`^${path}`).test(pathOf(each))),
   },
   "an Exact path, or a literal one without use-regex and rewrite-target, stays literal beside an expression": {
     fields: routing,
-    applies(each) {
-      const chosen = chosenPath(each);
-      if (chosen === undefined || isRefusal(each.theirs)) return false;
-      const ingress = chosenIngress(each);
-      const target = annotation(ingress, "rewrite-target") ?? chosen.path;
-      const isPlain = annotation(ingress, "use-regex") === undefined && target === chosen.path;
-      const namesakes = pathsOf([ingress ?? {}], serverOf(each)).filter(({ path }) => path === chosen.path);
-      return namesakes.some((it) =>
-        (it.pathType === "Exact" || (isPlain && /^[\w/.-]+$/.test(it.path ?? ""))) && !matchesByApi(it, pathOf(each))
-      );
-    },
+    applies: (each) =>
+      !isRefusal(each.theirs) && possibleChoices(each).some(([ingress, entry]) => {
+        const { path = "", pathType } = entry;
+        const isPlain = !annotation(ingress, "use-regex") && (annotation(ingress, "rewrite-target") ?? path) === path;
+        return (pathType === "Exact" || (isPlain && /^[\w/.-]+$/.test(path))) && !matchesByApi(entry, pathOf(each));
+      }),
   },
   "an Exact path wins over expressions": {
     fields: routing,
@@ -131,6 +125,12 @@ export const keptDifferences: Readonly<Record<string, KeptDifference>> = {
         );
       return (!hasRules || theirs.backend === "") && (hasFallback || ours.status === "404");
     },
+  },
+  "the path / of a rule without a host wins over an Ingress without rules": {
+    fields: routing,
+    applies: (each) =>
+      chosenIngress(each)?.spec?.rules?.length === 0 &&
+      pathsOf(each.ingresses, undefined).some((it) => it.path === "/" && mayAnswer(it, each.ours)),
   },
   "HTTP is redirected for a host that tls lists, even without a rule beside it": {
     fields: routing,
@@ -236,6 +236,16 @@ function chosenPath(each: Case): HTTPIngressPath | undefined {
   return pathsOf([chosenIngress(each) ?? {}], serverOf(each)).find(({ path, pathType }) =>
     path === each.theirs.path && (path !== "/" || pathType !== "Exact" || pathOf(each) === "/")
   );
+}
+
+/** Returns the paths that ingress-nginx may have chosen. It names none with 413, so any with a limit is possible. */
+function possibleChoices(each: Case): (readonly [Ingress, HTTPIngressPath])[] {
+  const isTooLarge = each.theirs.status === "413";
+  if (!isTooLarge && chosenPath(each) === undefined) return [];
+  return ingressesOfHost(each)
+    .filter((it) => isTooLarge ? annotation(it, "proxy-body-size") : it === chosenIngress(each))
+    .flatMap((ingress) => pathsOf([ingress], serverOf(each)).map((entry) => [ingress, entry] as const))
+    .filter(([, { path }]) => isTooLarge ? new RegExp(`^${path}`, "i").test(pathOf(each)) : path === each.theirs.path);
 }
 
 /** Returns whether ingress-nginx must have chosen this path, as no other of the host has its text. */
