@@ -196,4 +196,6 @@ Deno.test("each prometheus.io annotation changes what is scraped, and any other 
   }
   assert.match(scrapeAnnotationProblem(annotated("scheme", "https")) ?? "", /scheme has no effect/);
   assert.match(scrapeAnnotationProblem(annotated("port", "web")) ?? "", /not scraped/);
+  const finished = { ...annotated("port", "81"), status: { phase: "Succeeded", podIP: "192.0.2.1" } };
+  assert.equal(scrapeAnnotationProblem(finished), undefined);
 });

@@ -19,7 +19,8 @@ export const scrapeAnnotations = ["scrape", "port", "path"] as const;
 /** Explains why a pod that asks to be scraped is not, or not as its annotations say. */
 export function scrapeAnnotationProblem(pod: Readonly<Pod>): string | undefined {
   const annotations = pod.metadata?.annotations ?? {};
-  if (annotations["prometheus.io/scrape"] !== "true" || !pod.status?.podIP) return undefined;
+  if (annotations["prometheus.io/scrape"] !== "true") return undefined;
+  if (pod.status?.phase !== "Running" || !pod.status.podIP) return undefined;
   if (metricsUrlOf(pod) === null) return "the pod is not scraped: prometheus.io/port must be a port number";
   const ignored = Object.entries(annotations).find(([key, value]) =>
     key.startsWith("prometheus.io/") && !scrapeAnnotations.some((each) => key === `prometheus.io/${each}`) &&
