@@ -9,6 +9,12 @@ export function loadBalancerPortsOf({ spec }: Readonly<Service>): string[] {
   return (spec.ports ?? []).map(({ port, protocol }) => portKey(port, protocol));
 }
 
+function sourceRangesOf({ metadata, spec }: Readonly<Service>): string[] {
+  const annotated = metadata?.annotations?.["service.beta.kubernetes.io/load-balancer-source-ranges"]?.split(",");
+  const ranges = spec?.loadBalancerSourceRanges?.length ? spec.loadBalancerSourceRanges : annotated ?? [];
+  return ranges.map((range) => range.trim()).filter(Boolean);
+}
+
 function portKey(port: number, protocol = "TCP"): string {
   return `${port}/${protocol}`;
 }
@@ -25,7 +31,7 @@ export function loadBalancerAddressOf(
     `${metadata?.creationTimestamp} ${metadata?.namespace} ${metadata?.name}`;
   const [oldest] = withPort(portKey(nodePort, protocol)).toSorted((a, b) => compareStrings(rank(a), rank(b)));
   // The proxies do not enforce source ranges, so other machines must not reach a Service that has them.
-  const isRestricted = (oldest?.spec?.loadBalancerSourceRanges ?? []).some((range) => range.trim() !== "0.0.0.0/0");
+  const isRestricted = oldest !== undefined && sourceRangesOf(oldest).some((range) => range !== "0.0.0.0/0");
   if (isRestricted && !listenAddress.startsWith("127.")) return undefined;
   return oldest?.status?.loadBalancer?.ingress?.[0]?.ip;
 }

@@ -36,6 +36,9 @@ Deno.test("a mapping that other machines reach does not lead to a Service with s
   const restricted = [service(1, { loadBalancerSourceRanges: ["192.0.2.0/24"] })];
   assert.equal(addressAmong(restricted, { listenAddress: "0.0.0.0" }), undefined);
   assert.equal(addressAmong(restricted), "10.64.0.1");
+  const annotations = { "service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/24" };
+  const annotated = [{ ...service(1, {}), metadata: { annotations } }];
+  assert.equal(addressAmong(annotated, { listenAddress: "0.0.0.0" }), undefined);
   const open = [service(1, { loadBalancerSourceRanges: ["0.0.0.0/0"] })];
   assert.equal(addressAmong(open, { listenAddress: "0.0.0.0" }), "10.64.0.1");
 });
