@@ -3,6 +3,13 @@
 const ports = [{ name: "http", port: 80, protocol: "TCP" }, { name: "stats", port: 8125, protocol: "UDP" }];
 const unnamedPort = [{ name: "", port: 5432, protocol: "TCP" }];
 
+/** The targets of the ExternalName Services, by their names. */
+export const externalNames: Readonly<Record<string, string>> = {
+  far: "far.example.org",
+  near: "web.shop.svc.cluster.local",
+  lost: "missing.lost.example.org",
+};
+
 function metadataOf(key: string) {
   const [namespace, name] = key.split("/");
   return { namespace, name, uid: key, resourceVersion: "1" };
@@ -45,9 +52,7 @@ export const objects: Readonly<Record<string, readonly object[]>> = {
     service("shop/bare", ["None"], {}),
     service("shop/starting", ["None"]),
     service("bank/vault", ["10.97.0.23"], { ports: unnamedPort }),
-    externalName("shop/far", "far.example.org"),
-    externalName("shop/near", "web.shop.svc.cluster.local"),
-    externalName("shop/lost", "missing.lost.example.org"),
+    ...Object.entries(externalNames).map(([name, target]) => externalName(`shop/${name}`, target)),
   ],
   endpointslices: [
     slice("shop/web", [endpoint("10.244.0.5", "web-a")]),

@@ -1,4 +1,5 @@
 /** Compares what a Corefile did under CoreDNS and under our server. */
+import { externalNames } from "./cluster.ts";
 import type { Scenario } from "./generate.ts";
 import type { Exchange, Query } from "./network.ts";
 
@@ -45,7 +46,9 @@ const documented: Readonly<Record<string, Kind>> = {
     return (isTcp || /^big\./i.test(name)) && alike[0] === alike[1] ? { ...theirs, asked: ours.asked } : null;
   },
   "a truncated response has as many records as fit": (_, theirs, ours) =>
-    theirs.flags.includes("tc") ? { ...theirs, answers: ours.answers } : null,
+    theirs.flags.includes("tc") && ours.answers.length >= Math.max(1, theirs.answers.length)
+      ? { ...theirs, answers: ours.answers }
+      : null,
   "a rewritten answer always has the name that was asked": ({ name }, theirs) => {
     const rewritten = ownerOf(theirs.answers[0]);
     const restore = (record: string) =>
@@ -56,12 +59,15 @@ const documented: Readonly<Record<string, Kind>> = {
     const hasNoAddress = ours.answers.length === 1 && isAlias(ours.answers[0]) ||
       type === "SRV" && isAlias(ours.answers[0]);
     const isEmpty = theirs.rcode === "NOERROR" && theirs.answers.every(isAlias);
-    return /^(far|near|lost)\./i.test(name) && type !== "CNAME" && hasNoAddress && isEmpty ? ours : null;
+    const target = externalNames[name.toLowerCase().split(".")[0] ?? ""];
+    const hasTarget = target !== undefined && ours.answers[0]?.endsWith(` CNAME ${target}.`);
+    return hasTarget && type !== "CNAME" && hasNoAddress && isEmpty ? ours : null;
   },
-  "a name that has names below it exists": ({ name }, theirs, ours) =>
-    /^_tcp\./i.test(name) && ours.rcode === "NOERROR" && ours.answers.length === 0 && theirs.answers.length === 0
-      ? ours
-      : null,
+  "a name that has names below it exists": ({ name }, theirs, ours, corefile) => {
+    // With `fallthrough`, the response to a name that CoreDNS does not have is that of a later plugin.
+    const isAbsent = theirs.rcode === "NXDOMAIN" || corefile.includes("fallthrough") && theirs.answers.length === 0;
+    return /^_tcp\./i.test(name) && isAbsent && ours.rcode === "NOERROR" && ours.answers.length === 0 ? ours : null;
+  },
 };
 
 /** The faults of CoreDNS 1.8.4, which conda-forge has, that the source of 1.14 no longer has. */
