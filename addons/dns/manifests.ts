@@ -130,13 +130,17 @@ function object(apiVersion: string, kind: string, metadata: Fields, more: Fields
 
 type Fields = Readonly<Record<string, unknown>>;
 
+/** With up to three replicas, no pod is stopped until its successor has accepted the Corefile. */
+export const rollingUpdate = { maxUnavailable: "25%" } as const;
+/** A pod that waits unready with a refused Corefile must not be restarted, because it may have to take over at once. */
+export const startupFailuresMax = 100_000_000;
+
 function deployment({ replicas, hostAddress }: DnsOptions): KubeObject {
   const http = (path: string, port: number) => ({ httpGet: { path, port, scheme: "HTTP" } });
   return object("apps/v1", "Deployment", { name: "coredns", namespace, labels }, {
     spec: {
       replicas,
-      // With up to three replicas, no pod is stopped until its successor has accepted the Corefile.
-      strategy: { type: "RollingUpdate", rollingUpdate: { maxUnavailable: "25%" } },
+      strategy: { type: "RollingUpdate", rollingUpdate },
       selector: { matchLabels: labels },
       template: {
         metadata: { labels, annotations: quietStartupAnnotations },
@@ -174,7 +178,12 @@ function deployment({ replicas, hostAddress }: DnsOptions): KubeObject {
               { containerPort: 9153, name: "metrics", protocol: "TCP" },
             ],
             volumeMounts: [{ name: "config-volume", mountPath: "/etc/coredns", readOnly: true }],
-            startupProbe: { ...http("/ready", 8181), periodSeconds: 1, timeoutSeconds: 30, failureThreshold: 300 },
+            startupProbe: {
+              ...http("/ready", 8181),
+              periodSeconds: 1,
+              timeoutSeconds: 30,
+              failureThreshold: startupFailuresMax,
+            },
             livenessProbe: { ...http("/health", 8080), periodSeconds: 10, timeoutSeconds: 30, failureThreshold: 6 },
             readinessProbe: { ...http("/ready", 8181), periodSeconds: 5, timeoutSeconds: 10, failureThreshold: 3 },
             securityContext: {

@@ -23,7 +23,13 @@ import { ownVersions } from "../../host/supervisor/mod.ts";
 import { definitionOf, runtimeOf } from "../../model/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { storeAlarmProblems } from "../control/mod.ts";
-import { type ReconfigureContext, replaceComponents, rollAddOns } from "../reshape/mod.ts";
+import {
+  corefileHint,
+  findCorefileProblem,
+  type ReconfigureContext,
+  replaceComponents,
+  rollAddOns,
+} from "../reshape/mod.ts";
 import { waitForCachedTokens } from "./cached_tokens.ts";
 import { publishTrust } from "./published.ts";
 
@@ -109,6 +115,9 @@ async function requireRotatable({ spec, platform, client, status }: ReconfigureC
   // An apiserver that cannot publish the new CAs does not become ready.
   const [alarm] = await storeAlarmProblems(spec, platform);
   if (alarm !== undefined) throw refusal(alarm.cause, alarm.cure);
+  // The DNS would keep its old pods, which cannot reach the apiservers once these have new certificates.
+  const corefileProblem = spec.storeOnly === true ? undefined : await findCorefileProblem(client);
+  if (corefileProblem !== undefined) throw refusal(`new DNS pods would refuse the ${corefileProblem}`, corefileHint);
   if (spec.listen === undefined) return;
   const joined = (await client.list<Node>(nodes)).items
     .filter(({ metadata }) => metadata?.annotations?.[machineAddressAnnotation] !== undefined);

@@ -1,4 +1,5 @@
 /** Changes to an existing cluster: its nodes, members and addresses, its recovery and its upgrade. */
+export { corefileHint, findCorefileProblem, rollAddOns } from "./add_ons.ts";
 export { changeAddresses } from "./addresses.ts";
 export { scaleControlPlanes } from "./control_planes.ts";
 export {
@@ -17,7 +18,7 @@ export { waitFor } from "./wait_for.ts";
 export { reserveRevision } from "./revision.ts";
 export { configureSchedulers } from "./schedulers.ts";
 export { convertToMultiMachine, replaceRosterMember } from "./several_machines.ts";
-export { replaceComponents, rollAddOns, upgrade } from "./upgrade.ts";
+export { replaceComponents, upgrade } from "./upgrade.ts";
 export { addMappings, mappingFailures, removeMappings } from "./ports.ts";
 export { checkVersionSkew, checkVersionStep, upgradeKubernetes } from "./kubernetes_upgrade.ts";
 export { findRemovedApiUses, type RemovedApiUse } from "./removed_apis.ts";

@@ -1,6 +1,6 @@
-import type { DaemonSet, Deployment, Lease } from "../../../api/gen/types.ts";
+import type { Lease } from "../../../api/gen/types.ts";
 import { maintenanceLease } from "../../../api/maintenance.ts";
-import { daemonSets, deployments, leases } from "../../../api/resources.ts";
+import { leases } from "../../../api/resources.ts";
 import { formatMicroTime } from "../../../api/time.ts";
 import { failedError, findOnPath, identifyProcess, killProcessOnly, terminateProcesses } from "../../system/mod.ts";
 import {
@@ -24,6 +24,7 @@ import {
   withUnfinishedRecord,
 } from "../../directory/mod.ts";
 import { lockRestarts } from "../machines/mod.ts";
+import { rollAddOns } from "./add_ons.ts";
 import { waitForCatchUp } from "./members.ts";
 import type { ReconfigureContext } from "./reshaping.ts";
 import { definitionOf, isRootless, isWorkerOnly } from "../../model/mod.ts";
@@ -140,20 +141,6 @@ async function replaceSupervisor(
     beside: (inherited.find(({ status }) => status.ready) ?? inherited[0])?.process,
   });
   return components;
-}
-
-/** Restarts the add-ons, whose images are part of this program, as `kubectl rollout restart` does. It does not wait. */
-export async function rollAddOns({ client, platform, report }: ReconfigureContext): Promise<void> {
-  const namespace = "kube-system";
-  const annotations = { "kubectl.kubernetes.io/restartedAt": new Date(platform.clock.now()).toISOString() };
-  for (const info of [deployments, daemonSets]) {
-    for (const { metadata, spec } of (await client.list<Deployment | DaemonSet>(info, { namespace })).items) {
-      const name = metadata?.name ?? "";
-      if (spec?.template.spec?.containers.some(({ image }) => image?.startsWith("sauropod.dev/")) !== true) continue;
-      await client.patch(info, { name, namespace }, "merge", { spec: { template: { metadata: { annotations } } } });
-      report(`${info.kind.toLowerCase()}/${name} rolls out`);
-    }
-  }
 }
 
 /**
