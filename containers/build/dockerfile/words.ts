@@ -165,8 +165,12 @@ class Expander {
 
   #pattern(end: string): string {
     const pattern = this.#nested(end, "\\");
-    if (pattern.length <= maxPatternLength) return pattern;
-    throw new WordError(`a pattern is longer than ${maxPatternLength} characters`);
+    if (pattern.length > maxPatternLength) {
+      throw new WordError(`a pattern is longer than ${maxPatternLength} characters`);
+    }
+    // This happens to `\/` if `# escape=` names another character.
+    if (!pattern.replaceAll(/\\./gs, "").includes("\\")) return pattern;
+    throw new WordError(`${this.#word.slice(0, 80)}: a pattern ends in a backslash`);
   }
 
   #nested(end: string, escaped = ""): string {

@@ -16,6 +16,7 @@ Deno.test("expandVariables() substitutes variables by Dockerfile rules", () => {
     "a\"b c\"'d'": "ab cd",
   };
   for (const [word, value] of Object.entries(expected)) equal(said(word), value, word);
+  throws(() => expandVariables("${X//\\//_}", "`", () => "a/b"), /ends in a backslash/);
   throws(() => said("${Y:?is needed}"), /Y: is needed/);
   for (const word of ["'a", '"a', "${X", "${}", "${X#a", "${X/a}", "${X^}", "${X:"]) {
     throws(() => said(word), { name: "WordError" }, word);
