@@ -11,6 +11,10 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "images.md": `
+    even if it was also pushed and pulled => kubelet/runtime/container/images_test.ts => a pull of its copy leaves it pinned
+    A secret is never in a layer or the cache => containers/build/run_test.ts => a secret has no name on the disk
+  `,
   "federation.md": `
     Scaling up returns to their members => federation/core/claims_test.ts => a StatefulSet returns to its claims
     No move deletes a claim => tests/soak/sim/federation/claims_test.ts => claims outlast every move

@@ -53,6 +53,9 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
     args: ["1", "--answers", "tests/corefiles/testdata/recorded.json"],
     prints: /0 of 1 Corefiles differ/,
   },
+  // CI has neither BuildKit nor docker-registry, so these two are only loaded, and refuse an argument.
+  "soak:dockerfiles": { args: ["0"], prints: /Usage: deno task soak:dockerfiles/, exitCodes: [2] },
+  "soak:registry": { args: ["0"], prints: /Usage: deno task soak:registry/, exitCodes: [2] },
   // One history takes ten seconds, because kube-proxy drops connections.
   "soak:kube-proxy": onlyLoaded,
   "soak:service-flows": { args: ["--filter", "userspace"], env: { SERVICE_SEEDS: "1" }, prints: passed },
