@@ -1,4 +1,5 @@
 /** BuildKit as the oracle: a daemon of its own, with runc, which may pull no image. */
+import { existsSync } from "node:fs";
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import type { Builder, Workspace } from "./builder.ts";
@@ -6,6 +7,14 @@ import { layoutFacts } from "./facts.ts";
 import { secrets } from "./generate.ts";
 
 export const buildkitPrograms = ["buildkitd", "buildctl", "runc", "umoci", "unshare"];
+
+/** Returns the parents that runc makes for the cgroups of BuildKit's containers, and does not remove. */
+function existingCgroups(): string[] {
+  const hierarchies = [...Deno.readDirSync("/sys/fs/cgroup")].filter(({ isDirectory }) => isDirectory);
+  return [".", ...hierarchies.map(({ name }) => name)].map((name) => `/sys/fs/cgroup/${name}/buildkit`).filter(
+    existsSync,
+  );
+}
 
 export async function startBuildkit({ directory: parent, context, bases }: Workspace): Promise<Builder> {
   const directory = `${parent}/buildkit`;
@@ -15,6 +24,7 @@ export async function startBuildkit({ directory: parent, context, bases }: Works
   await Deno.writeTextFile(`${directory}/config.toml`, "[history]\nmaxEntries = 0\n");
   const address = `--addr=unix://${directory}/socket`;
   const options = { clearEnv: true, env: { PATH: Deno.env.get("PATH") ?? "", HOME: directory, TMPDIR: directory } };
+  const cgroupsBefore = existingCgroups();
   // The daemon's mounts end with its mount namespace.
   const daemon = new Deno.Command("unshare", {
     ...options,
@@ -31,6 +41,7 @@ export async function startBuildkit({ directory: parent, context, bases }: Works
   async function stop(): Promise<void> {
     daemon.kill("SIGTERM");
     await daemon.status;
+    for (const path of existingCgroups()) if (!cgroupsBefore.includes(path)) await Deno.remove(path);
   }
   try {
     await until(async () => (await buildctl(["debug", "workers"])).success, { intervalMs: 200 });
