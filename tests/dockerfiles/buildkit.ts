@@ -41,7 +41,13 @@ export async function startBuildkit({ directory: parent, context, bases }: Works
   async function stop(): Promise<void> {
     daemon.kill("SIGTERM");
     await daemon.status;
-    for (const path of existingCgroups()) if (!cgroupsBefore.includes(path)) await Deno.remove(path);
+    for (const path of existingCgroups().filter((each) => !cgroupsBefore.includes(each))) {
+      // A step that BuildKit has cancelled may leave its own cgroup too.
+      for (const { name, isDirectory } of [...Deno.readDirSync(path)]) {
+        if (isDirectory) await Deno.remove(`${path}/${name}`);
+      }
+      await Deno.remove(path);
+    }
   }
   try {
     await until(async () => (await buildctl(["debug", "workers"])).success, { intervalMs: 200 });
