@@ -31,7 +31,8 @@ export function loadBalancerAddressOf(
     `${metadata?.creationTimestamp} ${metadata?.namespace} ${metadata?.name}`;
   const [oldest] = withPort(portKey(nodePort, protocol)).toSorted((a, b) => compareStrings(rank(a), rank(b)));
   // The proxies do not enforce source ranges, so other machines must not reach a Service that has them.
-  const isRestricted = oldest !== undefined && sourceRangesOf(oldest).some((range) => range !== "0.0.0.0/0");
+  const ranges = oldest === undefined ? [] : sourceRangesOf(oldest);
+  const isRestricted = ranges.length > 0 && !ranges.includes("0.0.0.0/0");
   if (isRestricted && !listenAddress.startsWith("127.")) return undefined;
   return oldest?.status?.loadBalancer?.ingress?.[0]?.ip;
 }

@@ -39,6 +39,6 @@ Deno.test("a mapping that other machines reach does not lead to a Service with s
   const annotations = { "service.beta.kubernetes.io/load-balancer-source-ranges": "192.0.2.0/24" };
   const annotated = [{ ...service(1, {}), metadata: { annotations } }];
   assert.equal(addressAmong(annotated, { listenAddress: "0.0.0.0" }), undefined);
-  const open = [service(1, { loadBalancerSourceRanges: ["0.0.0.0/0"] })];
+  const open = [service(1, { loadBalancerSourceRanges: ["0.0.0.0/0", "::/0"] })];
   assert.equal(addressAmong(open, { listenAddress: "0.0.0.0" }), "10.64.0.1");
 });
