@@ -58,6 +58,8 @@ export interface TreeFile {
 export interface FileTree {
   /** Whether the process can change file owners and create devices. A user namespace allows this only in part. */
   readonly privileged: boolean;
+  /** Whether files get the owners that they are given. In a user namespace with one ID, root owns them all. */
+  readonly keepsOwners: boolean;
   makeDirectory(path: string): void;
   makeFile(path: string): TreeFile;
   makeLink(path: string, target: string): void;

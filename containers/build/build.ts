@@ -304,7 +304,7 @@ class Build {
     const { layers } = await this.#planNamed(name, stage, line);
     const trees = this.#buildContext.parts.directoriesOf(layers).reverse().map(this.#buildContext.openLayer);
     // A user who cannot give files to others owns all unpacked files, and that ID has no meaning in an image.
-    return trees.every(({ privileged }) => privileged)
+    return trees.every(({ keepsOwners }) => keepsOwners)
       ? new LayeredFiles(trees)
       : rootOwnedView(new LayeredFiles(trees));
   }

@@ -107,6 +107,8 @@ ADD --chmod=755 --checksum=$SUM ${url}/moved /run
         builds.build(dockerfile, { args: other }),
         /line 5: .*\/moved has the checksum sha256:.*, not sha256:/,
       );
+      const { notes } = await builds.build(`FROM scratch\nADD ${url}/files/a%20b ${url}/packed.tar /one`);
+      deepEqual(notes, ["line 2: each file replaces the one before: to keep them all, write /one/"]);
       await rejects(builds.build(`FROM scratch\nADD ${url}/gone /`), /line 2: ADD: .*\/gone: 404/);
       await server.shutdown();
     }),

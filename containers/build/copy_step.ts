@@ -45,7 +45,8 @@ export async function executeCopyStep(
       else for (const chunk of chunksOf(source.files, source.path)) hash.update(chunk);
     }
     const hasArchive = local.some((source) => source.kind === "archive");
-    if (local.length > 1 && !hasArchive && !preview.isDirectory(preview.resolve(plan.target))) {
+    const isDirectory = plan.target.endsWith("/") || preview.isDirectory(preview.resolve(plan.target));
+    if (local.length + remote.length > 1 && !hasArchive && unpack !== true && !isDirectory) {
       buildContext.note(line, `each file replaces the one before: to keep them all, write ${instruction.target}/`);
     }
     if (hasArchive && (plan.mode !== "" || plan.exclude.length > 0)) {

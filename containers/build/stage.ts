@@ -81,7 +81,7 @@ export class StageState {
 
   /** Begins a layer on top of the stage's files. */
   draft(): LayerDraft {
-    return new LayerDraft(this.files(), { knowsOwners: this.layers().every(({ tree }) => tree.privileged) });
+    return new LayerDraft(this.files(), { knowsOwners: this.layers().every(({ tree }) => tree.keepsOwners) });
   }
 
   /** Returns the environment of a command. */

@@ -19,3 +19,13 @@ Deno.test("deno: Archives.decompress reads consecutive zstd frames, as chunked i
   const plain = await Array.fromAsync(archives.decompress(ReadableStream.from(frames), "zstd"));
   assert.equal(new TextDecoder().decode(Uint8Array.from(plain.flatMap((bytes) => [...bytes]))), "one, two");
 });
+
+Deno.test("deno: a FileTree tells files apart that have one inode number on different devices", () => {
+  const tree = archives.openTree("/");
+  try {
+    // The roots of procfs and of sysfs both have the number 1.
+    assert.notEqual(tree.stat("proc")?.inode, tree.stat("sys")?.inode);
+  } finally {
+    tree.close();
+  }
+});

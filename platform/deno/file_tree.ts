@@ -89,6 +89,7 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
   const relative = (path: string) => cString(path === "" ? "." : path);
   const absolute = (path: string) => cString(`${base}/${path}`);
   const privileged = Deno.uid() === 0;
+  const keepsOwners = privileged && mapsSeveralIds();
   const times = new Uint8Array(32);
   const timesView = new DataView(times.buffer);
 
@@ -140,6 +141,7 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
 
   return {
     privileged,
+    keepsOwners,
     makeDirectory(path) {
       if (libc.mkdirat(root, relative(path), 0o755) !== 0) fail("make directory", path);
     },
@@ -226,6 +228,15 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
   };
 }
 
+/** Whether this process's user namespace has more than one UID. */
+function mapsSeveralIds(): boolean {
+  try {
+    return !/^\s*\d+\s+\d+\s+1\s*$/.test(Deno.readTextFileSync("/proc/self/uid_map"));
+  } catch {
+    return true; // A kernel without user namespaces has no such file.
+  }
+}
+
 function treeFile(libc: Libc, descriptor: number, fail: (doing: string) => never): TreeFile {
   return {
     write(offset, bytes) {
@@ -252,7 +263,8 @@ function entryOf(buffer: Uint8Array<ArrayBuffer>): TreeEntry {
     names: view.getUint32(16, true),
     uid: view.getUint32(20, true),
     gid: view.getUint32(24, true),
-    inode: String(view.getBigUint64(32, true)),
+    // An inode's number is unique only on its device.
+    inode: `${view.getBigUint64(136, true)}:${view.getBigUint64(32, true)}`,
     sizeBytes: Number(view.getBigUint64(40, true)),
     modified: { seconds: Number(view.getBigInt64(112, true)), nanoseconds: view.getUint32(120, true) },
     major: view.getUint32(128, true),

@@ -78,6 +78,7 @@ export function createSimTree(options: { readonly privileged: boolean }, top?: F
 
   return {
     privileged: options.privileged,
+    keepsOwners: options.privileged,
     makeDirectory: (path) => add(path, make("directory")),
     makeFile(path) {
       const file = make("file");

@@ -48,6 +48,7 @@ export function readStatements(text: string): Statements {
   const directives = directivesOf(lines);
   const escape = directives.get("escape") ?? "\\";
   const statements: Statement[] = [];
+  const lastIndexOf = new Map(lines.map((line, index) => [line, index]));
   for (let at = 0; at < lines.length;) {
     const first = (lines[at++] ?? "").trimStart();
     if (first === "" || first.startsWith("#")) continue;
@@ -65,7 +66,7 @@ export function readStatements(text: string): Statements {
     const whole = parts.join("").trim();
     if (whole === "") continue;
     const statement = readStatement(whole, line, escape);
-    const { heredocs, next } = readHeredocs(statement, { lines, at });
+    const { heredocs, next } = readHeredocs(statement, { lines, at, lastIndexOf });
     at = next;
     statements.push({ ...statement, heredocs });
     if (statements.length > maxInstructions) throw new BuildError(line, `more than ${maxInstructions} instructions`);
@@ -115,7 +116,12 @@ function readStatement(text: string, line: number, escape: string): Omit<Stateme
 
 function readHeredocs(
   { keyword, rest, line }: Omit<Statement, "heredocs">,
-  { lines, at }: { readonly lines: readonly string[]; readonly at: number },
+  { lines, at, lastIndexOf }: {
+    readonly lines: readonly string[];
+    readonly at: number;
+    /** The last index of each line's text, so that no marker needs a search. */
+    readonly lastIndexOf: ReadonlyMap<string, number>;
+  },
 ): { readonly heredocs: Heredoc[]; readonly next: number } {
   const heredocs: Heredoc[] = [];
   let next = at;
@@ -126,7 +132,7 @@ function readHeredocs(
     const isSpaced = inner === "RUN" && /^\d*<<$/.test(word);
     const named = parseHeredocMarker(isSpaced ? `${word} ${words[index + 1] ?? ""}` : word);
     // Without a line that ends it, `<< 3` is taken for the shift in `$((1 << 3))`.
-    if (named === null || isSpaced && !lines.includes(named.name, next)) continue;
+    if (named === null || isSpaced && (lastIndexOf.get(named.name) ?? -1) < next) continue;
     let content = "";
     for (;;) {
       const found = lines[next++];
