@@ -1,6 +1,7 @@
 import { toLatin1, utf8 } from "../../../base/bytes.ts";
 import { decodePath, pathMatch } from "./paths.ts";
 import { compileRegex, type ObjectLookup } from "./plan.ts";
+import type { LetterCase } from "./regex_syntax.ts";
 import type { PathMatch } from "./rule.ts";
 
 /** This module turns the paths of Ingresses into matches for a decoded request path. */
@@ -16,9 +17,9 @@ export function literalMatch(type: "exact" | "prefix", path: string): PathMatch 
 }
 
 /** Matches the paths that start with a match of the expression `path`. @throws UnsupportedError */
-export function regexMatch(path: string, lookup: ObjectLookup, letterCase: "exact" | "any"): PathMatch {
+export function regexMatch(path: string, lookup: ObjectLookup, letterCase: LetterCase): PathMatch {
   const expression = toLatin1(utf8(path)).replace(/%([\da-f]{2})/gi, "\\x$1");
-  const pattern = compileRegex(lookup, letterCase === "any" ? inAnyCase(expression) : expression, "start");
+  const pattern = compileRegex(lookup, expression, "start", letterCase);
   return { type: "pattern", value: path, pattern };
 }
 
@@ -31,14 +32,4 @@ export function literalStartOf(expression: string): string {
     if (token === "|" && depth <= 0) return "/";
   }
   return /^(?:[\w/-](?![?*{]))+/.exec(expression)?.[0] ?? "/";
-}
-
-/** Spells out both cases of each letter, because V8's linear-time engine lacks the flag `i`. */
-function inAnyCase(expression: string): string {
-  const bothCases = (text: string) => text.toLowerCase() + text.toUpperCase();
-  return expression.replace(/\\x..|\\.|\(\?<\w+>|\[(?:\\.|[^\\\]])*\]?|[a-z]/gi, (token) => {
-    if (token.length === 1 && token !== "[") return `[${bothCases(token)}]`;
-    if (token[0] !== "[") return token;
-    return token.replace(/\\x..|\\.|[a-z]-[a-z]|[a-z](?!-[^\]])/gi, (it) => it[0] === "\\" ? it : it + bothCases(it));
-  });
 }

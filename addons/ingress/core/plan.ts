@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf, type ResourceInfo } from "../../../api/resources.ts";
 import type { ByHost } from "./hosts.ts";
 import { type Rule, type Source, UnsupportedError } from "./rule.ts";
+import { type LetterCase, toJavaScript } from "./regex_syntax.ts";
 import { RuleTable } from "./rule_table.ts";
 import type { Certificate, Site } from "./site.ts";
 
@@ -109,7 +110,13 @@ export function speaksHttp2({ appProtocol }: ServicePort): boolean {
 }
 
 /** @param of whether the pattern must match the start of a string or all of it @throws UnsupportedError */
-export function compileRegex(lookup: ObjectLookup, expression: string, of: "start" | "whole"): RegExp {
+export function compileRegex(
+  lookup: ObjectLookup,
+  written: string,
+  of: "start" | "whole",
+  letterCase: LetterCase = "exact",
+): RegExp {
+  const expression = toJavaScript(written, letterCase);
   try {
     // Compile the bare expression first, because `a)|(b` would be valid inside the wrapping group.
     lookup.compile(expression);
