@@ -1,8 +1,11 @@
+import { closeSync, openSync } from "node:fs";
 import { lookUp, type LookupResult } from "../addons/dns/mod.ts";
 import { notReadyError, usageError } from "../cluster/system/mod.ts";
-import { NetworkError } from "../platform/mod.ts";
+import { NetworkError, parseAddress, type Streams } from "../platform/mod.ts";
+import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
+import { dialPod } from "../cluster/host/rootless/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
-import { type ClusterSpec, dnsServiceAddress, hasDns } from "../cluster/model/mod.ts";
+import { type ClusterSpec, dnsServiceAddress, hasDns, isRootless } from "../cluster/model/mod.ts";
 import { print, printNote } from "./output.ts";
 import { escapeForTerminal } from "../base/printable.ts";
 
@@ -19,7 +22,9 @@ export async function queryDns(
   }
   const server = { host: dnsServiceAddress(spec), port: 53 };
   const searches = [`${namespace}.svc.cluster.local`, "svc.cluster.local", "cluster.local"];
-  const result = await lookUp({ name: domain, type, searches, server }, cliPlatform()).catch((error) => {
+  const platform = cliPlatform();
+  const network = { ...platform.network, streams: streamsInto(spec, platform.network.streams) };
+  const result = await lookUp({ name: domain, type, searches, server }, { ...platform, network }).catch((error) => {
     if (error instanceof TypeError) throw usageError(error.message);
     if (!(error instanceof NetworkError)) throw error;
     throw notReadyError(`The cluster's DNS does not respond at ${server.host}`, {
@@ -30,6 +35,25 @@ export async function queryDns(
   if (result.outcome === "found") return result.answers.forEach((line) => print(escapeForTerminal(line)));
   for (const name of result.tried) printNote(`asked for ${name}`);
   throw notReadyError(describeOutcome(domain, result));
+}
+
+/** The addresses of a rootless cluster are in its own network namespace, and are dialled through its socket. */
+function streamsInto(spec: ClusterSpec, streams: Streams): Streams {
+  if (!isRootless(spec)) return streams;
+  return {
+    ...streams,
+    async dial(address, options) {
+      const at = parseAddress(address);
+      if (at.kind !== "tcp") return await streams.dial(address, options);
+      // The path of a Unix socket holds 107 bytes, so the directory is named by a link in /proc.
+      const directory = openSync(dataDirectory(spec.name), "r");
+      try {
+        return await dialPod(`/proc/self/fd/${directory}/${clusterPaths.podsSocket}`, at, streams, options?.signal);
+      } finally {
+        closeSync(directory);
+      }
+    },
+  };
 }
 
 function describeOutcome(domain: string, { outcome }: LookupResult): string {

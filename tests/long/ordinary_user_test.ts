@@ -92,6 +92,12 @@ asRootInOwnNetwork(import.meta.url, () => {
           assert.equal(await ok("get", "--raw", "/api/v1/namespaces/default/pods/web:80/proxy/"), page);
         });
 
+        await t.step("the command dns asks the cluster's DNS, whose address the host cannot reach", async () => {
+          await ok("-n", "kube-system", "rollout", "status", "deployment/coredns");
+          const service = (await ok("get", "service", "web", "-o", "jsonpath={.spec.clusterIP}")).trim();
+          await until(async () => (await cluster("dns", "web").catch(String)).includes(service));
+        });
+
         await t.step("a pod reaches the API's endpoint, and the store's metrics at its mirror pod", async () => {
           const api = await ok("get", "endpointslice/kubernetes", "-o", "jsonpath={.endpoints[0].addresses[0]}");
           await ok("exec", "web", "--", "sh", "-c", `nc ${api} 6443 </dev/null`);
