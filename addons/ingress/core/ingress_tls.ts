@@ -17,8 +17,7 @@ export function addTls({ spec }: Readonly<Ingress>, context: IngressContext, gat
     const listed = hosts?.length ? hosts : ruleHosts;
     const certificate = secretName ? readCertificate(secretName, listed, context) : undefined;
     const covers = (host: string) => certificate !== undefined && certificateCoversHost(certificate, host);
-    // A listed wildcard must not redirect the hosts of unrelated Ingresses, unless this one has a rule for them too.
-    for (const host of listed) if (!host.startsWith("*")) gathered.redirected.set(host, true);
+    // Listing a host without a rule for it must not redirect the requests of unrelated Ingresses.
     for (const host of ruleHosts) {
       const isListed = listed.some((it) => matchesHostPattern(it, host, "oneLabel"));
       if (isListed || covers(host)) gathered.redirected.set(host, true);

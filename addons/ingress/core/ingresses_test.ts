@@ -219,3 +219,18 @@ Deno.test("a rewrite leaves a path alone that equals its target, and keeps escap
     "/caf%C3%A9%20bar/a%20b%25": "cafe /a%20b%25",
   });
 });
+
+Deno.test("an escaped line break in a request does not evade a restricted expression", () => {
+  const annotations = { ...restricted, "use-regex": "true" };
+  const plan = planOf([ingress("open"), ingress("admin", { path: "/api/.+/admin[.]php$", annotations })]);
+  const closed = ["/api/x%0D/admin.php", "/api/x%0A/admin.php", "/api/x/admin.php%0A"];
+  expect(plan, {
+    ...Object.fromEntries(closed.map((path) => [path, "503"])),
+    "/api/x/adminxphp": "open /api/x/adminxphp",
+  });
+});
+
+Deno.test("an Ingress without a rule for a host does not redirect it by listing it under tls", () => {
+  const other = ingress("other", { host: "b.test", spec: { tls: [{ hosts: ["a.test"] }] } });
+  expect(planOf([ingress("a", { host: "a.test" }), other]), { "a.test/": "a /" });
+});
