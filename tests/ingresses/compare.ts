@@ -1,6 +1,7 @@
 /** Compares the answers of the two proxies, and counts the differences. */
+import { equalJson } from "../../api/json_value.ts";
 import { type Answer, formatAnswer } from "./answers.ts";
-import type { IngressSet } from "./generate.ts";
+import type { IngressSet, Question } from "./generate.ts";
 import { type Case, keptDifferences } from "./kept.ts";
 
 const comparedFields = ["status", "backend", "host", "target", "location", "certificate"] as const;
@@ -18,11 +19,16 @@ export class Comparison {
     const ingresses = sets.flatMap((set) => set.ingresses);
     let index = 0;
     return sets.flatMap(({ seed, questions }) => {
+      const first = index;
+      const ourAnswerTo = (wanted: Question) => {
+        const at = questions.findIndex((it) => equalJson(it, wanted));
+        return at < 0 ? undefined : ours[first + at];
+      };
       const lines = questions.flatMap((question) => {
         const their = theirs[index];
         const our = ours[index++];
         if (their === undefined || our === undefined) throw new Error(`An answer of set ${seed} is missing`);
-        if (this.#agrees({ ingresses, question, theirs: their, ours: our })) return [];
+        if (this.#agrees({ ingresses, question, theirs: their, ours: our, ourAnswerTo })) return [];
         const { scheme, authority, target, bodyBytes } = question;
         return `set ${seed}: ${scheme}://${authority}${target} with ${bodyBytes} bytes: ` +
           `ingress-nginx [${formatAnswer(their)}], ours [${formatAnswer(our)}]`;

@@ -4,7 +4,7 @@ import { chooser } from "../sim/pod_life/generate.ts";
 import type { Choose } from "../sim/pods/random_pod.ts";
 
 export const setsPerConfiguration = 20;
-export const requestsPerSet = 32;
+const requestsPerSet = 32;
 export const annotationPrefix = "nginx.ingress.kubernetes.io/";
 export const className = "judged";
 export const namespace = "default";
@@ -92,12 +92,22 @@ function generateSet(seed: number, isHostless: boolean): IngressSet {
   const state: SetState = { pick, seed, isHostless, paths: new Map(), examples: ["/"], nextPort, hasAppRoot: false };
   // The order of the names must not be that of the ages.
   const names = pick(["a", "b", "c", "d"], ["d", "c", "b", "a"], ["b", "d", "a", "c"]).slice(0, pick(1, 2, 3, 3, 4, 4));
-  return {
-    seed,
-    ingresses: names.map((name) => generateIngress(`${name}${seed}`, state)),
-    secrets: { [`a${seed}`]: `a.s${seed}.test`, [`any${seed}`]: `*.s${seed}.test` },
-    questions: Array.from({ length: requestsPerSet }, () => generateQuestion(state)),
-  };
+  const ingresses = names.map((name) => generateIngress(`${name}${seed}`, state));
+  const drawn = Array.from({ length: requestsPerSet }, () => generateQuestion(state));
+  const withLineBreaks = ["%0D", "%0A"].map((escape) => {
+    const example = pickFrom(state.examples, pick);
+    const target = pick(example + escape, example.replace(/[^/]*$/, (last) => escape + last));
+    return { ...generateQuestion(state), target };
+  });
+  // The add-on's answer to such a request is checked against its answer to the resolved one.
+  const resolved = drawn.filter(({ target }) => target.includes("//..")).map(withResolvedDots);
+  const secrets = { [`a${seed}`]: `a.s${seed}.test`, [`any${seed}`]: `*.s${seed}.test` };
+  return { seed, ingresses, secrets, questions: [...drawn, ...withLineBreaks, ...resolved] };
+}
+
+export function withResolvedDots(question: Question): Question {
+  const { pathname, search } = new URL(`http://host${question.target}`);
+  return { ...question, target: pathname + search };
 }
 
 function oneIn(count: number, pick: Choose): boolean {

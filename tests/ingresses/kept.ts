@@ -4,7 +4,7 @@
  */
 import type { HTTPIngressPath, Ingress } from "../../api/gen/types.ts";
 import type { Answer } from "./answers.ts";
-import { annotationPrefix, type Question, servicePortOf, servicePorts } from "./generate.ts";
+import { annotationPrefix, type Question, servicePortOf, servicePorts, withResolvedDots } from "./generate.ts";
 
 export interface Case {
   /** All Ingresses of the configuration. */
@@ -12,6 +12,8 @@ export interface Case {
   readonly question: Question;
   readonly theirs: Answer;
   readonly ours: Answer;
+  /** Returns our answer to another question of the set, which is compared in its turn. */
+  readonly ourAnswerTo: (question: Question) => Answer | undefined;
 }
 
 interface KeptDifference {
@@ -42,7 +44,20 @@ export const keptDifferences: Readonly<Record<string, KeptDifference>> = {
   },
   "dots are resolved before doubled slashes are merged": {
     fields: routing,
-    applies: ({ question }) => question.target.includes("//.."),
+    applies({ question, ours, ourAnswerTo }) {
+      const resolved = question.target.includes("//..") ? ourAnswerTo(withResolvedDots(question)) : undefined;
+      return resolved !== undefined && ours.location.endsWith(resolved.location) &&
+        (["status", "backend", "host", "target"] as const).every((field) => ours[field] === resolved[field]);
+    },
+  },
+  "a line feed is an ordinary character to a regular expression": {
+    fields: routing,
+    applies: (each) =>
+      each.question.target.includes("%0A") && !(isRefusal(each.theirs) && chosenPath(each) && each.ours.backend) &&
+      pathsOf(each.ingresses, serverOf(each)).some(({ path = "" }) => {
+        const asNginx = new RegExp(`^${path.replace(/\$/g, () => "\\n?$")}`).exec(pathOf(each));
+        return asNginx?.[0] !== new RegExp(`^${path}`, "s").exec(pathOf(each))?.[0];
+      }),
   },
   "app-root applies even if its Ingress has won no path of the host": {
     fields: routing,
@@ -131,12 +146,6 @@ export const keptDifferences: Readonly<Record<string, KeptDifference>> = {
     applies: (each) =>
       chosenIngress(each)?.spec?.rules?.length === 0 &&
       pathsOf(each.ingresses, undefined).some((it) => it.path === "/" && mayAnswer(it, each.ours)),
-  },
-  "HTTP is redirected for a host that tls lists, even without a rule beside it": {
-    fields: routing,
-    applies: (each) =>
-      each.ours.status === "308" && each.theirs.status !== "308" &&
-      each.ingresses.some((it) => listsHost(it, hostOf(each)) && ingressesWith([it], hostOf(each)).length === 0),
   },
   "HTTP is not redirected for a host that its Ingress's tls neither lists nor has a certificate for": {
     fields: routing,
@@ -259,9 +268,9 @@ function matchesByApi({ path = "", pathType }: HTTPIngressPath, requested: strin
   return pathType === "Exact" ? path === requested : `${requested}/`.startsWith(path.replace(/\/?$/, "/"));
 }
 
-/** Returns whether an answer came from this path's backend, or from none. Each path has a port of its own. */
-function mayAnswer({ backend: { service } }: HTTPIngressPath, { backend }: Answer): boolean {
+/** Returns whether an answer came from this path's backend, or is the proxy's own and not 404. Each path has a port of its own. */
+function mayAnswer({ backend: { service } }: HTTPIngressPath, { status, backend }: Answer): boolean {
   const port = servicePorts.map((index) => servicePortOf(service?.name ?? "", index))
     .find((it) => Object.values(it).includes(service?.port?.name ?? service?.port?.number ?? ""));
-  return backend === "" || backend === `${service?.name}:${port?.name}`;
+  return backend === "" ? status !== "404" : backend === `${service?.name}:${port?.name}`;
 }

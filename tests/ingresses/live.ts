@@ -22,7 +22,7 @@ import { ask, backendAddress, type ProxyPorts, startBackends } from "./traffic.t
 const controller = "sauropod.dev/ingress";
 const home = { namespace: "kube-system", service: "ingress", secret: "default" };
 const nginxPorts: ProxyPorts = { http: 80, https: 443 };
-const startMs = 60_000;
+const startMs = 180_000;
 /** V8's linear-time engine has this flag, which the add-on uses in a cluster. */
 const linearTimeFlag = "l";
 

@@ -46,7 +46,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // tests/long replays the recorded seeds of this task, so it is only loaded, and refuses an argument.
   "soak:kubelet": { args: ["0"], prints: /Usage: deno task soak:kubelet/, exitCodes: [2] },
   "soak:ingresses": {
-    args: ["1", "--replay", "tests/ingresses/testdata/answers.json"],
+    args: ["20", "--replay", "tests/ingresses/testdata/answers.json"],
     prints: /^0 of 20 sets of Ingresses differ/m,
   },
   "soak:corefiles": {
