@@ -41,6 +41,7 @@ export function parseCorefile(text: string, environment: Environment): Block[] {
     while (words.at(-1)?.endsWith(",") || (words.at(-1) !== "{" && lines[at + 1]?.words[0] === "{")) {
       words.push(...lines[++at]?.words ?? [""]);
     }
+    if (words[0] === "import") throw new CorefileError(number, '"import" is not supported: paste the blocks here');
     if (words.at(-1) !== "{") {
       throw new CorefileError(number, `"${words.join(" ")}" needs a block: end the line with {`);
     }
