@@ -116,12 +116,14 @@ export function compileRegex(
   of: "start" | "whole",
   letterCase: LetterCase = "exact",
 ): RegExp {
-  const expression = toJavaScript(written, letterCase);
   try {
+    const expression = toJavaScript(written, letterCase);
     // Compile the bare expression first, because `a)|(b` would be valid inside the wrapping group.
     lookup.compile(expression);
     return lookup.compile(`^(?:${expression})${of === "whole" ? "$" : ""}`);
   } catch (error) {
-    throw error instanceof SyntaxError ? new UnsupportedError(error.message) : error;
+    if (!(error instanceof SyntaxError)) throw error;
+    // V8's message quotes the translated expression before its reason.
+    throw new UnsupportedError(`Invalid regular expression "${written}": ${error.message.split(": ").at(-1)}`);
   }
 }

@@ -32,7 +32,7 @@ const replacements: ReadonlyMap<string, string> = new Map([
 
 const token = /\\Q.*?(?:\\E|$)|\\.|\(\?P<|\[(?:\[:\^?\w+:\]|\\.|[^\\\]])*\]?|[.$]/gs;
 
-/** @throws UnsupportedError for syntax that JavaScript would accept with another meaning */
+/** @throws UnsupportedError for syntax that JavaScript would accept with another meaning, or SyntaxError */
 export function toJavaScript(written: string, letterCase: LetterCase): string {
   const withoutFlag = written.replace(/^(\^?)\(\?i\)/, "$1");
   const expression = withoutFlag.replace(token, (text) => {
@@ -52,12 +52,15 @@ function translateInClass(text: string): string {
   return translated;
 }
 
-/** Spells out both cases of each letter, because V8's linear-time engine lacks the flag `i`. */
+const letters = [..."abcdefghijklmnopqrstuvwxyz"].flatMap((letter) => [letter, letter.toUpperCase()]);
+
+/** Spells out both cases of each letter, because V8's linear-time engine lacks the flag `i`. @throws SyntaxError */
 function inAnyCase(expression: string): string {
-  const bothCases = (text: string) => text.toLowerCase() + text.toUpperCase();
-  return expression.replace(/\\x..|\\.|\(\?<\w+>|\[(?:\\.|[^\\\]])*\]?|[a-z]/gi, (token) => {
-    if (token.length === 1 && token !== "[") return `[${bothCases(token)}]`;
-    if (token[0] !== "[") return token;
-    return token.replace(/\\x..|\\.|[a-z]-[a-z]|[a-z](?!-[^\]])/gi, (it) => it[0] === "\\" ? it : it + bothCases(it));
+  return expression.replace(/\\x[\da-f]{2}|\\.|\(\?<\w+>|\[(?:\\.|[^\\\]])*\]?|[a-z]/gi, (text) => {
+    if (/^[a-z]$/i.test(text)) return `[${text.toLowerCase()}${text.toUpperCase()}]`;
+    const [, negation = "", members] = /^\[(\^?)(.+)\]$/s.exec(/^\\x../.test(text) ? `[${text}]` : text) ?? [];
+    if (members === undefined || text === "[^]") return text;
+    const anyCase = new RegExp(`[${members}]`, "i");
+    return `[${negation}${letters.filter((letter) => anyCase.test(letter)).join("")}${members.replace(/^-/, "\\-")}]`;
   });
 }

@@ -9,6 +9,7 @@ Deno.test("toJavaScript() gives the syntax of RE2 and PCRE its meaning there", (
     ["(?i)/users/.*/profile.*", "/Users/1/PROFILE", "/user/1/profile"],
     ["^(?i)/[a-c]x", "/BX", "/dx"],
     ["(?i)/[[:lower:]]", "/Q", "/1"],
+    ["(?i)/\\x41[\\x41-\\x43][X-c][-a][^b]", "/abxAa", "/abxAB"],
     ["/id/[[:digit:]]+", "/id/12", "/id/d]"],
     ["/[^[:alpha:]_]", "/1", "/_"],
     ["\\A/a\\z", "/a", "A/az"],

@@ -80,7 +80,10 @@ export function routeRequest(
     return { status: 421, message: "this connection is for another host" };
   }
   const rulePath = site.decodesPaths ? decodePath(matchPath) : matchPath;
-  const rule = listener && findByHost(listener, host, site.wildcards, (table) => table.find(head, rulePath, query));
+  // Rules see the forwarding headers that the backend gets, and not those that a client has made up.
+  const forwarded = { ...head, fields: withForwardingHeaders(site, head, client) };
+  const rule = listener &&
+    findByHost(listener, host, site.wildcards, (table) => table.find(forwarded, rulePath, query));
   if (rule === undefined) return { status: 404, message: "no route for this host and path" };
 
   const { action, match } = rule;
@@ -91,7 +94,7 @@ export function routeRequest(
     method,
     authority: head.authority,
     target: path + query,
-    fields: withForwardingHeaders(site, head, client),
+    fields: forwarded.fields,
     length,
     upgrade,
   };

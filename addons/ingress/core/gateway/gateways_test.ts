@@ -187,3 +187,17 @@ Deno.test("HTTPS listeners of one port whose host names overlap get the conditio
     true,
   ]);
 });
+
+Deno.test("a route matches the controller's forwarding headers, and not those that a client has sent", () => {
+  const matches = [{ headers: [{ type: "Exact", name: "X-Forwarded-Proto", value: "https" }] }];
+  const plain = [{ headers: [{ type: "Exact", name: "X-Forwarded-Proto", value: "http" }] }];
+  const { site } = planned([listener("http")], [route("a", { matches }), route("b", { matches: plain })]);
+  assert.equal(outcome(site, "/", { fields: [["x-forwarded-proto", "https"]] }), "b /");
+});
+
+Deno.test("the expression of a gRPC service may begin with (?i), which does not apply to the method", () => {
+  const method = { type: "RegularExpression", service: "(?i)^a.b$", method: "Get" };
+  const { site } = planned([listener("http")], [], [], [route("any", { matches: [{ method }] })]);
+  assert.equal(outcome(site, "/A.B/Get"), "any /A.B/Get");
+  assert.match(outcome(site, "/A.B/get"), /^404/);
+});

@@ -127,7 +127,13 @@ function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): 
   });
   if (typeof call === "object") {
     const { type, service, method } = call;
-    const part = (text = "[^/]+") => `(?:${text.replace(/^\^|\$$/g, "")})`;
+    const part = (text = "[^/]+") => {
+      const unanchored = text.replace(/^\^?(\(\?i\))?\^?/, "$1").replace(/\$$/, "");
+      // Each part is compiled alone, because its (?i) must not apply to the other.
+      return unanchored.startsWith("(?i)")
+        ? compileRegex(lookup, unanchored, "start").source.slice("^".length)
+        : `(?:${unanchored})`;
+    };
     if (type !== "Exact" || !service) return pattern(`/${part(service)}/${part(method)}`);
     return pathMatch(method ? "exact" : "prefix", `/${service.replace(/^\./, "")}/${method ?? ""}`);
   }
