@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
+import { statSync } from "node:fs";
 import zlib from "node:zlib";
 import { archivesCases } from "../test_archives.ts";
 import { archives } from "./archives.ts";
+import { skipIf } from "./test_tools.ts";
 
 for (const { name, run } of archivesCases) {
   Deno.test(`deno: ${name}`, async () => {
@@ -20,10 +22,13 @@ Deno.test("deno: Archives.decompress reads consecutive zstd frames, as chunked i
   assert.equal(new TextDecoder().decode(Uint8Array.from(plain.flatMap((bytes) => [...bytes]))), "one, two");
 });
 
-Deno.test("deno: a FileTree tells files apart that have one inode number on different devices", () => {
+// The roots of procfs and of sysfs both have the number 1.
+const sharesNumber = ["/proc", "/sys"].every((path) => statSync(path, { throwIfNoEntry: false })?.ino === 1);
+const twoDevices = "deno: a FileTree tells files apart that have one inode number on different devices";
+
+Deno.test(skipIf(sharesNumber ? null : "/proc and /sys are not the kernel's", twoDevices), () => {
   const tree = archives.openTree("/");
   try {
-    // The roots of procfs and of sysfs both have the number 1.
     assert.notEqual(tree.stat("proc")?.inode, tree.stat("sys")?.inode);
   } finally {
     tree.close();

@@ -55,8 +55,8 @@ export const keptDifferences: Readonly<Record<string, KeptDifference>> = {
     applies: (each) =>
       each.question.target.includes("%0A") && !(isRefusal(each.theirs) && chosenPath(each) && each.ours.backend) &&
       pathsOf(each.ingresses, serverOf(each)).some(({ path = "" }) => {
-        const asNginx = new RegExp(`^${path.replace(/\$/g, () => "\\n?$")}`).exec(pathOf(each));
-        return asNginx?.[0] !== new RegExp(`^${path}`, "s").exec(pathOf(each))?.[0];
+        const source = `^${path.replace(/\$/g, () => "\\n?$")}`;
+        return new RegExp(source).exec(pathOf(each))?.[0] !== new RegExp(source, "s").exec(pathOf(each))?.[0];
       }),
   },
   "app-root applies even if its Ingress has won no path of the host": {

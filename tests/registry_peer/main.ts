@@ -114,7 +114,7 @@ async function runCase(seed: number): Promise<string[]> {
     );
 
   const mayPush = await copy(config) !== "denied";
-  if (!mayPush) await copy(writer);
+  if (!mayPush && await copy(writer) === "denied") throw new Error("The registry refuses the login that may write");
   const withLogin = await inspect(config, "theirs", "--config");
   // docs/images.md names the one difference: a pull whose login is refused is also tried anonymously.
   const expectedPull = withLogin === "denied"
