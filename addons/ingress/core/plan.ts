@@ -117,7 +117,7 @@ export function compileRegex(
   letterCase: LetterCase = "exact",
 ): RegExp {
   try {
-    const expression = toJavaScript(written, letterCase);
+    const expression = toJavaScript(written, { letterCase, isDecodedPath: of === "start" });
     // Compile the bare expression first, because `a)|(b` would be valid inside the wrapping group.
     lookup.compile(expression);
     return lookup.compile(`^(?:${expression})${of === "whole" ? "$" : ""}`);

@@ -20,36 +20,48 @@ const posixClasses: ReadonlyMap<string, string> = new Map([
   ["xdigit", "0-9A-Fa-f"],
 ]);
 
-/** A decoded path may have line breaks, which must not let it slip past an expression. */
 const replacements: ReadonlyMap<string, string> = new Map([
-  [".", "[^]"],
-  ["$", "\\n?$"],
   ["\\A", "^"],
   ["\\z", "$"],
   ["\\Z", "\\n?$"],
   ["(?P<", "(?<"],
 ]);
 
-const token = /\\Q.*?(?:\\E|$)|\\.|\(\?P<|\[(?:\[:\^?\w+:\]|\\.|[^\\\]])*\]?|[.$]/gs;
+/** A decoded path may have line breaks, which must not let it slip past an expression. */
+const replacementsInPaths: ReadonlyMap<string, string> = new Map([...replacements, [".", "[^]"], ["$", "\\n?$"]]);
+
+/** In RE2 and PCRE a class may begin with `]`. It is read so if another `]` would otherwise be left over. */
+const classWithBracket = /\[\^?\](?:\\.|[^\\[\]])*\]/;
+const otherClass = /\[(?:\[:\^?\w+:\]|\\.|[^\\\]])*\]?/;
+const token = new RegExp(
+  String.raw`\\Q.*?(?:\\E|$)|\\.|\(\?P<|${classWithBracket.source}|${otherClass.source}|[.$]`,
+  "gs",
+);
+
+/** JavaScript takes an escaped letter that it does not define, such as `\h` or `\p`, for that letter. */
+const undefinedEscape = /^\\(?![bBcdDfknrsStuvwWx])[a-zA-Z]/;
+
+export interface RegexOptions {
+  readonly letterCase: LetterCase;
+  readonly isDecodedPath: boolean;
+}
 
 /** @throws UnsupportedError for syntax that JavaScript would accept with another meaning, or SyntaxError */
-export function toJavaScript(written: string, letterCase: LetterCase): string {
+export function toJavaScript(written: string, { letterCase, isDecodedPath }: RegexOptions): string {
   const withoutFlag = written.replace(/^(\^?)\(\?i\)/, "$1");
   const expression = withoutFlag.replace(token, (text) => {
     if (text.startsWith("\\Q")) return text.slice(2).replace(/\\E$/, "").replace(/[^\w/]/g, "\\$&");
-    return replacements.get(text) ?? text.replace(/\\.|(?<!^)\[:\^?\w+:\]/gs, translateInClass);
+    return (isDecodedPath ? replacementsInPaths : replacements).get(text) ??
+      text.replace(/^(\[\^?)\](?=.)/s, "$1\\]").replace(/\\.|(?<!^)\[:\^?\w+:\]/gs, translateMember);
   });
   return letterCase === "any" || withoutFlag !== written ? inAnyCase(expression) : expression;
 }
 
-function translateInClass(text: string): string {
-  const translated = text.startsWith("[")
-    ? posixClasses.get(text.slice(2, -2))
-    : /^\\[pPQ]/.test(text)
-    ? undefined
-    : text;
-  if (translated === undefined) throw new UnsupportedError(`${text} is not supported in a regular expression`);
-  return translated;
+/** Translates an escape, or a POSIX class within a class. */
+function translateMember(text: string): string {
+  const translated = text.startsWith("[") ? posixClasses.get(text.slice(2, -2)) : text;
+  if (translated !== undefined && !undefinedEscape.test(text)) return translated;
+  throw new UnsupportedError(`${text} is not supported in a regular expression`);
 }
 
 const letters = [..."abcdefghijklmnopqrstuvwxyz"].flatMap((letter) => [letter, letter.toUpperCase()]);
@@ -60,7 +72,7 @@ function inAnyCase(expression: string): string {
     if (/^[a-z]$/i.test(text)) return `[${text.toLowerCase()}${text.toUpperCase()}]`;
     const [, negation = "", members] = /^\[(\^?)(.+)\]$/s.exec(/^\\x../.test(text) ? `[${text}]` : text) ?? [];
     if (members === undefined || text === "[^]") return text;
-    const anyCase = new RegExp(`[${members}]`, "i");
+    const anyCase = new RegExp(`[${members.replace(/^\^/, "\\^")}]`, "i");
     return `[${negation}${letters.filter((letter) => anyCase.test(letter)).join("")}${members.replace(/^-/, "\\-")}]`;
   });
 }

@@ -1,8 +1,12 @@
 import assert from "node:assert/strict";
-import { toJavaScript } from "./regex_syntax.ts";
+import { type RegexOptions, toJavaScript } from "./regex_syntax.ts";
 import { UnsupportedError } from "./rule.ts";
 
-const matches = (written: string, text: string) => new RegExp(`^(?:${toJavaScript(written, "exact")})$`).test(text);
+const inPath = { letterCase: "exact", isDecodedPath: true } as const;
+
+function matches(written: string, text: string, options: RegexOptions = inPath): boolean {
+  return new RegExp(`^(?:${toJavaScript(written, options)})$`).test(text);
+}
 
 Deno.test("toJavaScript() gives the syntax of RE2 and PCRE its meaning there", () => {
   const cases = [
@@ -10,6 +14,9 @@ Deno.test("toJavaScript() gives the syntax of RE2 and PCRE its meaning there", (
     ["^(?i)/[a-c]x", "/BX", "/dx"],
     ["(?i)/[[:lower:]]", "/Q", "/1"],
     ["(?i)/\\x41[\\x41-\\x43][X-c][-a][^b]", "/abxAa", "/abxAB"],
+    ["(?i)/admin/[^^/]+", "/admin/users", "/admin/^"],
+    ["/[^]]+[]a]", "/users]", "/]a"],
+    ["/[^][0-9]", "/a1", "/a"],
     ["/id/[[:digit:]]+", "/id/12", "/id/d]"],
     ["/[^[:alpha:]_]", "/1", "/_"],
     ["\\A/a\\z", "/a", "A/az"],
@@ -22,8 +29,13 @@ Deno.test("toJavaScript() gives the syntax of RE2 and PCRE its meaning there", (
   }
 });
 
-Deno.test("toJavaScript() refuses the classes that it cannot translate", () => {
-  for (const written of ["/\\p{L}+", "/[\\P{L}]", "/[[:^digit:]]", "/[[:none:]]"]) {
-    assert.throws(() => toJavaScript(written, "exact"), UnsupportedError, written);
+Deno.test("toJavaScript() gives line breaks no special meaning outside a decoded path", () => {
+  const inQuery = { ...inPath, isDecodedPath: false };
+  assert.deepEqual([matches("^[0-9]+$", "1\n", inQuery), matches("a.b", "a\nb", inQuery)], [false, false]);
+});
+
+Deno.test("toJavaScript() refuses the classes and escapes that it cannot translate", () => {
+  for (const written of ["/\\p{L}+", "/[\\P{L}]", "/[[:^digit:]]", "/[[:none:]]", "/a\\h"]) {
+    assert.throws(() => toJavaScript(written, inPath), UnsupportedError, written);
   }
 });

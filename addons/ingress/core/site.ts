@@ -173,6 +173,11 @@ function pickByWeight(backends: readonly Backend[], random: () => number): Backe
 /** Backends trust these headers, so client-supplied ones are dropped. CGI-style servers treat `_` as `-`. */
 const forwardingHeaders = /^(?:x[-_]forwarded[-_](?:for|host|port|proto|scheme)|x[-_]real[-_]ip|forwarded|proxy)$/;
 
+/** Whether a client's header of this name is removed, and the controller sets none in its place. */
+export function isDroppedHeader(name: string): boolean {
+  return forwardingHeaders.test(name) && !/^x-(?:forwarded-(?:for|host|proto)|real-ip)$/.test(name);
+}
+
 function withForwardingHeaders(site: Site, head: RequestHead, { address }: Client): readonly HeaderField[] {
   const fields = head.fields.filter(([name]) => !forwardingHeaders.test(name));
   fields.push(

@@ -196,7 +196,7 @@ Deno.test("a route matches the controller's forwarding headers, and not those th
 });
 
 Deno.test("the expression of a gRPC service may begin with (?i), which does not apply to the method", () => {
-  const method = { type: "RegularExpression", service: "(?i)^a.b$", method: "Get" };
+  const method = { type: "RegularExpression", service: "(?i)^a.b$", method: "\\AGet\\z" };
   const { site } = planned([listener("http")], [], [], [route("any", { matches: [{ method }] })]);
   assert.equal(outcome(site, "/A.B/Get"), "any /A.B/Get");
   assert.match(outcome(site, "/A.B/get"), /^404/);

@@ -3,6 +3,7 @@ import { goDurationMs } from "../../../../base/go_duration.ts";
 import { routeIdleTimeoutMs } from "../../limits.ts";
 import { type HeaderField, headersOfHead, hopAndFramingHeaders } from "../message.ts";
 import { pathMatch, percentEncodePath } from "../paths.ts";
+import { isDroppedHeader } from "../site.ts";
 import { compileRegex, findServicePort, speaksHttp2 } from "../plan.ts";
 import type {
   Filter,
@@ -93,7 +94,8 @@ function matchOf(match: api.RouteMatch, { lookup, notes }: RouteContext): Match 
   ];
   const headers = distinctHeaders(match.headers ?? []).map(test);
   for (const [name] of headers) {
-    if (hopAndFramingHeaders.has(name) && !headersOfHead.has(name)) notes.add(`the header ${name} never matches`);
+    const isHidden = (hopAndFramingHeaders.has(name) && !headersOfHead.has(name)) || isDroppedHeader(name);
+    if (isHidden) notes.add(`the header ${name} never matches`);
   }
   if (match.method === "CONNECT") notes.add("the method CONNECT never matches");
   const path = pathOf(match, lookup);
@@ -128,7 +130,7 @@ function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): 
   if (typeof call === "object") {
     const { type, service, method } = call;
     const part = (text = "[^/]+") => {
-      const unanchored = text.replace(/^\^?(\(\?i\))?\^?/, "$1").replace(/\$$/, "");
+      const unanchored = text.replace(/^\^?(\(\?i\))?(?:\^|\\A)?/, "$1").replace(/(?:\$|\\[zZ])$/, "");
       // Each part is compiled alone, because its (?i) must not apply to the other.
       return unanchored.startsWith("(?i)")
         ? compileRegex(lookup, unanchored, "start").source.slice("^".length)
