@@ -47,3 +47,9 @@ Deno.test("a Corefile whose HTTP port cannot be opened is refused, and the previ
   assert.deepEqual([await dns.status(8181, "/ready"), await dns.status(9000, "/metrics")], [200, 0]);
   assert.equal((await addressesOf(dns))[0], "192.0.2.7");
 });
+
+Deno.test("an import between the blocks is named as unsupported, and a substitute serves the rest", async () => {
+  const dns = await simulateDns(`${corefile("")}\nimport custom/*.server`);
+  assert.match(dns.events.join(), /"import" is not supported/);
+  assert.equal((await addressesOf(dns))[0], "192.0.2.7");
+});

@@ -101,7 +101,7 @@ export function settingsFromCorefile(text: string, options: CorefileOptions = {}
   if (text.length > limits.maxCorefileBytes) {
     throw new CorefileError(1, `the file has more than ${limits.maxCorefileBytes} characters`);
   }
-  const parsed = parseCorefile(text, options.environment ?? {});
+  const parsed = parseCorefile(text, options.environment ?? {}, options.skipsUnsupported);
   if (parsed.length === 0) throw new CorefileError(1, "there is no server block: begin with .:53 {");
   const server: Draft["server"] = { httpPorts: [], lameduckMs: limits.lameduckMs, reload: false };
   const notes: string[] = [];

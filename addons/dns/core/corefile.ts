@@ -30,18 +30,22 @@ interface Line {
 /** The values for `{$NAME}`. */
 export type Environment = Readonly<Record<string, string>>;
 
-/** @throws {CorefileError} */
-export function parseCorefile(text: string, environment: Environment): Block[] {
+/** @param skipsImports leaves out an `import` between the blocks, which is otherwise refused @throws {CorefileError} */
+export function parseCorefile(text: string, environment: Environment, skipsImports = false): Block[] {
   const lines = linesOf(text, environment);
   const blocks: Block[] = [];
   for (let at = 0; at < lines.length;) {
     const { words: first, number } = lines[at] ?? { words: [], number: 0 };
     const words = [...first];
+    if (words[0] === "import") {
+      if (!skipsImports) throw new CorefileError(number, '"import" is not supported: paste the blocks here');
+      at++;
+      continue;
+    }
     // The keys go on in the next line after a comma, and their brace may stand alone.
     while (words.at(-1)?.endsWith(",") || (words.at(-1) !== "{" && lines[at + 1]?.words[0] === "{")) {
       words.push(...lines[++at]?.words ?? [""]);
     }
-    if (words[0] === "import") throw new CorefileError(number, '"import" is not supported: paste the blocks here');
     if (words.at(-1) !== "{") {
       throw new CorefileError(number, `"${words.join(" ")}" needs a block: end the line with {`);
     }
