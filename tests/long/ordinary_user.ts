@@ -13,6 +13,8 @@ export const noRanges: string | null = requires("newuidmap", "/etc/subuid", "/et
 export interface OrdinaryUser {
   readonly home: string;
   readonly kubectl: string;
+  /** The program and the arguments with which `cluster` starts the CLI. */
+  readonly cli: readonly string[];
   run(program: string, args: readonly string[]): Promise<Ran>;
   cluster(args: readonly string[]): Promise<Ran>;
 }
@@ -46,7 +48,7 @@ export async function ordinaryUser(id: number, firstSubordinateId: number, timeo
     ...cliEngineFlags,
     copy.pathOf(`${root}cluster/main.ts`),
   ];
-  return { home, kubectl, run: as, cluster: (args) => as(copy.deno, [...deno, ...args]) };
+  return { home, kubectl, cli: [copy.deno, ...deno], run: as, cluster: (args) => as(copy.deno, [...deno, ...args]) };
 }
 
 /** A home with what such a user must be able to read: the packages that root has fetched. */

@@ -159,6 +159,14 @@ asRootInOwnNetwork(import.meta.url, () => {
           assert.equal(await ok("exec", "app", "--", "cat", "/www/index.html"), "999\n");
         });
 
+        await withRanges("SIGTERM to the command's own process ends its build", async () => {
+          await Deno.writeTextFile(`${home}/app/Dockerfile`, "FROM localhost:5000/web:1\nRUN echo be''gun; sleep 60\n");
+          const script = `"$@" >build.log 2>&1 & until grep -q begun build.log || ! kill -0 $!; do sleep 0.1; done
+            kill $! && wait $!`;
+          const { code } = await as("sh", ["-c", script, "sh", ...user.cli, "image", "build", "app", "-t", "app:2"]);
+          assert.equal(code, 130, await Deno.readTextFile(`${home}/build.log`));
+        });
+
         await t.step(
           "an upgrade leaves containers running; a worker comes and goes in the same namespaces",
           async () => {

@@ -1,4 +1,4 @@
-import { type Command, failedError, onSignals } from "../../system/mod.ts";
+import { type Command, failedError, onSignals, signalProcess } from "../../system/mod.ts";
 import { findNamespaceObstacle } from "../runtime/mod.ts";
 import { denoRunCommand, ownProgram } from "../../directory/mod.ts";
 import { cliEngineFlags } from "../../model/mod.ts";
@@ -19,8 +19,11 @@ export async function runInUserNamespace(command: Command, stdout: Output = "inh
   if (ids === null) return null;
   const { program, args } = inUserNamespace(command, ids, { mounts: true });
   // The terminal signals both processes, and the child decides how to handle it.
-  using _signals = onSignals(() => {});
-  return (await new Deno.Command(program, { args: [...args], stdin: "inherit", stdout }).spawn().status).code;
+  using _interrupts = onSignals(() => {}, ["SIGINT"]);
+  const child = new Deno.Command(program, { args: [...args], stdin: "inherit", stdout }).spawn();
+  // `kill` and `timeout` may signal only this process.
+  using _terminations = onSignals(() => void signalProcess(child.pid, "SIGTERM"), ["SIGTERM"]);
+  return (await child.status).code;
 }
 
 /** Verbs of `image` and `container` that unpack or mount layers. The others work without namespaces, too. */
