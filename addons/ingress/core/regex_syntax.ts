@@ -48,6 +48,8 @@ export interface RegexOptions {
 
 /** @throws UnsupportedError for syntax that JavaScript would accept with another meaning, or SyntaxError */
 export function toJavaScript(written: string, { letterCase, isDecodedPath }: RegexOptions): string {
+  const [unreadable] = /\\x\{|\[\^?\]\[[:\]]/.exec(written.replace(/\\[^x]/gs, "__")) ?? [];
+  if (unreadable !== undefined) throw new UnsupportedError(`${unreadable} is not supported in a regular expression`);
   const withoutFlag = written.replace(/^(\^?)\(\?i\)/, "$1");
   const expression = withoutFlag.replace(token, (text) => {
     if (text.startsWith("\\Q")) return text.slice(2).replace(/\\E$/, "").replace(/[^\w/]/g, "\\$&");

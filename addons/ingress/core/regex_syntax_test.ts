@@ -35,7 +35,18 @@ Deno.test("toJavaScript() gives line breaks no special meaning outside a decoded
 });
 
 Deno.test("toJavaScript() refuses the classes and escapes that it cannot translate", () => {
-  for (const written of ["/\\p{L}+", "/[\\P{L}]", "/[[:^digit:]]", "/[[:none:]]", "/a\\h"]) {
+  for (
+    const written of [
+      "/\\p{L}+",
+      "/[\\P{L}]",
+      "/[[:^digit:]]",
+      "/[[:none:]]",
+      "/a\\h",
+      "/a\\x{2F}b",
+      "/[^][]+",
+      "/[^][:space:]]+",
+    ]
+  ) {
     assert.throws(() => toJavaScript(written, inPath), UnsupportedError, written);
   }
 });
