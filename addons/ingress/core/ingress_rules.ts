@@ -1,7 +1,7 @@
 import type { HTTPIngressPath, Ingress, IngressBackend } from "../../../api/gen/types.ts";
 import type { IngressSettings } from "./annotations.ts";
 import type { ByHost } from "./hosts.ts";
-import { hasRegexSyntax, literalMatch, literalStartOf, regexMatch } from "./ingress_paths.ts";
+import { hasRegexSyntax, literalMatch, literalStartOf, regexMatch, restrictedMatch } from "./ingress_paths.ts";
 import { percentEncodePath } from "./paths.ts";
 import { findServicePort, type ObjectLookup, speaksHttp2 } from "./plan.ts";
 import { type Action, type Filter, type PathMatch, type Rule, type Source, UnsupportedError } from "./rule.ts";
@@ -127,13 +127,13 @@ function matchesOf(entry: HostEntry, hostUsesRegex: boolean): PathMatch[] {
   // The API says that the prefix `/a/` matches `/a` too.
   const expression = type === "exact" || hasRegexSyntax(path) ? path : path.replace(/(?<=.)\/$/, () => "(?:/|$)");
   try {
-    return [...literal, regexMatch(expression, lookup, isRestricted ? "any" : "exact")];
+    return [...literal, (isRestricted ? restrictedMatch : regexMatch)(expression, lookup)];
   } catch (error) {
     if (!(error instanceof UnsupportedError)) throw error;
     if (isRestricted) {
       const start = literalStartOf(path);
       warn("UnsupportedValue", `path "${path}" is read as "${start}": ${error.message}`);
-      return [...literal, regexMatch(start, lookup, "any")];
+      return [...literal, restrictedMatch(start, lookup)];
     }
     if (literal.length === 0) warn("UnsupportedValue", `path "${path}" is left out: ${error.message}`);
     return literal;

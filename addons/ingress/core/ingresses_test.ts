@@ -183,6 +183,22 @@ Deno.test("a catch-all never serves a restricted path, however the request or th
   expect(planOf([catchAll, either]), { "/other": "503" });
 });
 
+Deno.test("a catch-all serves no request that PCRE would give to a restricted expression", () => {
+  const everything = ingress("all", { annotations: { "use-regex": "true" } });
+  const cases = [
+    ["/[0-9a-f]{32}/admin", `/${"a".repeat(32)}/admin`],
+    ["/admin|/secret", "/x/secret"],
+    ["/admin/[^][/]+", "/admin/users"],
+    ["/admin/[^]/[:space:]]+", "/admin/users"],
+    ["/[[:<:]]admin", "/admin"],
+    ["/a\\x9", "/a%09"],
+    ["/a\\v", "/a%0C"],
+  ] as const;
+  for (const [path, request] of cases) {
+    expect(planOf([everything, ingress("guard", { path, annotations: restricted })]), { [request]: "503" });
+  }
+});
+
 Deno.test("an Ingress that demands client certificates closes every path of its host", () => {
   const guard = ingress("guard", { host: "a.test", path: "/guard", annotations: { "auth-tls-secret": "default/ca" } });
   const plan = planOf([ingress("a", { host: "a.test" }), guard, ingress("other")]);

@@ -1,5 +1,5 @@
 import { utf8 } from "../../../base/bytes.ts";
-import type { PathChange, PathMatch } from "./rule.ts";
+import type { PathChange, PathMatch, PathPattern } from "./rule.ts";
 
 /**
  * Normalizes a path (RFC 3986 6.2.2). The result is both matched and forwarded, so that `/open/%2e%2e/closed` cannot
@@ -59,7 +59,7 @@ export function rewritePath(path: string, match: PathMatch, { type, value }: Pat
 }
 
 /** Returns a pattern's groups with the client's own escapes, such as `%2F`, unless only the decoded path matches. */
-function groupsOf(pattern: RegExp, path: string): readonly (string | undefined)[] | undefined {
+function groupsOf(pattern: PathPattern, path: string): readonly (string | undefined)[] | undefined {
   const encode = (group = "") => group.replace(/[^!$&-;=@-Z_a-z~]/g, (byte) => percentEscape(byte.charCodeAt(0)));
   return pattern.exec(path) ?? pattern.exec(decodePath(path))?.map((group) => encode(group));
 }

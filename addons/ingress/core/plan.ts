@@ -109,18 +109,25 @@ export function speaksHttp2({ appProtocol }: ServicePort): boolean {
   return appProtocol === "kubernetes.io/h2c" || appProtocol === "grpc";
 }
 
-/** @param of whether the pattern must match the start of a string or all of it @throws UnsupportedError */
+/** Ways to anchor an expression. ingress-nginx's way anchors only the first of its alternatives. */
+const anchorings = {
+  whole: (expression: string) => `^(?:${expression})$`,
+  start: (expression: string) => `^(?:${expression})`,
+  nginx: (expression: string) => `^${expression}`,
+};
+
+/** @throws UnsupportedError */
 export function compileRegex(
   lookup: ObjectLookup,
   written: string,
-  of: "start" | "whole",
+  anchoring: keyof typeof anchorings,
   letterCase: LetterCase = "exact",
 ): RegExp {
   try {
-    const expression = toJavaScript(written, { letterCase, isDecodedPath: of === "start" });
+    const expression = toJavaScript(written, { letterCase, isDecodedPath: anchoring !== "whole" });
     // Compile the bare expression first, because `a)|(b` would be valid inside the wrapping group.
     lookup.compile(expression);
-    return lookup.compile(`^(?:${expression})${of === "whole" ? "$" : ""}`);
+    return lookup.compile(anchorings[anchoring](expression));
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
     // V8's message quotes the translated expression before its reason.

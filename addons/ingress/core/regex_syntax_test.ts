@@ -17,6 +17,7 @@ Deno.test("toJavaScript() gives the syntax of RE2 and PCRE its meaning there", (
     ["(?i)/admin/[^^/]+", "/admin/users", "/admin/^"],
     ["/[^]]+[]a]", "/users]", "/]a"],
     ["/[^][0-9]", "/a1", "/a"],
+    ["(?s:/a.)(?-i:b)", "/a\nb", "/a\nB"],
     ["/id/[[:digit:]]+", "/id/12", "/id/d]"],
     ["/[^[:alpha:]_]", "/1", "/_"],
     ["\\A/a\\z", "/a", "A/az"],
@@ -44,6 +45,7 @@ Deno.test("toJavaScript() refuses the classes and escapes that it cannot transla
       "/a\\h",
       "/a\\x{2F}b",
       "/[^][]+",
+      "(?i)/(?-i:a)",
       "/[^][:space:]]+",
     ]
   ) {

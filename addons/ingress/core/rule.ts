@@ -20,10 +20,12 @@ export interface Source {
 /** A header or query parameter condition: a string must be equal, and a regex must match. */
 export type ValueMatcher = readonly [name: string, value: string | RegExp];
 
+export type PathPattern = Pick<RegExp, "source" | "exec">;
+
 export type PathMatch =
   /** A prefix consists of whole segments and has no trailing slash, so "" matches every path. */
   | { readonly type: "exact" | "prefix"; readonly value: string }
-  | { readonly type: "pattern"; readonly value: string; readonly pattern: RegExp }
+  | { readonly type: "pattern"; readonly value: string; readonly pattern: PathPattern }
   /** Matches the requests that no other rule of the host matches. */
   | { readonly type: "rest"; readonly value: "" };
 

@@ -1,5 +1,9 @@
+import { fromLatin1 } from "../../../base/bytes.ts";
 import { type RequestHead, requestHeader } from "./message.ts";
-import type { Match, Rule, ValueMatcher } from "./rule.ts";
+import type { Match, PathPattern, Rule, ValueMatcher } from "./rule.ts";
+
+/** A leading byte order mark is part of a value, so this decoder keeps it. */
+const decoder = new TextDecoder("utf-8", { ignoreBOM: true });
 
 /**
  * Matches requests against one host's rules in Gateway API precedence, which also suits Ingresses: exact path, then
@@ -10,7 +14,7 @@ export class RuleTable {
   readonly hidden: { readonly rule: Rule; readonly by: Rule }[] = [];
   readonly #exact = new Map<string, Rule[]>();
   readonly #prefixes = new Map<string, Rule[]>();
-  readonly #patterns: (readonly [RegExp, Rule])[] = [];
+  readonly #patterns: (readonly [PathPattern, Rule])[] = [];
   #defaultRule: Rule | undefined;
   #longestPrefix = 0;
 
@@ -27,8 +31,9 @@ export class RuleTable {
   #withoutHidden(rules: readonly Rule[]): Rule[] {
     const first = new Map<string, Rule>();
     for (const rule of rules) {
-      const { path, method, headers, query } = rule.match;
-      const place = path.type === "pattern" ? path.pattern.source : path.value;
+      const { path, rank, method, headers, query } = rule.match;
+      // An expression that stands in for an unreadable one may equal a catch-all, and differs from it by its rank.
+      const place = path.type === "pattern" ? [path.pattern.source, rank] : path.value;
       const key = JSON.stringify([path.type, place, method, headers.map(String).sort(), query.map(String).sort()]);
       const by = first.getOrInsert(key, rule);
       if (by.source !== rule.source) this.hidden.push({ rule, by });
@@ -52,7 +57,7 @@ export class RuleTable {
     }
     for (const [pattern, rule] of this.#patterns) {
       if (found !== undefined && precedence(found.match, rule.match) < 0) break;
-      if (pattern.test(path) && matchesRequest(rule)) return rule;
+      if (pattern.exec(path) !== null && matchesRequest(rule)) return rule;
     }
     return found ?? this.#defaultRule;
   }
@@ -64,7 +69,9 @@ function precedence(a: Match, b: Match): number {
 }
 
 function matchesValue([, wanted]: ValueMatcher, value: string | undefined): boolean {
-  return value !== undefined && (typeof wanted === "string" ? wanted === value : wanted.test(value));
+  if (value === undefined || typeof wanted === "string") return wanted === value;
+  // The value consists of bytes, and an expression of characters.
+  return wanted.test(/[\x80-\xff]/.test(value) ? decoder.decode(fromLatin1(value)) : value);
 }
 
 /** Returns the first value of each query parameter, percent-decoded to bytes. */

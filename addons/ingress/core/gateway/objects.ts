@@ -79,9 +79,15 @@ export interface RouteRule {
 export interface RouteMatch {
   path?: { type: string; value: string };
   /** An HTTP method, or a gRPC method match. */
-  method?: string | { type: string; service?: string; method?: string };
+  method?: string | CallMatch;
   headers?: ValueMatch[];
   queryParams?: ValueMatch[];
+}
+
+export interface CallMatch {
+  type: string;
+  service?: string;
+  method?: string;
 }
 
 export interface ValueMatch {

@@ -122,25 +122,27 @@ function rankOf({ method: call }: api.RouteMatch, path: PathMatch): number {
 }
 
 function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): PathMatch {
-  const pattern = (value: string): PathMatch => ({
-    type: "pattern",
-    value,
-    pattern: compileRegex(lookup, value, "whole"),
-  });
-  if (typeof call === "object") {
-    const { type, service, method } = call;
-    const part = (text = "[^/]+") => {
-      const unanchored = text.replace(/^\^?(\(\?i\))?(?:\^|\\A)?/, "$1").replace(/(?:\$|\\[zZ])$/, "");
-      // Each part is compiled alone, because its (?i) must not apply to the other.
-      return unanchored.startsWith("(?i)")
-        ? compileRegex(lookup, unanchored, "start").source.slice("^".length)
-        : `(?:${unanchored})`;
-    };
-    if (type !== "Exact" || !service) return pattern(`/${part(service)}/${part(method)}`);
-    return pathMatch(method ? "exact" : "prefix", `/${service.replace(/^\./, "")}/${method ?? ""}`);
+  if (typeof call === "object") return callOf(call, lookup);
+  const { type, value = "/" } = path ?? {};
+  if (type === "RegularExpression") return { type: "pattern", value, pattern: compileRegex(lookup, value, "whole") };
+  return pathMatch(type === "Exact" ? "exact" : "prefix", value);
+}
+
+/** Matches a gRPC call's service and method separately, because each expression has its own anchors and flags. */
+function callOf({ type, service = "", method = "" }: api.CallMatch, lookup: GatewayLookup): PathMatch {
+  const written = [type === "Exact" ? service.replace(/^\./, "") : service, method];
+  const value = `/${written.join("/")}`;
+  if (type === "Exact" && service && method) return pathMatch("exact", value);
+  const parts = written.map((each) => type === "Exact" || each === "" ? each : compileRegex(lookup, each, "whole"));
+  function exec(path: string): RegExpExecArray | null {
+    const call = /^\/([^/]+)\/([^/]+)$/.exec(path);
+    const isMatch = parts.every((part, at) => {
+      const name = call?.[at + 1] ?? "";
+      return typeof part === "string" ? part === "" || part === name : part.test(name);
+    });
+    return isMatch ? call : null;
   }
-  if (path?.type === "RegularExpression") return pattern(path.value);
-  return pathMatch(path?.type === "Exact" ? "exact" : "prefix", path?.value ?? "/");
+  return { type: "pattern", value, pattern: { source: parts.join(" "), exec } };
 }
 
 function targetOf(reference: api.Reference, { source, lookup, unresolved }: RouteContext): Target | null {
