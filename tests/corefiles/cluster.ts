@@ -10,6 +10,12 @@ export const externalNames: Readonly<Record<string, string>> = {
   lost: "missing.lost.example.org",
 };
 
+/** Returns the target if a name is that of an ExternalName Service. */
+export function targetOf(name: string): string | undefined {
+  const target = externalNames[name.toLowerCase().split(".shop.svc.")[0] ?? ""];
+  return target && `${target}.`;
+}
+
 function metadataOf(key: string) {
   const [namespace, name] = key.split("/");
   return { namespace, name, uid: key, resourceVersion: "1" };

@@ -1,11 +1,14 @@
 /** Draws a Corefile and the queries for it. */
 import { chooser } from "../sim/pod_life/generate.ts";
+import type { Block, Node } from "./blocks.ts";
 import type { Query } from "./network.ts";
 import { generateQueries, type Pick, slowQueries } from "./queries.ts";
 
 export interface Scenario {
   /** The text, with the placeholders that {@linkcode render} fills. */
   readonly corefile: string;
+  /** The blocks that answer the queries. They are those of the earlier file if this one is invalid. */
+  readonly blocks: readonly Block[];
   /** The file is meant to be refused by both servers, by ours alone, or by CoreDNS alone. */
   readonly flaw: "invalid" | "unsupported" | "tolerated" | null;
   /** The file arrives by a reload, and not only at the start. */
@@ -15,16 +18,15 @@ export interface Scenario {
   readonly queries: readonly Query[];
 }
 
-/** A directive or an option, with its block. */
-interface Node {
-  readonly words: string;
-  readonly block?: readonly Node[];
-}
-
 /** The file that a server runs before a reload. */
 export const earlierCorefile =
   ".@PORT@ {\n ready\n reload\n hosts {\n  192.0.2.99 db.corp.example\n  fallthrough\n }\n" +
   " kubernetes cluster.local@API_BLOCK@\n forward . 127.0.0.11\n}\n";
+
+const earlierBlock: Block = {
+  keys: ".",
+  nodes: [{ words: "kubernetes cluster.local" }, { words: "forward . 127.0.0.11" }],
+};
 
 /** CoreDNS needs the address of its API, and a port that the upstream resolvers do not have. */
 export function render(corefile: string, { port, api }: { port: number; api: string | null }): string {
@@ -264,11 +266,14 @@ export function generateScenario(seed: number): Scenario {
     const nodes = shuffled(pick, directivesOf(pick, i === 0, isSlow))
       .filter(({ words }) => i > 0 || words.split(" ")[0] !== flawed.split(/\s/)[0]);
     const body = nodes.map((node) => write(pick, node, indent)).join("");
-    return `${keys}${pick(" ", " ", " ", " ", "\n")}{\n${body}${i === 0 ? flawed : ""}}${pick("\n", "\n\n")}`;
+    const text = `${keys}${pick(" ", " ", " ", " ", "\n")}{\n${body}${i === 0 ? flawed : ""}}${pick("\n", "\n\n")}`;
+    return { keys, nodes, text };
   });
-  const text = pick("", "", "# The cluster's DNS\n", "\n", "\ufeff") + shuffled(pick, blocks).join("");
+  const text = pick("", "", "# The cluster's DNS\n", "\n", "\ufeff") +
+    shuffled(pick, blocks.map(({ text }) => text)).join("");
   return {
     corefile: pick(text, text, text.trimEnd(), text.replaceAll("\n", "\r\n")),
+    blocks: flaw === "invalid" ? [earlierBlock] : blocks,
     flaw,
     isReloaded: pick(true, false, false, false),
     isSlow,

@@ -76,5 +76,8 @@ for (const [what, times] of [...tally].sort()) console.log(`${String(times).padS
 console.log(
   "Not drawn, because CoreDNS 1.8.4 lacks them: several forwards in a block, multicluster, and cache's disable and servfail.",
 );
+console.log(
+  "Not compared: expiry, the choice among equal upstream resolvers, the log and the OPT record. The target of an ExternalName without an address is compared with our own response for it.",
+);
 console.log(`${failed} of ${seeds.length} Corefiles differ`);
 Deno.exit(failed > 0 ? 1 : 0);

@@ -21,13 +21,24 @@ export const files = {
   "/mnt/NodeHosts": "192.0.2.41 worker-1 Node.corp.example # the first\r\n\n2001:db8::41\tnode.corp.example\n",
 };
 
+export const longTtl = 9000;
+export const plainUdpBytes = 512;
+
+function addressesOf(owner: string, resolver: string, count: number, ttl: number): string[] {
+  const subnet = `198.51.${resolvers.findIndex((each) => each.name === resolver)}`;
+  return Array.from({ length: count }, (_, i) => `${owner} ${ttl} A ${subnet}.${i + 1}`);
+}
+
+/** Returns the records of a name that has too many for a datagram without EDNS. */
+export function bigAddresses(name: string, resolver: string): string[] {
+  return addressesOf(name, resolver, 40, 300);
+}
+
 /** Answers by the first label of the name. Returns null to stay silent. */
 function answer(query: Packet, resolver: string, isTcp: boolean): Packet | null {
   const name = query.name.toLowerCase();
   const [label] = name.split(".");
-  const subnet = `198.51.${resolvers.findIndex((each) => each.name === resolver)}`;
-  const addresses = (count: number, ttl: number, owner = name) =>
-    Array.from({ length: count }, (_, i) => `${owner} ${ttl} A ${subnet}.${i + 1}`);
+  const addresses = (count: number, ttl: number, owner = name) => addressesOf(owner, resolver, count, ttl);
   const flags: Flag[] = ["qr", "ra", ...query.flags.filter((flag) => flag === "rd" || flag === "cd")];
   if (label === "auth") flags.push("aa");
   if (label === "signed" && query.edns?.dnssecOk) flags.push("ad");
@@ -42,10 +53,10 @@ function answer(query: Packet, resolver: string, isTcp: boolean): Packet | null 
     return { ...reply, answers: [`${name} 600 CNAME edge.example.net.`, ...addresses(2, 20, "edge.example.net.")] };
   }
   if (label !== "big") {
-    return { ...reply, answers: addresses(1, label === "short" ? 2 : label === "long" ? 9000 : 300) };
+    return { ...reply, answers: addresses(1, label === "short" ? 2 : label === "long" ? longTtl : 300) };
   }
   const fits = isTcp || (query.edns?.size ?? 0) > 1000;
-  return fits ? { ...reply, answers: addresses(40, 300) } : { ...reply, flags: [...flags, "tc"] };
+  return fits ? { ...reply, answers: bigAddresses(name, resolver) } : { ...reply, flags: [...flags, "tc"] };
 }
 
 async function readFramed(connection: ByteConnection): Promise<Uint8Array | null> {
@@ -116,15 +127,20 @@ export type Exchange = Pick<Packet, "rcode" | "flags" | "answers" | "authorities
   readonly asked: readonly string[];
   /** The name in the response's question, if that is not the one that was sent. */
   readonly question?: string;
+  /** The reasons, if any, for which a client would discard the response. */
+  readonly faults?: readonly string[];
+  /** The response of a second Sauropod server to the same query for the target of an ExternalName. */
+  readonly target?: Exchange;
 };
 
 const patienceMs = 8_000;
+const queryId = 0x1207;
 
 /** Sends one query. The rcode is `NONE` if no response comes. */
 export async function ask(query: Query, server: DatagramAddress, upstreams: Upstreams, deps: Deps): Promise<Exchange> {
   const { name, type, isTcp = false, edns = null, flags = ["rd"] } = query;
   const empty = { answers: [], authorities: [], additionals: [] };
-  const bytes = encode({ ...empty, id: 7, rcode: "NOERROR", name, type, edns, flags });
+  const bytes = encode({ ...empty, id: queryId, rcode: "NOERROR", name, type, edns, flags });
   const response = Promise.withResolvers<Uint8Array | null>();
   const timer = deps.timers.schedule(patienceMs, () => response.resolve(null));
   let channel: { close(): unknown };
@@ -142,6 +158,11 @@ export async function ask(query: Query, server: DatagramAddress, upstreams: Upst
   await channel.close();
   const asked = upstreams.takeAsked();
   if (received === null) return { ...empty, rcode: "NONE", flags: [], asked };
-  const { id: _id, name: echoed, type: _type, edns: _edns, ...packet } = decode(received);
-  return { ...packet, asked, ...echoed !== name && { question: echoed } };
+  const { id, name: echoed, type: echoedType, edns: _edns, ...packet } = decode(received);
+  const faults = [
+    ...id === queryId ? [] : [`the ID is ${id}`],
+    ...echoedType === type ? [] : [`the question has the type ${echoedType}`],
+    ...isTcp || received.length <= (edns?.size ?? plainUdpBytes) ? [] : [`the datagram has ${received.length} bytes`],
+  ];
+  return { ...packet, asked, ...echoed !== name && { question: echoed }, ...faults.length > 0 && { faults } };
 }

@@ -3,7 +3,7 @@ import { startDns } from "../../addons/dns/mod.ts";
 import { utf8 } from "../../base/bytes.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { createWorld } from "../../platform/sim/mod.ts";
-import { objects } from "./cluster.ts";
+import { objects, targetOf } from "./cluster.ts";
 import { earlierCorefile, render, type Scenario } from "./generate.ts";
 import { ask, type Exchange, files, type Query, startUpstreams } from "./network.ts";
 import { environment, type Outcome } from "./outcome.ts";
@@ -77,13 +77,22 @@ export async function simulateDns(corefile: string, lists: typeof objects = {}) 
 }
 
 export async function runSauropod({ corefile, isReloaded, queries }: Scenario): Promise<Outcome> {
-  let dns = await simulateDns(corefile);
-  const becomesReady = await dns.status(8181, "/ready") === 200;
-  if (isReloaded || !becomesReady) {
-    dns = await simulateDns(earlierCorefile);
+  async function reloaded() {
+    const dns = await simulateDns(earlierCorefile);
     await dns.reload(corefile);
+    return dns;
   }
+  const started = await simulateDns(corefile);
+  const becomesReady = await started.status(8181, "/ready") === 200;
+  const dns = isReloaded || !becomesReady ? await reloaded() : started;
+  // Another server is asked for the targets, so that the first one's cache sees only the queries that CoreDNS saw.
+  let second: typeof dns | undefined;
   const exchanges: Exchange[] = [];
-  for (const query of queries) exchanges.push(await dns.ask(query));
+  for (const query of queries) {
+    const exchange = await dns.ask(query);
+    const name = targetOf(query.name);
+    if (name === undefined || query.type === "CNAME" || exchange.answers.length === 0) exchanges.push(exchange);
+    else exchanges.push({ ...exchange, target: await (second ??= await reloaded()).ask({ ...query, name }) });
+  }
   return { becomesReady, exchanges };
 }
