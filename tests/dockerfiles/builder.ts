@@ -6,6 +6,13 @@ import { type Build, type Case, stampPath } from "./generate.ts";
 /** The facts of the image, or the message with which the build was refused. */
 export type Outcome = readonly string[] | string;
 
+/** An error that is no refusal is reported as a fact that begins with these words. */
+export const crashPrefix = "the build crashed";
+
+export function crashOf(outcome: Outcome): string | undefined {
+  return typeof outcome === "string" ? undefined : outcome.find((fact) => fact.startsWith(crashPrefix));
+}
+
 export interface Builder extends AsyncDisposable {
   build(dockerfile: string, build: Build): Promise<Outcome>;
 }

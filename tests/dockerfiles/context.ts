@@ -19,6 +19,12 @@ const overlayArchive = tarOf([
   { path: "var/run/", mode: 0o711 },
 ]);
 
+export const compressedFiles: Readonly<Record<string, Uint8Array>> = {
+  "app.tar.gz": gzipSync(archive),
+  "overlay.tgz": gzipSync(overlayArchive),
+  "text.gz": gzipSync("no archive"),
+};
+
 /** A name that ends in a slash is a directory. Each file has its own path as its content. */
 const names = [
   ...["a.txt", "b.txt", "README.md", "run.sh", "secret.key", ".env", "with space.txt", "ünï.txt", "arr[0].txt"],
@@ -46,9 +52,7 @@ export async function writeContext(directory: string, edit: keyof typeof edits):
   const contents: Record<string, Uint8Array> = {
     ...Object.fromEntries(names.map((name) => [name, utf8(name)])),
     "app.tar": archive,
-    "app.tar.gz": gzipSync(archive),
-    "overlay.tgz": gzipSync(overlayArchive),
-    "text.gz": gzipSync("no archive"),
+    ...compressedFiles,
   };
   for (const [name, content] of Object.entries(contents)) {
     const path = `${directory}/${name}`;

@@ -16,8 +16,28 @@ const refusals: Readonly<Record<string, RegExp>> = {
   "a mistake in an ONBUILD instruction is refused at once": /ONBUILD COPY a.txt: COPY takes what to copy/,
 };
 
-/** Returns the kind of difference if only one builder refuses a build, or undefined if that is not documented. */
-export function kindOfRefusal(builder: "BuildKit" | "Sauropod", message: string): string | undefined {
+/** Tells whether BuildKit's message is about a mistake that we must refuse too, although it matches a leniency. */
+function isAboutMistake(message: string, built: readonly string[]): boolean {
+  if (/invalid stage index/.test(message)) return built.some((line) => line.includes("--from=9 "));
+  if (/circular dependency/.test(message)) return built.some((line) => line.includes("--from=final "));
+  // A WORKDIR that meets a file has the same message as a copy that does.
+  const [, path] = /(?:mkdir|lstat) (.*): not a directory/.exec(message) ?? [];
+  return path !== undefined && built.some((line) => {
+    const directory = /^workdir "?(.*?)"?$/i.exec(line)?.[1];
+    return directory !== undefined && (`${directory}/`.startsWith(`${path}/`) || path.endsWith(`/${directory}`));
+  });
+}
+
+/**
+ * Returns the kind of difference if only one builder refuses a build, or undefined if that is not documented.
+ * @param built the lines of the stages that the build needs
+ */
+export function kindOfRefusal(
+  builder: "BuildKit" | "Sauropod",
+  message: string,
+  built: readonly string[],
+): string | undefined {
+  if (builder === "BuildKit" && isAboutMistake(message, built)) return undefined;
   const kinds = builder === "BuildKit" ? leniencies : refusals;
   return Object.keys(kinds).find((kind) => kinds[kind]?.test(message));
 }

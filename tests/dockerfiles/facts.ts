@@ -1,6 +1,10 @@
 /** Describes an image by facts: lines about its configuration, and about each file. Times and history are left out. */
+import { Buffer } from "node:buffer";
 import { createHash } from "node:crypto";
+import { basename } from "node:path";
 import { asRecord, isRecord } from "../../base/json.ts";
+import { programPath } from "../../platform/deno/test_tools.ts";
+import { compressedFiles } from "./context.ts";
 
 /** Runs a program to its end. @throws with its standard error if it fails */
 export async function run(program: string, ...args: readonly string[]): Promise<void> {
@@ -24,11 +28,12 @@ export function configFacts(document: unknown): string[] {
   });
 }
 
-function contentOf(path: string, size: number): string {
-  // Busybox differs between machines, and the compressed files between versions of zlib.
-  if (size > 100_000) return "a program";
+function contentOf(path: string): string {
   const bytes = Deno.readFileSync(path);
-  if (bytes[0] === 0x1f) return "compressed";
+  // Busybox differs between machines, and the compressed files between versions of zlib, so an intact copy gets a word.
+  const isCopyOf = (original?: Uint8Array) => original !== undefined && Buffer.compare(bytes, original) === 0;
+  if (bytes.length > 100_000 && isCopyOf(Deno.readFileSync(programPath("busybox")))) return "a program";
+  if (isCopyOf(compressedFiles[basename(path)])) return "compressed";
   if (!bytes.includes(0)) return JSON.stringify(new TextDecoder().decode(bytes));
   return createHash("sha256").update(bytes).digest("hex").slice(0, 8);
 }
@@ -38,13 +43,13 @@ export function fileFacts(root: string): string[] {
   function* factsIn(directory: string): Generator<string> {
     for (const name of [...Deno.readDirSync(root + directory)].map((each) => each.name).sort()) {
       const path = `${directory}/${name}`;
-      const { uid, gid, mode, ino, size, isSymlink, isDirectory, isFile } = Deno.lstatSync(root + path);
+      const { uid, gid, mode, ino, isSymlink, isDirectory, isFile } = Deno.lstatSync(root + path);
       const attributes = `${((mode ?? 0) & 0o7777).toString(8)} ${uid}:${gid}`;
       if (isSymlink) yield `${path} ${uid}:${gid} -> ${Deno.readLinkSync(root + path)}`;
       else if (isDirectory) yield* [`${path}/ ${attributes}`, ...factsIn(path)];
       else if (!isFile) yield `${path} ${attributes} of type ${((mode ?? 0) >> 12).toString(8)}`;
       else if (firstNames.getOrInsert(ino, path) !== path) yield `${path} is a hard link to ${firstNames.get(ino)}`;
-      else yield `${path} ${attributes} ${contentOf(root + path, size)}`;
+      else yield `${path} ${attributes} ${contentOf(root + path)}`;
     }
   }
   return [...factsIn("")];

@@ -50,6 +50,8 @@ for (let seed = from; seed <= to; seed++) {
   if (values.show) console.log(`${generated.dockerfile}\n${JSON.stringify(generated.builds)}`);
 }
 for (const [kind, count] of [...counts].sort()) console.log(`${String(count).padStart(5)} builds: ${kind}`);
-console.log("Not compared: times, extended attributes, the history, and the division into layers");
+console.log(
+  "Not compared: times, extended attributes, the history, the division into layers, and the reason if both refuse",
+);
 console.log(`${differing} of ${to - from + 1} Dockerfiles differ`);
 if (differing > 0) Deno.exitCode = 1;

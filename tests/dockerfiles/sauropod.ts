@@ -12,7 +12,7 @@ import { machine } from "../../containers/images/testing.ts";
 import { archives } from "../../platform/deno/archives.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import type { Disk, Processes } from "../../platform/mod.ts";
-import type { Builder, Workspace } from "./builder.ts";
+import { type Builder, crashPrefix, type Workspace } from "./builder.ts";
 import { configFacts, fileFacts, layoutFacts, run } from "./facts.ts";
 import { secrets } from "./generate.ts";
 
@@ -119,7 +119,7 @@ export async function openSauropod(workspace: Workspace, { checksArchive, onEven
       } catch (error) {
         if (error instanceof BuildError) return error.message;
         // Another error is a fault even if BuildKit refuses the file too.
-        return [`the build crashed: ${error}`];
+        return [`${crashPrefix}: ${error}`];
       }
     },
   };

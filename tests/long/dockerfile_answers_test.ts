@@ -5,7 +5,7 @@ import { instructionFlags } from "../../containers/build/dockerfile/parse.ts";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { judge, keyOf, readAnswers, recordedPath } from "../dockerfiles/answers.ts";
-import { openWorkspace, runCase } from "../dockerfiles/builder.ts";
+import { crashOf, openWorkspace, runCase } from "../dockerfiles/builder.ts";
 import { generateCase } from "../dockerfiles/generate.ts";
 import { openSauropod } from "../dockerfiles/sauropod.ts";
 import { probes } from "../dockerfiles/settings.ts";
@@ -51,6 +51,7 @@ asRootInOwnNetwork(import.meta.url, () => {
         outcomes.getOrInsertComputed(dockerfile, async () => {
           events.length = 0;
           const [outcome = ""] = await runCase(workspace, builder, { dockerfile, builds });
+          assert.equal(crashOf(outcome), undefined, dockerfile);
           return typeof outcome === "string" ? outcome : [...outcome, ...events];
         });
       for (const [name, { without, with: changed, says }] of Object.entries(probes)) {
