@@ -22,8 +22,11 @@ function matchesPath({ path, method }: RouteMatch, request: Request): boolean {
     );
   }
   if (path === undefined) return true;
-  if (path.type !== "PathPrefix") return matchesValue(path, request.path);
-  return `${request.path}/`.startsWith(path.value.replace(/\/?$/, "/"));
+  // Doubled slashes match as one. The generator doubles only the second slash of a path.
+  const merged = request.path.replace("//", "/");
+  const spellings = [merged, merged.replace(/(?<=.)\//, "//")];
+  if (path.type !== "PathPrefix") return spellings.some((spelling) => matchesValue(path, spelling));
+  return `${merged}/`.startsWith(path.value.replace(/\/?$/, "/"));
 }
 
 function matches(match: RouteMatch, request: Request): boolean {

@@ -60,6 +60,8 @@ const headerValues: Readonly<Record<string, readonly string[]>> = {
 };
 const queryValues: Readonly<Record<string, readonly string[]>> = { "q": ["1", "a b", "é"], "Q": ["1", "2"] };
 const paths = ["/", "/a", "/a/", "/a/b", "/ab", "/A", "/b/a"];
+/** The API refuses doubled slashes in a literal path. */
+const anyPaths = [...paths, "/a//b"];
 const services = ["a.B", "a.b", "axB", "c.D"];
 const calls = ["Get", "get", "List"];
 
@@ -108,7 +110,7 @@ function drawMatch(random: Prng, kind: RouteKind): RouteMatch {
     };
   }
   return {
-    path: { type, value: valueOf(paths) },
+    path: { type, value: valueOf(type === "RegularExpression" ? anyPaths : paths) },
     ...random.int(4) === 0 && { method: pick(random, ["GET", "POST"]) },
     headers,
     queryParams: drawValueMatches(random, queryValues),
@@ -125,7 +127,7 @@ function drawRequest(random: Prng, kind: RouteKind): Request {
     ? { method: "POST", path: `/${pick(random, services)}/${pick(random, calls)}`, headers, query: [] }
     : {
       method: pick(random, ["GET", "POST"]),
-      path: pick(random, paths),
+      path: pick(random, anyPaths),
       headers,
       query: [...drawn(queryValues), ...drawn(queryValues)],
     };

@@ -187,6 +187,8 @@ Deno.test("a catch-all serves no request that PCRE would give to a restricted ex
   const everything = ingress("all", { annotations: { "use-regex": "true" } });
   const cases = [
     ["/[0-9a-f]{32}/admin", `/${"a".repeat(32)}/admin`],
+    ["/p/https?://.*", "/p/https://x"],
+    ["/p/a:\\/\\/+b", "/p/a://b"],
     ["/admin|/secret", "/x/secret"],
     ["/admin/[^][/]+", "/admin/users"],
     ["/admin/[^]/[:space:]]+", "/admin/users"],

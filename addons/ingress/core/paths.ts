@@ -42,6 +42,11 @@ export function percentEncodePath(text: string): string {
   return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), percentEscape).join(""));
 }
 
+/** Merges the doubled slashes of a path's expression, because the path that it is given has none. */
+export function withSingleSlashes(expression: string): string {
+  return expression.replace(/\/(?:\\?\/)+(?![*?{])/g, "/");
+}
+
 export function pathMatch(type: "exact" | "prefix", written: string): PathMatch {
   const value = normalizePath(percentEncodePath(written));
   return { type, value: type === "prefix" ? value.replace(/\/$/, "") : value };

@@ -2,7 +2,7 @@ import { toLatin1, utf8 } from "../../../../base/bytes.ts";
 import { goDurationMs } from "../../../../base/go_duration.ts";
 import { routeIdleTimeoutMs } from "../../limits.ts";
 import { type HeaderField, headersOfHead, hopAndFramingHeaders } from "../message.ts";
-import { pathMatch, percentEncodePath } from "../paths.ts";
+import { pathMatch, percentEncodePath, withSingleSlashes } from "../paths.ts";
 import { isDroppedHeader } from "../site.ts";
 import { compileRegex, findServicePort, speaksHttp2 } from "../plan.ts";
 import type {
@@ -124,7 +124,9 @@ function rankOf({ method: call }: api.RouteMatch, path: PathMatch): number {
 function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): PathMatch {
   if (typeof call === "object") return callOf(call, lookup);
   const { type, value = "/" } = path ?? {};
-  if (type === "RegularExpression") return { type: "pattern", value, pattern: compileRegex(lookup, value, "whole") };
+  if (type === "RegularExpression") {
+    return { type: "pattern", value, pattern: compileRegex(lookup, withSingleSlashes(value), "whole") };
+  }
   return pathMatch(type === "Exact" ? "exact" : "prefix", value);
 }
 
