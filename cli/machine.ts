@@ -23,10 +23,15 @@ export function machinesText(machines: readonly MachineRow[]): string {
 
 export async function machineRemove(spec: ClusterSpec, name: string, waitMs: number): Promise<void> {
   if (ownMachine(spec)?.name === name) {
-    throw usageError(`${name} is this machine`, { hint: "deno task cluster leave takes it out of the cluster" });
+    throw usageError(`${name} is this machine`, {
+      hint: `deno task cluster leave --name ${spec.name} takes it out of the cluster`,
+    });
   }
   await removeMachine(createLiveControl(spec.name), name, waitMs);
   ok(`removed ${name}, its store members and its Nodes`);
-  printNote("its disk still holds the cluster's keys, and the only copy of its local volumes; down there deletes both");
+  printNote(
+    "its disk still holds the cluster's keys, and the only copy of its local volumes; " +
+      `down --name ${spec.name} there deletes both`,
+  );
   printNote(faultToleranceText(await readMachines(spec)));
 }

@@ -63,6 +63,8 @@ export async function portRemove(spec: ClusterSpec, texts: readonly string[]): P
       if (found.length > 0) return found;
       throw usageError(`There is no mapping of ${text}`, {
         hint: `deno task cluster port list --name ${spec.name} shows them; a UDP port is written PORT/udp`,
+        // An interrupted removal has dropped all of its mappings at once, or none.
+        isTargetAbsent: true,
       });
     });
   }

@@ -104,7 +104,7 @@ export async function snapshotReplace(spec: ClusterSpec, file: string): Promise<
   const saved = { path, directory: await savedDirectory(summary) };
   const restored = await withCliErrors(() => readRestoredStore(saved, { spec, root }, platform));
   const { disk } = platform;
-  const command = { verb: "snapshot restore", repetition: ownArguments() };
+  const command = { verb: "snapshot restore", repetition: ownArguments(spec.name, [file]) };
   await withUnfinishedRecord({ directory: root, disk }, command, async () => {
     const former = await withCliErrors(() => reseedStore(disk, root, restored.state, () => complete(spec, restored)));
     for (const directory of former) await disk.remove(directory, { recursive: true });

@@ -8,7 +8,7 @@ import {
 } from "../cluster/model/mod.ts";
 import { dataDirectory, ownArguments, requireSpec, withUnfinishedRecord } from "../cluster/directory/mod.ts";
 import { chosenCluster } from "./chosen_cluster.ts";
-import { nameFlag } from "./flags.ts";
+import { nameFlag, path } from "./flags.ts";
 
 /** A subcommand, from which `frame.ts` derives parsing, help and completion. Its code loads lazily, for fast startup. */
 export interface Verb {
@@ -134,7 +134,9 @@ export function defineClusterVerb<const F extends Flags = None, const A extends 
       const change = () => run(cluster, given as ParsedInput<F, A>);
       if (recordedAs === undefined) return await change();
       const isCumulative = addsEachTime === true || addsEachTime?.(given as ParsedInput<F, A>);
-      const repetition = isCumulative ? null : ownArguments();
+      const files = Object.entries(rest.takes ?? {}).filter(([, { parse }]) => parse === path)
+        .map(([argument]) => String(given[argument]));
+      const repetition = isCumulative ? null : ownArguments(cluster.name, files);
       const verb = typeof recordedAs === "string" ? recordedAs : recordedAs(given as ParsedInput<F, A>);
       const site = { directory: dataDirectory(cluster.name), disk: hostPlatform.disk };
       return await withUnfinishedRecord(site, { verb, repetition }, change);

@@ -54,7 +54,10 @@ export async function leave(hub: ClusterSpec, member: string, waitMs: number): P
   if (problem !== null) printNote(problem);
   const localSpec = managedMembersOf(hub).includes(member) ? await memberSpecOf(hub.name, member) : null;
   if (localSpec !== null) {
-    printNote(`deno task cluster down --name ${localSpec.name} deletes the cluster, and so does federation down`);
+    printNote(
+      `deno task cluster down --name ${localSpec.name} deletes the cluster, ` +
+        `and so does federation down --name ${hub.name}`,
+    );
   }
 }
 

@@ -95,7 +95,7 @@ export async function requireSpec(name: string, disk?: Disk): Promise<ClusterSpe
 
 /** Says what to do about the leftovers of an interrupted command. */
 export function incompleteHint(name: string): string {
-  return `repeat an interrupted up or join; deno task cluster down --name ${name} finishes a down or leave`;
+  return `repeat an interrupted up, join or restore; deno task cluster down --name ${name} finishes a down or leave`;
 }
 
 /** Writes the spec atomically. */

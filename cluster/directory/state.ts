@@ -95,8 +95,8 @@ export async function requireUnusedName(name: string, disk: Disk): Promise<void>
   const isUnfinished = await readCreationProgress(name, disk) !== null;
   throw failedError(`A cluster named "${name}" already exists`, {
     hint: isUnfinished
-      ? `its creation has not finished: deno task cluster start --name ${name} finishes it, down removes it`
-      : `deno task cluster status --name ${name} shows it, start resumes it when stopped, down removes it`,
+      ? `its creation has not finished: deno task cluster start --name ${name} finishes it, down --name ${name} removes it`
+      : `deno task cluster status --name ${name} shows it, start resumes it when stopped, down --name ${name} removes it`,
   });
 }
 

@@ -9,13 +9,13 @@ import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
   asProcessId,
   CliError,
-  exitCode,
   identifyProcess,
   isAlive,
   isDiskFull,
   listDirectory,
   parseObjectOrEmpty,
   readTextIfPresent,
+  toAbsolutePath,
 } from "../system/mod.ts";
 import { clusterPaths } from "./paths.ts";
 
@@ -48,9 +48,16 @@ export async function recordUnfinished(directory: string, command: UnfinishedCom
   }
 }
 
-/** Returns this process's arguments as a {@linkcode UnfinishedCommand.repetition}. */
-export function ownArguments(): string {
-  return Deno.args.map(shownWord).join(" ");
+/**
+ * Returns this process's arguments as a {@linkcode UnfinishedCommand.repetition}. They name the cluster and have
+ * absolute paths, because the shell that repeats them may choose another cluster, or be in another directory.
+ * @param files the arguments that are paths
+ */
+export function ownArguments(cluster: string, files: readonly string[] = [], args = Deno.args): string {
+  const words = args.map((word) => files.includes(word) ? toAbsolutePath(word) : word);
+  const end = words.includes("--") ? words.indexOf("--") : words.length;
+  const isNamed = words.slice(0, end).some((word) => /^--name(=|$)/.test(word));
+  return (isNamed ? words : words.toSpliced(end, 0, "--name", cluster)).map(shownWord).join(" ");
 }
 
 /** Runs `change` under a record. A command that is not mandatory explains its own failure, and then leaves none. */
@@ -67,7 +74,7 @@ export async function withUnfinishedRecord<T>(
       const { repetition, process } = parseObjectOrEmpty(earlier);
       // The repetition of a command that had nearly finished is refused, as is the removal of a node that is gone.
       const isRepetition = repetition !== null && repetition === command.repetition;
-      const isMoot = isRepetition && !isRunning(asProcessId(process)) && error.code !== exitCode.notReady;
+      const isMoot = isRepetition && !isRunning(asProcessId(process)) && error.isTargetAbsent;
       // The earlier command may have finished meanwhile, and has then removed the file.
       const isStillOpen = earlier !== null && !isMoot && await disk.stat(path) !== null;
       await (isStillOpen ? writeText(disk, path, earlier) : removeDurably(disk, path)).catch(() => {});
@@ -107,10 +114,12 @@ export function describeUnfinished(
     };
   }
   const mayBeDropped = !isMandatory && repetition !== null && !departures.includes(verb);
-  const otherwise = mayBeDropped ? `, and ${start} goes on without it` : "";
+  const otherwise = mayBeDropped ? `; ${start} keeps only what it has done so far` : "";
+  // A command that adds something each time may not have recorded its addition yet.
+  const condition = repetition === null && verb.endsWith(" add") ? ", unless it had not changed anything yet" : "";
   return {
     cause: `The command "${verb}" has not finished`,
-    cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${otherwise}`,
+    cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${condition}${otherwise}`,
   };
 }
 

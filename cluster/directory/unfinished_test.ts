@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import { shownWord } from "../../base/shell.ts";
 import { DiskError } from "../../platform/mod.ts";
 import { failedError, hostPlatform, notReadyError } from "../system/mod.ts";
 import { ScratchHome } from "../testing.ts";
-import { forgetUnfinished, listUnfinished, withUnfinishedRecord } from "./unfinished.ts";
+import { forgetUnfinished, listUnfinished, ownArguments, withUnfinishedRecord } from "./unfinished.ts";
 
 const { disk } = hostPlatform;
 const scale = { verb: "scale", repetition: "scale workers 3" };
@@ -20,13 +21,23 @@ Deno.test("the record of a killed command outlasts a refused run of its verb, an
   assert.deepEqual(home.files(), {});
 });
 
-Deno.test("the record of a killed command ends if its repetition is refused, unless the cluster is not ready", async () => {
+Deno.test("the record of a killed command outlasts a failed repetition, unless that finds its target gone", async () => {
   using home = new ScratchHome({ "unfinished/scale.json": JSON.stringify(scale) });
   const site = { directory: home.path, disk };
   await assert.rejects(withUnfinishedRecord(site, scale, () => Promise.reject(notReadyError("stopped"))), /stopped/);
   assert.deepEqual(await listUnfinished(home.path, disk), [scale]);
   await assert.rejects(withUnfinishedRecord(site, scale, refuse), /refused/);
+  assert.deepEqual(await listUnfinished(home.path, disk), [scale]);
+  const gone = failedError("no such node", { isTargetAbsent: true });
+  await assert.rejects(withUnfinishedRecord(site, scale, () => Promise.reject(gone)), /no such node/);
   assert.deepEqual(await listUnfinished(home.path, disk), []);
+});
+
+Deno.test("a repetition names its cluster once, and has absolute paths", () => {
+  assert.equal(ownArguments("b", [], ["node", "remove", "--", "a"]), "node remove --name b -- a");
+  assert.equal(ownArguments("b", [], ["leave", "--name=b"]), "leave --name=b");
+  const file = shownWord(`${Deno.cwd()}/s.yaml`);
+  assert.equal(ownArguments("b", ["s.yaml"], ["config", "scheduler", "s.yaml"]), `config scheduler ${file} --name b`);
 });
 
 Deno.test("a refused command leaves the record of one of the same verb that still runs", async () => {

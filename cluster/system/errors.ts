@@ -15,6 +15,8 @@ export type ExitCode = typeof exitCode[keyof typeof exitCode];
 interface CliErrorOptions {
   readonly hint?: string | undefined;
   readonly cause?: unknown;
+  /** Marks the refusal to remove something that does not exist, which shows that an earlier removal has finished. */
+  readonly isTargetAbsent?: boolean;
 }
 
 /** An expected failure: printed as one sentence (and a hint), never with a stack. */
@@ -25,9 +27,11 @@ export class CliError extends Error {
   override readonly name = "CliError";
   readonly code: ExitCode;
   readonly hint: string | undefined;
+  readonly isTargetAbsent: boolean;
   constructor(code: ExitCode, message: string, options: CliErrorOptions = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
+    this.isTargetAbsent = options.isTargetAbsent ?? false;
     this.hint = options.hint === undefined ? undefined : CliError.adaptHint(options.hint);
   }
 }

@@ -9,7 +9,7 @@ import { isReady } from "../../cluster/model/ready.ts";
 import { exists, tryRead } from "../../cluster/system/files.ts";
 import { readTree } from "../../cluster/testing.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { type Ran, succeeded } from "../e2e/harness.ts";
+import { type Ran, root, type RunOptions, succeeded } from "../e2e/harness.ts";
 import { disturbances, type DisturbedRun, type Interruption, runDisturbed } from "./disturbances.ts";
 import { assertIntact, type FixtureOptions, populate, volumeDirectory } from "./fixture.ts";
 import { canEmulateMachines, TestMachine } from "./machine.ts";
@@ -59,6 +59,13 @@ const resumeMs = 8_000;
 const explainingChecks: readonly string[] = ["unfinished", "creation", "certificates", "supervisor", "address"];
 const explainingError = /No (cluster|federation) named|has not finished|no longer belongs|does not run|is not running/;
 
+/** Returns the arguments of the command that `status` advises for finishing `command`, if it prints one. */
+function advisedRepetition(cures: readonly string[], command: readonly string[]): string[] | undefined {
+  for (const cure of cures) assert.doesNotMatch(cure, /\b(and|then) down\b(?! --name)/, "that would delete default");
+  return cures.map((cure) => /deno task cluster (.*?) finishes it/.exec(cure)?.[1]?.split(" "))
+    .find((words) => words?.[0] === command[0]);
+}
+
 function leavesStopped(command: readonly string[]): boolean {
   return command[0] === "stop" || command.includes("--replace");
 }
@@ -71,6 +78,8 @@ export class Site implements AsyncDisposable {
   readonly hasContainers = canEmulateMachines();
   #volume = "";
   #writes = 0;
+  /** The cures that `status` has printed since the last interruption. */
+  #cures: string[] = [];
   /** The commands since the last interruption began, with their output, for the report of a failure. */
   #transcript: string[] = [];
 
@@ -91,6 +100,7 @@ export class Site implements AsyncDisposable {
   /** Runs the scenario's command, and judges what is left. @param interruption null for an undisturbed run */
   async play(scenario: Scenario, interruption: Interruption | null): Promise<DisturbedRun> {
     this.#transcript = [];
+    this.#cures = [];
     try {
       return await this.#play(scenario, interruption);
     } catch (cause) {
@@ -159,6 +169,7 @@ export class Site implements AsyncDisposable {
       const unready = components?.filter(({ ready }) => !ready).map(({ name }) => name);
       this.#note(args, code, `${stderr}${problems.map(({ cause }) => cause).join("\n")} ${unready ?? ""}`);
       isFine = code === 0;
+      this.#cures = problems.map(({ cure }) => cure);
       const isStopped = components?.every(({ pid }) => pid === null) ?? explainingError.test(stderr);
       return isFine || isStopped || problems.some(({ check }) => [...explainingChecks, scenario.cures].includes(check));
     }, 120_000);
@@ -177,7 +188,7 @@ export class Site implements AsyncDisposable {
     { restartsMachine }: { readonly restartsMachine?: true },
   ): Promise<void> {
     // A command that has reported success is not repeated, so all that it wrote must have been synced.
-    const repeat = async () => first.code === 0 || isCumulative ? null : await this.#run(machine, command);
+    const repeat = async () => first.code === 0 || isCumulative ? null : await this.#repeat(machine, command);
     const again = await repeat();
     // A `leave` that has begun to delete the cluster's data names `down` as the way to finish.
     if (command[0] === "leave" && again?.stderr.includes(`down --name ${cluster} finishes`)) {
@@ -193,6 +204,14 @@ export class Site implements AsyncDisposable {
     }
     // The second repetition may be refused because nothing is left to do, which the scenario's check decides.
     if (again !== null && again.code !== 0) await repeat();
+  }
+
+  /** Runs the command as `status` prints it, in a shell that has another directory and chooses another cluster. */
+  #repeat(machine: TestMachine, command: readonly string[]): Promise<Ran> {
+    const advised = advisedRepetition(this.#cures, command);
+    if (advised === undefined) return this.#run(machine, command);
+    const env = { SAUROPOD_NAME: "absent", SAUROPOD_FEDERATION: "absent" };
+    return this.#run(machine, advised, { cwd: `${root}docs`, env });
   }
 
   /** Does what the manual advises a user who no longer wants the change. */
@@ -264,8 +283,8 @@ export class Site implements AsyncDisposable {
     return JSON.stringify([files, objects.stdout, await progress?.()]);
   }
 
-  async #run({ test }: TestMachine, args: readonly string[]): Promise<Ran> {
-    const ran = await test.cluster(args, { timeoutMs: 240_000 });
+  async #run({ test }: TestMachine, args: readonly string[], options: RunOptions = {}): Promise<Ran> {
+    const ran = await test.cluster(args, { ...options, timeoutMs: 240_000 });
     this.#note(args, ran.code, args[0] === "status" && ran.code !== 0 ? ran.stdout + ran.stderr : ran.stderr);
     return ran;
   }

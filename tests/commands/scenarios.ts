@@ -1,9 +1,11 @@
 /** Every verb that changes a cluster of one machine in several steps. */
 import assert from "node:assert/strict";
+import { relative } from "node:path";
 import { verifyBackup } from "../../cluster/operations/backup/archive.ts";
 import { exists, tryRead } from "../../cluster/system/files.ts";
 import { createDisk } from "../../platform/deno/mod.ts";
 import { writeText } from "../../platform/files.ts";
+import { root } from "../e2e/harness.ts";
 import { releasedCli } from "../long/released.ts";
 import { inputs, ownKubeconfig, shape } from "./fixture.ts";
 import type { Scenario, Site } from "./interruptions.ts";
@@ -324,7 +326,7 @@ export function scenarios(site: Site): Scenario[] {
         );
         await test.clusterOk("config", "scheduler", oneProfile);
       },
-      command: ["config", "scheduler", files.scheduler],
+      command: ["config", "scheduler", relative(root, files.scheduler)],
       afterStart: assertProfilesRun,
       check: async () => assert.equal(await assertProfilesRun(), 2),
     },
@@ -349,7 +351,7 @@ export function scenarios(site: Site): Scenario[] {
         await test.kubectl(["create", "configmap", "later"]);
         await test.clusterOk("stop");
       },
-      command: ["snapshot", "restore", "--replace", formerSnapshot],
+      command: ["snapshot", "restore", "--replace", relative(root, formerSnapshot)],
       goesBack: true,
       afterStart: async () => assert.doesNotMatch((await test.cluster(["status"])).stdout, /claim default\/former/),
       async check() {

@@ -173,7 +173,7 @@ async function requireReplaceable(
   const { name, replace } = options;
   if (present !== null && isWorkerOnly(present)) {
     throw failedError(`This machine has joined cluster "${name}"`, {
-      hint: "run leave first, or choose another --name",
+      hint: `run leave --name ${name} first, or choose another --name`,
     });
   }
   if (await readCreationProgress(name, platform.disk) !== null) {

@@ -76,7 +76,7 @@ export async function requireContainerSupport({ name, runtime }: ClusterSpec): P
 }
 
 /** Returns the closing notice of `up` and `start` for a cluster that cannot run every image. */
-export function runtimeFallbackNotice({ runtime, workers, containerObstacle }: ClusterSpec): string[] {
+export function runtimeFallbackNotice({ name, runtime, workers, containerObstacle }: ClusterSpec): string[] {
   const { images } = runtimeOf({ runtime });
   if (images === "none" && workers > 0 && containerObstacle !== undefined) {
     return [`${containerObstacle}, so the nodes are simulated (runtime hollow).`, `For real pods, ${linuxHint}.`];
@@ -85,6 +85,6 @@ export function runtimeFallbackNotice({ runtime, workers, containerObstacle }: C
   if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
   return [
     "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",
-    `${containerObstacle}. Then make the cluster again: down, and up.`,
+    `${containerObstacle}. Then make the cluster again: down --name ${name}, and up.`,
   ];
 }

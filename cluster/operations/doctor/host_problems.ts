@@ -172,7 +172,8 @@ function creationProblem({ name, joined }: ClusterSpec): HostProblem | null {
   return {
     check: "creation",
     cause: `${joined === undefined ? "The cluster's creation" : "This machine's join"} has not finished`,
-    cure: `if that command was interrupted, deno task cluster start --name ${name} finishes it, and down undoes it`,
+    cure: `if that command was interrupted, deno task cluster start --name ${name} finishes it, ` +
+      `and down --name ${name} undoes it`,
   };
 }
 

@@ -86,7 +86,7 @@ async function requireRotatable(reshaping: ReconfigureContext): Promise<void> {
   const downMachine = roster.machines.find(({ state, members }) => state === "ready" && !members.some(isUp));
   if (downMachine === undefined) return;
   throw failedError(`Cannot rotate the key while machine ${downMachine.name} does not respond`, {
-    hint: `start it, or remove it: deno task cluster machine remove ${downMachine.name}`,
+    hint: `start it, or remove it: deno task cluster machine remove ${downMachine.name} --name ${spec.name}`,
   });
 }
 

@@ -88,7 +88,7 @@ export async function federationUp(
   await fetchDependencies(ownProgram);
 
   // The record lies in the hub's directory, so a new hub gets it before its first process starts.
-  const command = { verb: "federation up", repetition: ownArguments() };
+  const command = { verb: "federation up", repetition: ownArguments(name) };
   const record = () => recordUnfinished(dataDirectory(name), command, platform.disk);
   const startHub = () => start(hubRequest(request, members), [], { ...options, seed: record }, platform);
   const added = members.filter((member) => !existingMembers.includes(member));

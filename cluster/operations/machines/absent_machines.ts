@@ -16,7 +16,7 @@ export function absentMachines(
     const controlPlane = spec.roster?.machines.find((each) => each.address === address);
     const remove = controlPlane === undefined
       ? `kubectl delete node ${names.join(" ")}`
-      : `deno task cluster machine remove ${controlPlane.name}`;
+      : `deno task cluster machine remove ${controlPlane.name} --name ${spec.name}`;
     return [{
       cause: `The machine of ${names.join(", ")} (${address}) is NotReady: it is off, stopped or cut off`,
       cure: `deno task cluster status on that machine says more; if it is gone for good: ${remove}`,

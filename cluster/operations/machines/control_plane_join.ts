@@ -66,7 +66,8 @@ export async function runJoinPreflightChecks(
     const closed = await findUnreachablePorts(machine, platform);
     if (closed.length === 0) return;
     throw notReadyError(`Cannot connect to machine ${machine.name} at ${machine.address}, port ${closed.join(", ")}`, {
-      hint: `open them in its firewall, or start it; if it is gone: deno task cluster machine remove ${machine.name}`,
+      hint: "open them in its firewall, or start it; if it is gone: " +
+        `deno task cluster machine remove ${machine.name} --name CLUSTER`,
     });
   }));
 }
@@ -77,7 +78,7 @@ function freeControlPlane({ machines, nextMember }: MachineRoster, { name, addre
   if (duplicate !== undefined) {
     throw failedError(`The cluster has a control-plane machine ${duplicate.name} at ${duplicate.address} already`, {
       hint: `${duplicate.address === address ? "" : "choose another --node-name; "}if that one is gone for good: ` +
-        `deno task cluster machine remove ${duplicate.name}`,
+        `deno task cluster machine remove ${duplicate.name} --name CLUSTER`,
     });
   }
   const usedNumbers = machines.flatMap(({ controlPlanes }) => controlPlanes);
@@ -143,7 +144,9 @@ export async function finishJoin(spec: ClusterSpec, waitMs: number, platform: Pl
     const { roster } = await changeRoster(client, ({ roster }) => {
       const own = ownMachine({ roster, machineId: id });
       if (own === undefined || own.state === "leaving") {
-        throw failedError(`The cluster has given up the join of ${name}`, { hint: "run down here, and join again" });
+        throw failedError(`The cluster has given up the join of ${name}`, {
+          hint: `run down --name ${spec.name} here, and join again`,
+        });
       }
       return own.state === "joining" && own.isReachable
         ? { roster: withMachine(roster, id, { state: "ready" }) }

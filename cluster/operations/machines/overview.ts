@@ -81,7 +81,7 @@ export function machineRows(overview: MachinesOverview): MachineRow[] {
 export function faultToleranceText(rows: readonly MachineRow[]): string {
   const ready = rows.filter(({ state }) => state === "Ready");
   const criticalMachines = ready.filter(({ survivesLoss }) => !survivesLoss).map(({ name }) => name);
-  if (ready.length === 0) return "The store has no quorum: start the other machines, or see deno task cluster recover";
+  if (ready.length === 0) return "The store has no quorum: start the other machines, or see the command recover";
   if (criticalMachines.length === 0) return "The cluster survives the loss of any one machine";
   return `The cluster does not survive the loss of ${
     criticalMachines.join(" or ")

@@ -51,6 +51,7 @@ export async function removeMachine(control: MachineControl, name: string, waitM
     const machinesHint = machines.length === 0 ? "" : `it has ${machines.map((each) => each.name).join(", ")}; `;
     throw usageError(`The cluster has no control-plane machine "${name}"`, {
       hint: `${machinesHint}kubectl delete node removes a worker that is gone`,
+      isTargetAbsent: true,
     });
   }
   if (machines.every((each) => each === machine || each.state !== "ready")) {
@@ -62,7 +63,7 @@ export async function removeMachine(control: MachineControl, name: string, waitM
   if (overview.leader === null) {
     throw notReadyError(`Cannot remove ${name}: the store has no quorum`, {
       hint: `run deno task cluster start --name ${spec.name} on each stopped machine; ` +
-        "if most machines are lost: deno task cluster recover",
+        `if most machines are lost: deno task cluster recover --name ${spec.name}`,
     });
   }
   const alive = machines.filter(({ members }) => members.some(({ number }) => overview.up.has(`store-${number}`)));
@@ -104,7 +105,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   const others = otherMachines(spec).filter(({ state }) => state === "ready");
   if (spec.isRemoved || others.length === 0) return null;
   const notNotified =
-    `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name}`;
+    `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name} --name ${spec.name}`;
   // Damaged files must not keep `down` from removing them.
   if (!await Promise.try(() => readTlsIdentity(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
     return notNotified;
@@ -129,7 +130,8 @@ export async function deregisterMachine(control: MachineControl): Promise<string
     if (!(cause instanceof CliError)) throw cause;
     // A removal that has run out of time goes on, but one that was refused has not begun.
     if (cause.code !== exitCode.notReady) await forgetUnfinished(directory, "down", disk).catch(() => {});
-    const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: stop, then down`;
+    const hint = `nothing was deleted; ${cause.hint}. To delete this machine's data regardless: ` +
+      `stop --name ${spec.name}, then down --name ${spec.name}`;
     throw new CliError(cause.code, cause.message, { hint, cause });
   });
   return null;

@@ -49,7 +49,7 @@ operationTest(
   threeMachines,
   async (cluster) => {
     await assert.rejects(removeMachine(cluster.context, "b", 0), /has no quorum/);
-    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a, or recover/);
+    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a --name a, or recover/);
     Deno.removeSync(`${cluster.directory}/pki/admin.key`);
     assert.match(await deregisterMachine(cluster.context) ?? "", /remove a$/);
     assert.equal(await statesOf(cluster), "a ready, b ready, c ready");
@@ -64,7 +64,9 @@ operationTest(
     for (const verb of ["leave", "down"]) {
       const path = `${directory}/${clusterPaths.unfinished}/${verb}.json`;
       await writeText(disk, path, JSON.stringify({ verb, repetition: verb }));
-      await assert.rejects(deregisterMachine(context), { hint: /^nothing was deleted; .*start.*stop, then down$/ });
+      await assert.rejects(deregisterMachine(context), {
+        hint: /^nothing was deleted; .*start.*stop --name .*, then down --name \S+$/,
+      });
       assert.ok(await disk.stat(path), "the refusal has ended the record");
       await disk.remove(path);
     }
@@ -87,7 +89,7 @@ operationTest(
   onMachines(machine("b", [1], { state: "joining" }), machine("a", [0])),
   async (cluster) => {
     cluster.unreachable.add("a");
-    assert.match(await deregisterMachine(cluster.context) ?? "", /remove b$/);
+    assert.match(await deregisterMachine(cluster.context) ?? "", /remove b --name a$/);
     cluster.unreachable.clear();
     assert.equal(await deregisterMachine(cluster.context), null);
     assert.equal(await statesOf(cluster), "b leaving, a ready");

@@ -33,6 +33,6 @@ export async function lockRestarts(control: MachineControl, waitMs: number): Pro
   );
   if (downMachines.length === 0) return resources.move();
   throw notReadyError(`Cannot restart this machine's store member while ${downMachines[0]?.name} does not respond`, {
-    hint: `start it, or remove it: deno task cluster machine remove ${downMachines[0]?.name}`,
+    hint: `start it, or remove it: deno task cluster machine remove ${downMachines[0]?.name} --name ${spec.name}`,
   });
 }

@@ -104,7 +104,7 @@ async function joinMember(
     return member.id;
   }
   throw notReadyError(`${member.id} has not caught up with the others: it is a learner`, {
-    hint: "deno task cluster status shows it; member remove undoes it",
+    hint: `deno task cluster status shows it; member remove ${member.id} --name ${spec.name} undoes it`,
   });
 }
 
@@ -125,7 +125,7 @@ export async function replaceMember(control: ClusterControl, name: string, waitM
     const learner = old?.isLearner ?? recorded?.learner;
     if (learner === undefined) {
       const hint = `its members are ${members.map(({ id }) => id).join(", ")}`;
-      throw failedError(`The store has no member "${name}"`, { hint });
+      throw failedError(`The store has no member "${name}"`, { hint, isTargetAbsent: true });
     }
     // A recorded successor that is not a member either never joined or was removed, so its number is not reused.
     const hasJoined = recorded !== null && members.some(({ id }) => id === storeMemberName(recorded.number));
@@ -227,7 +227,7 @@ export async function listMembers(control: ClusterControl): Promise<MemberRow[]>
 export function requireOneMachine({ name, roster }: ClusterSpec): void {
   if (roster === undefined) return;
   throw failedError(`The control planes and store members of cluster "${name}" come and go with its machines`, {
-    hint: "token create --control-plane adds one; leave and machine remove take one away",
+    hint: "token create --control-plane adds one; the commands leave and machine remove take one away",
   });
 }
 
@@ -273,7 +273,8 @@ export async function withStore<T>(control: ClusterControl, work: (store: Store)
 async function withRunningStore<T>(control: ClusterControl, work: (store: Store) => Promise<T>): Promise<T> {
   await control.status();
   return await withStore(control, work).catch((error) => {
-    throw error instanceof StoreError ? failedError(error.message, { cause: error }) : error;
+    if (!(error instanceof StoreError)) throw error;
+    throw failedError(error.message, { cause: error, isTargetAbsent: error.code === "MemberNotFound" });
   });
 }
 

@@ -109,7 +109,10 @@ export async function removeWorkers(
   if (unknownName !== undefined) {
     throw usageError(
       `This machine has no worker "${unknownName}": it has ${workerNames.join(", ") || "none"}`,
-      { hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it" },
+      {
+        hint: "remove simulated nodes with scale hollow-nodes, and another machine by running leave on it",
+        isTargetAbsent: !names.some((name) => workerNames.includes(name)),
+      },
     );
   }
   await requireReconfigurable(reshaping);

@@ -68,7 +68,7 @@ export async function requireReconfigurable({ spec, status }: ReconfigureContext
 export function requireFirstMachine({ spec }: ReconfigureContext): void {
   if (spec.joined === undefined) return;
   throw failedError(`This machine has joined cluster "${spec.name}" with one node, ${spec.joined.node}`, {
-    hint: "other machines join to add nodes, and leave to remove theirs",
+    hint: "other machines add nodes by joining, and remove theirs by leaving",
   });
 }
 

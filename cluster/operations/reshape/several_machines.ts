@@ -84,7 +84,10 @@ async function requireExtensible(reshaping: ReconfigureContext): Promise<void> {
   const unexpected = members.find(({ id, isLearner }) => isLearner || !localMembers.includes(id))?.id ??
     localMembers.find((name) => !members.some(({ id }) => id === name));
   if (unexpected !== undefined) {
-    throw refuse(`${unexpected} is no voter that runs here`, `deno task cluster member remove ${unexpected}`);
+    throw refuse(
+      `${unexpected} is no voter that runs here`,
+      `deno task cluster member remove ${unexpected} --name ${spec.name}`,
+    );
   }
 }
 
