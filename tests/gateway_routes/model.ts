@@ -22,10 +22,8 @@ function matchesPath({ path, method }: RouteMatch, request: Request): boolean {
     );
   }
   if (path === undefined) return true;
-  // Doubled slashes match as one. The generator doubles only the second slash of a path.
-  const merged = request.path.replace("//", "/");
-  const spellings = [merged, merged.replace(/(?<=.)\//, "//")];
-  if (path.type !== "PathPrefix") return spellings.some((spelling) => matchesValue(path, spelling));
+  const merged = request.path.replace(/\/+/g, "/");
+  if (path.type !== "PathPrefix") return matchesValue(path, merged);
   return `${merged}/`.startsWith(path.value.replace(/\/?$/, "/"));
 }
 

@@ -55,16 +55,18 @@ function plannedGateway(kind: RouteKind, routes: Routes): Plan {
 export interface PlannedRoutes {
   /** Whether the status of some route reports a rule that is left out. */
   readonly hasDroppedRule: boolean;
+  readonly hasWarning: boolean;
   /** Returns the indexes `ROUTE-RULE` of the rule that serves a request, or the status of the response. */
   serve(request: Request): string;
 }
 
 export function planRoutes(kind: RouteKind, routes: Routes): PlannedRoutes {
-  const { sites, statuses } = plannedGateway(kind, routes);
+  const { sites, statuses, warnings } = plannedGateway(kind, routes);
   const [site] = sites.values();
   if (site === undefined) throw new Error("The Gateway serves no port");
   return {
     hasDroppedRule: statuses.values().some((status) => JSON.stringify(status(undefined, 0)).includes("Dropped Rule")),
+    hasWarning: warnings.some(({ reason }) => reason === "UnsupportedValue"),
     serve({ method, path, headers, query }) {
       const pairs = query.map((pair) => pair.map(encodeURIComponent).join("="));
       const target = pairs.length === 0 ? path : `${path}?${pairs.join("&")}`;

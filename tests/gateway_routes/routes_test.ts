@@ -9,9 +9,10 @@ const seeds = Array.from({ length: Number(Deno.env.get("ROUTE_SEEDS") ?? 400) },
 
 /** Compares the add-on with the model, and returns how many of the requests have found a rule. */
 function compare(kind: RouteKind, routes: Routes, requests: readonly Request[], mayRefuse = false): number {
-  const { hasDroppedRule, serve } = planRoutes(kind, routes);
+  const { hasDroppedRule, hasWarning, serve } = planRoutes(kind, routes);
   if (hasDroppedRule && mayRefuse) return 0;
   assert.ok(!hasDroppedRule, `a rule is refused in ${JSON.stringify(routes)}`);
+  assert.equal(hasWarning, routes.flat(2).some(({ path }) => path?.value.includes("//")), JSON.stringify(routes));
   return requests.filter((request) => {
     const expected = expectedRule(routes, request);
     assert.equal(serve(request), expected, `${JSON.stringify(request)} with ${JSON.stringify(routes)}`);

@@ -1,5 +1,5 @@
 import { toLatin1, utf8 } from "../../../base/bytes.ts";
-import { decodePath, pathMatch, withSingleSlashes } from "./paths.ts";
+import { decodePath, pathMatch } from "./paths.ts";
 import { compileRegex, type ObjectLookup } from "./plan.ts";
 import { type PathMatch, UnsupportedError } from "./rule.ts";
 
@@ -17,7 +17,7 @@ export function literalMatch(type: "exact" | "prefix", path: string): PathMatch 
 
 /** Matches the paths that start with a match of the expression `path`. @throws UnsupportedError */
 export function regexMatch(path: string, lookup: ObjectLookup): PathMatch {
-  return { type: "pattern", value: path, pattern: compileRegex(lookup, forDecodedPath(path), "start") };
+  return { type: "pattern", value: path, pattern: compileRegex(lookup, inBytes(path), "start") };
 }
 
 /** PCRE may read these otherwise than the translation does, which is not good enough for a restriction. */
@@ -27,11 +27,11 @@ const doubtfulSyntax = /\[\^?\]|\[:[<>]|\\[Qv]|\\x(?![\da-fA-F]{2})/;
 export function restrictedMatch(path: string, lookup: ObjectLookup): PathMatch {
   const [doubtful] = doubtfulSyntax.exec(path.replace(/\\[\\[]/g, "__")) ?? [];
   if (doubtful !== undefined) throw new UnsupportedError(`${doubtful} is not supported in a restricted path`);
-  return { type: "pattern", value: path, pattern: compileRegex(lookup, forDecodedPath(path), "nginx", "any") };
+  return { type: "pattern", value: path, pattern: compileRegex(lookup, inBytes(path), "nginx", "any") };
 }
 
-function forDecodedPath(expression: string): string {
-  return toLatin1(utf8(withSingleSlashes(expression))).replace(/%([\da-f]{2})/gi, "\\x$1");
+function inBytes(expression: string): string {
+  return toLatin1(utf8(expression)).replace(/%([\da-f]{2})/gi, "\\x$1");
 }
 
 /** Returns an expression for literal text with which every match of the possibly invalid `expression` starts. */

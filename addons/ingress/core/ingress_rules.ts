@@ -2,7 +2,7 @@ import type { HTTPIngressPath, Ingress, IngressBackend } from "../../../api/gen/
 import type { IngressSettings } from "./annotations.ts";
 import type { ByHost } from "./hosts.ts";
 import { hasRegexSyntax, literalMatch, literalStartOf, regexMatch, restrictedMatch } from "./ingress_paths.ts";
-import { percentEncodePath } from "./paths.ts";
+import { doubledSlashWarning, percentEncodePath } from "./paths.ts";
 import { findServicePort, type ObjectLookup, speaksHttp2 } from "./plan.ts";
 import { type Action, type Filter, type PathMatch, type Rule, type Source, UnsupportedError } from "./rule.ts";
 
@@ -124,6 +124,8 @@ function matchesOf(entry: HostEntry, hostUsesRegex: boolean): PathMatch[] {
   const literal = type === "exact" || !usesRegex(entry) ? [literalMatch(type === "exact" ? type : "prefix", path)] : [];
   const isRegex = isRestricted || (type !== "exact" && (usesRegex(entry) || hasRegexSyntax(path)));
   if (!hostUsesRegex || !isRegex) return literal;
+  const slashWarning = doubledSlashWarning(path);
+  if (slashWarning !== undefined) warn("UnsupportedValue", slashWarning);
   // The API says that the prefix `/a/` matches `/a` too.
   const expression = type === "exact" || hasRegexSyntax(path) ? path : path.replace(/(?<=.)\/$/, () => "(?:/|$)");
   try {

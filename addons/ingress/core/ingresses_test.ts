@@ -187,8 +187,6 @@ Deno.test("a catch-all serves no request that PCRE would give to a restricted ex
   const everything = ingress("all", { annotations: { "use-regex": "true" } });
   const cases = [
     ["/[0-9a-f]{32}/admin", `/${"a".repeat(32)}/admin`],
-    ["/p/https?://.*", "/p/https://x"],
-    ["/p/a:\\/\\/+b", "/p/a://b"],
     ["/admin|/secret", "/x/secret"],
     ["/admin/[^][/]+", "/admin/users"],
     ["/admin/[^]/[:space:]]+", "/admin/users"],
@@ -199,6 +197,14 @@ Deno.test("a catch-all serves no request that PCRE would give to a restricted ex
   for (const [path, request] of cases) {
     expect(planOf([everything, ingress("guard", { path, annotations: restricted })]), { [request]: "503" });
   }
+});
+
+Deno.test("an expression whose doubled slash cannot match gets a warning", () => {
+  const paths = { plain: "/p/https?://.*", escaped: "/a:\\/\\/b", counted: "/a/{2}", optional: "/a//?", any: "/a:/+b" };
+  const annotations = { "use-regex": "true" };
+  const plan = planOf(Object.entries(paths).map(([name, path]) => ingress(name, { path, annotations })));
+  assert.deepEqual(warned(plan), ["counted", "escaped", "plain"].map((name) => `${name} UnsupportedValue`));
+  expect(plan, { "/a://b": "any /a://b" });
 });
 
 Deno.test("an Ingress that demands client certificates closes every path of its host", () => {

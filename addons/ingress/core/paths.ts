@@ -42,9 +42,10 @@ export function percentEncodePath(text: string): string {
   return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), percentEscape).join(""));
 }
 
-/** Merges the doubled slashes of a path's expression, because the path that it is given has none. */
-export function withSingleSlashes(expression: string): string {
-  return expression.replace(/\/(?:\\?\/)+(?![*?{])/g, "/");
+/** Returns a warning if a path's expression has a doubled slash, since the path that it is given has none. */
+export function doubledSlashWarning(expression: string): string | undefined {
+  if (!/\/(?:\\?\/(?![*?]|\{0)|\{[2-9])/.test(expression)) return undefined;
+  return `the doubled slash in "${expression}" never matches, because a request's are merged: write /+`;
 }
 
 export function pathMatch(type: "exact" | "prefix", written: string): PathMatch {

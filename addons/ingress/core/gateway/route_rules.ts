@@ -2,7 +2,7 @@ import { toLatin1, utf8 } from "../../../../base/bytes.ts";
 import { goDurationMs } from "../../../../base/go_duration.ts";
 import { routeIdleTimeoutMs } from "../../limits.ts";
 import { type HeaderField, headersOfHead, hopAndFramingHeaders } from "../message.ts";
-import { pathMatch, percentEncodePath, withSingleSlashes } from "../paths.ts";
+import { doubledSlashWarning, pathMatch, percentEncodePath } from "../paths.ts";
 import { isDroppedHeader } from "../site.ts";
 import { compileRegex, findServicePort, speaksHttp2 } from "../plan.ts";
 import type {
@@ -99,6 +99,8 @@ function matchOf(match: api.RouteMatch, { lookup, notes }: RouteContext): Match 
   }
   if (match.method === "CONNECT") notes.add("the method CONNECT never matches");
   const path = pathOf(match, lookup);
+  const slashWarning = match.path?.type === "RegularExpression" ? doubledSlashWarning(path.value) : undefined;
+  if (slashWarning !== undefined) notes.add(slashWarning);
   return {
     path,
     rank: rankOf(match, path),
@@ -124,9 +126,7 @@ function rankOf({ method: call }: api.RouteMatch, path: PathMatch): number {
 function pathOf({ path, method: call }: api.RouteMatch, lookup: GatewayLookup): PathMatch {
   if (typeof call === "object") return callOf(call, lookup);
   const { type, value = "/" } = path ?? {};
-  if (type === "RegularExpression") {
-    return { type: "pattern", value, pattern: compileRegex(lookup, withSingleSlashes(value), "whole") };
-  }
+  if (type === "RegularExpression") return { type: "pattern", value, pattern: compileRegex(lookup, value, "whole") };
   return pathMatch(type === "Exact" ? "exact" : "prefix", value);
 }
 
