@@ -31,7 +31,7 @@ export async function machineRemove(spec: ClusterSpec, name: string, waitMs: num
   ok(`removed ${name}, its store members and its Nodes`);
   printNote(
     "its disk still holds the cluster's keys, and the only copy of its local volumes; " +
-      `down --name ${spec.name} there deletes both`,
+      "down --name CLUSTER there deletes both",
   );
   printNote(faultToleranceText(await readMachines(spec)));
 }

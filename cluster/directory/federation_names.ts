@@ -68,7 +68,7 @@ export async function requireHub(name: string): Promise<ClusterSpec> {
 }
 
 export function federationCommand(hub: string, words: string): string {
-  return `deno task cluster federation ${words}${hub === defaultHubName ? "" : ` --name ${hub}`}`;
+  return `deno task cluster federation ${words} --name ${hub}`;
 }
 
 /** The hub's context in the federation's kubeconfig. No member may have this name. */

@@ -54,7 +54,12 @@ export async function recordUnfinished(directory: string, command: UnfinishedCom
  * @param files the arguments that are paths
  */
 export function ownArguments(cluster: string, files: readonly string[] = [], args = Deno.args): string {
-  const words = args.map((word) => files.includes(word) ? toAbsolutePath(word) : word);
+  const words = [...args];
+  for (const file of files) {
+    // A verb or the cluster may have the same name as the file.
+    const at = args.findLastIndex((word, index) => word === file && args[index - 1] !== "--name");
+    if (at >= 0) words[at] = toAbsolutePath(file);
+  }
   const end = words.includes("--") ? words.indexOf("--") : words.length;
   const isNamed = words.slice(0, end).some((word) => /^--name(=|$)/.test(word));
   return (isNamed ? words : words.toSpliced(end, 0, "--name", cluster)).map(shownWord).join(" ");

@@ -36,8 +36,9 @@ Deno.test("the record of a killed command outlasts a failed repetition, unless t
 Deno.test("a repetition names its cluster once, and has absolute paths", () => {
   assert.equal(ownArguments("b", [], ["node", "remove", "--", "a"]), "node remove --name b -- a");
   assert.equal(ownArguments("b", [], ["leave", "--name=b"]), "leave --name=b");
-  const file = shownWord(`${Deno.cwd()}/s.yaml`);
-  assert.equal(ownArguments("b", ["s.yaml"], ["config", "scheduler", "s.yaml"]), `config scheduler ${file} --name b`);
+  const args = ["config", "scheduler", "scheduler", "--name", "scheduler"];
+  const file = shownWord(`${Deno.cwd()}/scheduler`);
+  assert.equal(ownArguments("scheduler", ["scheduler"], args), `config scheduler ${file} --name scheduler`);
 });
 
 Deno.test("a refused command leaves the record of one of the same verb that still runs", async () => {

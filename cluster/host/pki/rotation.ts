@@ -170,7 +170,7 @@ async function readJournal(root: string, disk: Disk): Promise<Journal | null> {
     throw new TypeError("it is not a journal");
   } catch (cause) {
     throw failedError(`Cannot read ${path}: it is damaged`, {
-      hint: "delete it, and run deno task cluster certificates rotate again",
+      hint: "delete it, and repeat the rotation of this cluster's certificates",
       cause,
     });
   }

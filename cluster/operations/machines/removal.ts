@@ -105,7 +105,7 @@ export async function deregisterMachine(control: MachineControl): Promise<string
   const others = otherMachines(spec).filter(({ state }) => state === "ready");
   if (spec.isRemoved || others.length === 0) return null;
   const notNotified =
-    `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name} --name ${spec.name}`;
+    `The other machines could not be told. On one of them, run: deno task cluster machine remove ${own.name} --name CLUSTER`;
   // Damaged files must not keep `down` from removing them.
   if (!await Promise.try(() => readTlsIdentity(spec, "etcd-client", "etcd-ca") && adminTls(spec)).catch(() => null)) {
     return notNotified;

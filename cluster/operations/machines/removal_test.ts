@@ -49,9 +49,9 @@ operationTest(
   threeMachines,
   async (cluster) => {
     await assert.rejects(removeMachine(cluster.context, "b", 0), /has no quorum/);
-    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a --name a, or recover/);
+    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a --name CLUSTER, or recover/);
     Deno.removeSync(`${cluster.directory}/pki/admin.key`);
-    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a$/);
+    assert.match(await deregisterMachine(cluster.context) ?? "", /remove a --name CLUSTER$/);
     assert.equal(await statesOf(cluster), "a ready, b ready, c ready");
   },
 );
@@ -89,7 +89,7 @@ operationTest(
   onMachines(machine("b", [1], { state: "joining" }), machine("a", [0])),
   async (cluster) => {
     cluster.unreachable.add("a");
-    assert.match(await deregisterMachine(cluster.context) ?? "", /remove b --name a$/);
+    assert.match(await deregisterMachine(cluster.context) ?? "", /remove b --name CLUSTER$/);
     cluster.unreachable.clear();
     assert.equal(await deregisterMachine(cluster.context), null);
     assert.equal(await statesOf(cluster), "b leaving, a ready");

@@ -14,8 +14,8 @@ export async function scaleControlPlanes(reshaping: ReconfigureContext, controlP
     const message =
       `Cluster "${spec.name}" is all-in-one: more control planes would fail together with its one process`;
     throw failedError(message, {
-      hint:
-        "snapshot save, then snapshot restore --name NEW --control-planes 3, makes a cluster of processes with its objects",
+      hint: `snapshot save --name ${spec.name}, then snapshot restore --name NEW --control-planes 3, ` +
+        "makes a cluster of processes with its objects",
     });
   }
   await requireReconfigurable(reshaping);

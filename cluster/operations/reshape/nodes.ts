@@ -192,7 +192,7 @@ export async function drainNodes(
   for (const name of names) {
     await reshaping.client.get(nodes, name).catch((error) => {
       nullIfNotFound(error);
-      throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes" });
+      throw usageError(`There is no node "${name}"`, { hint: "kubectl get nodes", isTargetAbsent: names.length === 1 });
     });
   }
   await drain(reshaping, names, drainOptions);

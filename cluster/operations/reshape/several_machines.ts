@@ -73,7 +73,10 @@ async function requireExtensible(reshaping: ReconfigureContext): Promise<void> {
   if (spec.store !== undefined) throw refuse("its store is an external etcd");
   if (spec.allInOne === true) throw refuse("it is all-in-one");
   if (spec.controlPlanes > maxControlPlanes - 2) {
-    throw refuse(`the limit is ${maxControlPlanes} in all`, "deno task cluster scale control-planes 3");
+    throw refuse(
+      `the limit is ${maxControlPlanes} in all`,
+      `deno task cluster scale control-planes 3 --name ${spec.name}`,
+    );
   }
   const { rosterFormat: known, components } = await reshaping.status();
   if (known !== rosterFormat) throw refuse("it runs an older version", `deno task cluster upgrade --name ${spec.name}`);
@@ -126,7 +129,10 @@ export async function replaceRosterMember(reshaping: ReconfigureContext, name: s
     const own = ownMachine({ ...spec, roster });
     const old = own?.members.find(({ number }) => storeMemberName(number) === name);
     if (own === undefined || old === undefined) {
-      throw usageError(`This machine has no store member "${name}"`, { hint: "run this on the member's own machine" });
+      throw usageError(`This machine has no store member "${name}"`, {
+        hint: "run this on the member's own machine",
+        isTargetAbsent: true,
+      });
     }
     if (old.isRetired) return null;
     if (roster.nextMember > maxStoreNumber) throw failedError("Cannot add a member: all its addresses were used");
