@@ -200,11 +200,23 @@ Deno.test("a catch-all serves no request that PCRE would give to a restricted ex
 });
 
 Deno.test("an expression whose doubled slash cannot match gets a warning", () => {
-  const paths = { plain: "/p/https?://.*", escaped: "/a:\\/\\/b", counted: "/a/{2}", optional: "/a//?", any: "/a:/+b" };
+  const paths = {
+    plain: "/p/https?://.*",
+    escaped: "/a:\\/\\/b",
+    counted: "/a/{2}",
+    optional: "/a//?",
+    any: "/a:/+b",
+    class: "/a/[^//]+",
+  };
   const annotations = { "use-regex": "true" };
   const plan = planOf(Object.entries(paths).map(([name, path]) => ingress(name, { path, annotations })));
   assert.deepEqual(warned(plan), ["counted", "escaped", "plain"].map((name) => `${name} UnsupportedValue`));
   expect(plan, { "/a://b": "any /a://b" });
+});
+
+Deno.test("a literal path with a doubled slash matches, so that a catch-all does not serve it", () => {
+  const plan = planOf([ingress("all"), ingress("guard", { path: "/a//b", annotations: restricted })]);
+  expect(plan, { "/a//b": "503", "/a/b/c": "503", "/a": "all /a" });
 });
 
 Deno.test("an Ingress that demands client certificates closes every path of its host", () => {

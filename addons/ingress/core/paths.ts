@@ -44,7 +44,8 @@ export function percentEncodePath(text: string): string {
 
 /** Returns a warning if a path's expression has a doubled slash, since the path that it is given has none. */
 export function doubledSlashWarning(expression: string): string | undefined {
-  if (!/\/(?:\\?\/(?![*?]|\{0)|\{[2-9])/.test(expression)) return undefined;
+  const outsideClasses = expression.replace(/\\[^/]|\[(?:\\.|[^\\\]])*\]?/gs, "_");
+  if (!/\/(?:\\?\/(?![*?]|\{0)|\{[2-9])/.test(outsideClasses)) return undefined;
   return `the doubled slash in "${expression}" never matches, because a request's are merged: write /+`;
 }
 
