@@ -35,6 +35,7 @@ export {
   writeCreationProgress,
 } from "./state.ts";
 export {
+  commandInThisHome,
   departures,
   describeUnfinished,
   forgetUnfinished,

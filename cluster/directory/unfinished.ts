@@ -9,6 +9,7 @@ import type { Disk, ProcessId } from "../../platform/mod.ts";
 import {
   asProcessId,
   CliError,
+  homeDirectory,
   identifyProcess,
   isAlive,
   isDiskFull,
@@ -106,6 +107,12 @@ export async function listUnfinished(directory: string, disk: Disk): Promise<Unf
   return found;
 }
 
+/** Returns a whole command line. It names a home that a variable has chosen, since another has other clusters. */
+export function commandInThisHome(args: string): string {
+  const home = Deno.env.get("SAUROPOD_HOME") ? `SAUROPOD_HOME=${shownWord(homeDirectory())} ` : "";
+  return `${home}deno task cluster ${args}`;
+}
+
 /** Says that a command has not finished, and what to do. */
 export function describeUnfinished(
   cluster: string,
@@ -124,7 +131,7 @@ export function describeUnfinished(
   const condition = repetition === null && verb.endsWith(" add") ? ", unless it had not changed anything yet" : "";
   return {
     cause: `The command "${verb}" has not finished`,
-    cure: `if it was interrupted, deno task cluster ${repetition ?? start} finishes it${condition}${otherwise}`,
+    cure: `if it was interrupted, ${commandInThisHome(repetition ?? start)} finishes it${condition}${otherwise}`,
   };
 }
 

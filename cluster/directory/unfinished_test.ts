@@ -3,7 +3,13 @@ import { shownWord } from "../../base/shell.ts";
 import { DiskError } from "../../platform/mod.ts";
 import { failedError, hostPlatform, notReadyError } from "../system/mod.ts";
 import { ScratchHome } from "../testing.ts";
-import { forgetUnfinished, listUnfinished, ownArguments, withUnfinishedRecord } from "./unfinished.ts";
+import {
+  describeUnfinished,
+  forgetUnfinished,
+  listUnfinished,
+  ownArguments,
+  withUnfinishedRecord,
+} from "./unfinished.ts";
 
 const { disk } = hostPlatform;
 const scale = { verb: "scale", repetition: "scale workers 3" };
@@ -39,6 +45,12 @@ Deno.test("a repetition names its cluster once, and has absolute paths", () => {
   const args = ["config", "scheduler", "scheduler", "--name", "scheduler"];
   const file = shownWord(`${Deno.cwd()}/scheduler`);
   assert.equal(ownArguments("scheduler", ["scheduler"], args), `config scheduler ${file} --name scheduler`);
+});
+
+Deno.test("the cure of an unfinished command names a home that a variable has chosen", () => {
+  using home = new ScratchHome({});
+  const command = `SAUROPOD_HOME=${shownWord(home.path)} deno task cluster scale workers 3`;
+  assert.ok(describeUnfinished("default", scale).cure.includes(command));
 });
 
 Deno.test("a refused command leaves the record of one of the same verb that still runs", async () => {

@@ -42,6 +42,7 @@ import {
   changeSpec,
   checkClusterName,
   clusterPaths,
+  commandInThisHome,
   dataDirectory,
   departures,
   describeUnfinished,
@@ -314,7 +315,9 @@ async function reportUnfinished(name: string, { onProgress }: BringUpOptions, { 
   for (const command of await listUnfinished(dataDirectory(name), disk)) {
     const { verb, repetition, isMandatory } = command;
     const { cause } = describeUnfinished(name, command);
-    if (repetition !== null) onProgress({ kind: "log", line: `${cause}: deno task cluster ${repetition} finishes it` });
+    if (repetition !== null) {
+      onProgress({ kind: "log", line: `${cause}: ${commandInThisHome(repetition)} finishes it` });
+    }
     if (command.isDamaged) onProgress({ kind: "log", line: `${cause}: repeat it if it was interrupted` });
     if (!isMandatory) await forgetUnfinished(dataDirectory(name), verb, disk);
   }
