@@ -20,7 +20,7 @@ export const promises: Readonly<Record<string, string>> = {
     No move deletes a claim => tests/soak/sim/federation/claims_test.ts => claims outlast every move
   `,
   "ingress.md": `
-    so that a catch-all does not serve them => addons/ingress/core/ingresses_test.ts => a catch-all never serves a restricted path
+    so that a shorter catch-all does not serve them => addons/ingress/core/ingresses_test.ts => a catch-all never serves a restricted path
     stay on HTTP => addons/ingress/core/ingresses_test.ts => except for ACME challenges
     demands client certificates is not accepted => addons/ingress/effects_test.ts => client certificates close a listener
   `,
