@@ -12,7 +12,7 @@ export function hasRegexSyntax(path: string): boolean {
 }
 
 export function literalMatch(type: "exact" | "prefix", path: string): PathMatch {
-  return { type, value: decodePath(pathMatch(type, path.replace(/\/+/g, "/")).value) };
+  return { type, value: decodePath(pathMatch(type, path).value) };
 }
 
 /** Matches the paths that start with a match of the expression `path`. @throws UnsupportedError */

@@ -120,12 +120,15 @@ function usesRegex({ settings: { rewriteTarget, usesRegex }, path }: HostEntry):
 function matchesOf(entry: HostEntry, hostUsesRegex: boolean): PathMatch[] {
   const { type, path, settings, lookup, warn } = entry;
   const isRestricted = settings.restricts !== "nothing";
+  // A doubled slash never matches, which must not leave a restricted path to a catch-all.
+  const text = isRestricted ? path.replace(/\/+/g, "/") : path;
+  const isLiteral = type === "exact" || !usesRegex(entry);
+  const slashWarning = doubledSlashWarning(isLiteral ? text : path);
+  if (slashWarning !== undefined) warn("UnsupportedValue", slashWarning);
   // Another Ingress's annotation must not take away a path such as `/$metadata`, which is meant as literal text.
-  const literal = type === "exact" || !usesRegex(entry) ? [literalMatch(type === "exact" ? type : "prefix", path)] : [];
+  const literal = isLiteral ? [literalMatch(type === "exact" ? type : "prefix", text)] : [];
   const isRegex = isRestricted || (type !== "exact" && (usesRegex(entry) || hasRegexSyntax(path)));
   if (!hostUsesRegex || !isRegex) return literal;
-  const slashWarning = doubledSlashWarning(path);
-  if (slashWarning !== undefined) warn("UnsupportedValue", slashWarning);
   // The API says that the prefix `/a/` matches `/a` too.
   const expression = type === "exact" || hasRegexSyntax(path) ? path : path.replace(/(?<=.)\/$/, () => "(?:/|$)");
   try {

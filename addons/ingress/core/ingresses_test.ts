@@ -214,9 +214,12 @@ Deno.test("an expression whose doubled slash cannot match gets a warning", () =>
   expect(plan, { "/a://b": "any /a://b" });
 });
 
-Deno.test("a literal path with a doubled slash matches, so that a catch-all does not serve it", () => {
+Deno.test("a literal path with a doubled slash matches only if it is restricted", () => {
   const plan = planOf([ingress("all"), ingress("guard", { path: "/a//b", annotations: restricted })]);
   expect(plan, { "/a//b": "503", "/a/b/c": "503", "/a": "all /a" });
+  const open = planOf([ingress("open", { path: "/a//b" }), ingress("shut", { path: "/a", annotations: restricted })]);
+  expect(open, { "/a/b": "503" });
+  assert.deepEqual(warned(open), ["open UnsupportedValue", "shut UnsupportedAnnotation"]);
 });
 
 Deno.test("an Ingress that demands client certificates closes every path of its host", () => {

@@ -42,11 +42,11 @@ export function percentEncodePath(text: string): string {
   return text.replace(/[^!-~]+/g, (run) => Array.from(utf8(run), percentEscape).join(""));
 }
 
-/** Returns a warning if a path's expression has a doubled slash, since the path that it is given has none. */
+/** Returns a warning if a path or its expression has a doubled slash, since the path that it is given has none. */
 export function doubledSlashWarning(expression: string): string | undefined {
   const outsideClasses = expression.replace(/\\[^/]|\[(?:\\.|[^\\\]])*\]?/gs, "_");
   if (!/\/(?:\\?\/(?![*?]|\{0)|\{[2-9])/.test(outsideClasses)) return undefined;
-  return `the doubled slash in "${expression}" never matches, because a request's are merged: write /+`;
+  return `the doubled slash in "${expression}" never matches, because a request's are merged: write only one`;
 }
 
 export function pathMatch(type: "exact" | "prefix", written: string): PathMatch {
