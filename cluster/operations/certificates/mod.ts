@@ -99,7 +99,7 @@ async function restartComponents(context: ReconfigureContext): Promise<void> {
 async function requireRotatable({ spec, platform, client, status }: ReconfigureContext): Promise<void> {
   const refusal = (reason: string, hint: string) =>
     failedError(`Cannot replace the keys of cluster "${spec.name}": ${reason}`, { hint });
-  const anew = "move its objects to a new cluster: snapshot save, then snapshot restore --name NEW";
+  const anew = `move its objects to a new cluster: snapshot save --name ${spec.name}, then snapshot restore --name NEW`;
   if (spec.roster !== undefined || spec.joined !== undefined) {
     throw refusal("it is set up for several machines, to which new keys cannot be distributed", anew);
   }

@@ -85,6 +85,6 @@ export function runtimeFallbackNotice({ name, runtime, workers, containerObstacl
   if (containerObstacle === undefined) return ["Runtime process: only the built-in images run"];
   return [
     "WARNING: containers cannot run here, so only the built-in images run (runtime process), and nginx will not.",
-    `${containerObstacle}. Then make the cluster again: down --name ${name}, and up.`,
+    `${containerObstacle}. Then make the cluster again: down --name ${name}, and repeat up.`,
   ];
 }
