@@ -118,15 +118,15 @@ function usesRegex({ settings: { rewriteTarget, usesRegex }, path }: HostEntry):
  * path is read so here too, or a catch-all would serve requests that ingress-nginx refuses.
  */
 function matchesOf(entry: HostEntry, hostUsesRegex: boolean): PathMatch[] {
-  const { type, path, settings, lookup, warn } = entry;
+  const { type, settings, lookup, warn } = entry;
   const isRestricted = settings.restricts !== "nothing";
-  // A doubled slash never matches, which must not leave a restricted path to a catch-all.
-  const text = isRestricted ? path.replace(/\/+/g, "/") : path;
   const isLiteral = type === "exact" || !usesRegex(entry);
-  const slashWarning = doubledSlashWarning(isLiteral ? text : path);
+  // A doubled slash never matches, which must not leave a restricted path to a catch-all.
+  const path = isRestricted && isLiteral ? entry.path.replace(/\/+/g, "/") : entry.path;
+  const slashWarning = doubledSlashWarning(path);
   if (slashWarning !== undefined) warn("UnsupportedValue", slashWarning);
   // Another Ingress's annotation must not take away a path such as `/$metadata`, which is meant as literal text.
-  const literal = isLiteral ? [literalMatch(type === "exact" ? type : "prefix", text)] : [];
+  const literal = isLiteral ? [literalMatch(type === "exact" ? type : "prefix", path)] : [];
   const isRegex = isRestricted || (type !== "exact" && (usesRegex(entry) || hasRegexSyntax(path)));
   if (!hostUsesRegex || !isRegex) return literal;
   // The API says that the prefix `/a/` matches `/a` too.

@@ -217,6 +217,7 @@ Deno.test("an expression whose doubled slash cannot match gets a warning", () =>
 Deno.test("a literal path with a doubled slash matches only if it is restricted", () => {
   const plan = planOf([ingress("all"), ingress("guard", { path: "/a//b", annotations: restricted })]);
   expect(plan, { "/a//b": "503", "/a/b/c": "503", "/a": "all /a" });
+  expect(planOf([catchAll, ingress("guard", { path: "/abc//d", annotations: restricted })]), { "/ABC/d.json": "503" });
   const open = planOf([ingress("open", { path: "/a//b" }), ingress("shut", { path: "/a", annotations: restricted })]);
   expect(open, { "/a/b": "503" });
   assert.deepEqual(warned(open), ["open UnsupportedValue", "shut UnsupportedAnnotation"]);
