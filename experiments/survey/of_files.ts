@@ -3,6 +3,7 @@ import { relative, resolve } from "node:path";
 import { must } from "../../base/assert.ts";
 import { CliError, exitCode, isStream, usageError } from "../../cluster/system/mod.ts";
 import type { QuestionOptions } from "../bench/input/options.ts";
+import { sentenceOf } from "../bench/capacity/remark.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
@@ -98,7 +99,7 @@ export async function survey(options: SurveyOptions): Promise<SurveyResult> {
   } catch (cause) {
     if (!(cause instanceof CliError) || cause.code !== exitCode.usage || !input.remarks?.length) throw cause;
     // There is no report, and a remark may be the reason why the application does not start.
-    const hint = [cause.hint ?? [], input.remarks.map(({ text }) => text)].flat().join(" ");
+    const hint = [cause.hint ?? [], input.remarks.map(sentenceOf)].flat().join(" ");
     throw usageError(cause.message, { hint, cause });
   }
 }

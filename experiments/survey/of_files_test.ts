@@ -54,3 +54,19 @@ Deno.test("a usage error carries the remarks about the cluster, since there is n
     await Deno.remove(directory, { recursive: true });
   }
 });
+
+Deno.test("a remark is a finding of the object that it is about, also if its sentence does not name that", async () => {
+  const directory = await Deno.makeTempDir();
+  try {
+    const file = `${directory}/dump.yaml`;
+    const path = `${directory}/app.yaml`;
+    const far = service({ clusterIP: "172.31.0.9" }, "far");
+    await Deno.writeTextFile(file, manifestText([...zonedNodes(3), service({ clusterIP: "10.96.0.9" }, "old")]));
+    await Deno.writeTextFile(path, manifestText([...app().slice(0, 1), far]));
+    const { findings } = await survey({ ...defaults, paths: [path], cluster: { file } });
+    const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
+    assert.deepEqual(blamed, ["service/far"]);
+  } finally {
+    await Deno.remove(directory, { recursive: true });
+  }
+});

@@ -4,7 +4,7 @@ import { type ClusterContents, contentsOf } from "../bench/capacity/contents.ts"
 import { installApplication, type Installation } from "../bench/capacity/installation.ts";
 import { readRelease } from "../bench/capacity/read_application.ts";
 import { otherReleasesOf, releaseIn } from "../bench/capacity/releases.ts";
-import { type Remark, remarkOn } from "../bench/capacity/remark.ts";
+import { type Remark, remarkOn, sentenceOf } from "../bench/capacity/remark.ts";
 import { playScenario } from "../bench/capacity/scenario.ts";
 import type { QuestionOptions } from "../bench/input/options.ts";
 import { Owners, ownerText } from "../bench/input/owners.ts";
@@ -57,7 +57,7 @@ export async function readForCluster(
         ...application.assumptions,
         ...deleted.filter(({ object }) => obsolete.has(nameOf(object)))
           .map(({ object }) => assumption(object, "", "The upgrade deletes it, because the chart no longer has it.")),
-        ...caveats.map(({ text }) => ({ object: "the release", field: "", assumed: text })),
+        ...caveats.map((each) => ({ object: "the release", field: "", assumed: sentenceOf(each) })),
       ],
     },
     dump: { ...dump, objects: staying },
@@ -68,10 +68,10 @@ export async function readForCluster(
       ...release.isRendered
         ? remarkOn(
           "does not fit",
-          "Routes whose Service the upgrade deletes",
+          "route-loses-service",
           brokenRoutes.map(({ from }) => from.name),
         )
-        : remarkOn("unknown", "Taken to stay, although helm upgrade deletes them if this is the whole chart", obsolete),
+        : remarkOn("unknown", "deleted-if-whole-chart", obsolete),
     ],
   };
 }
@@ -87,9 +87,10 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   return [
     ...[...reasons].map(([name, reason]): Remark => ({
       verdict: orders !== undefined && orders.failed < orders.tried ? "unknown" : "does not fit",
-      text: `In the cluster as it is now, ${name} does not get all its pods: ${obstacleOfMessage(reason).text}`,
+      code: "pods-do-not-fit",
+      about: [{ object: name, reason: obstacleOfMessage(reason).text }],
     })),
-    ...remarkOn("unknown", "Rollouts that may get stuck, because a step finds no free node or quota", stuckRollouts),
+    ...remarkOn("unknown", "rollout-may-stick", stuckRollouts),
   ];
 }
 

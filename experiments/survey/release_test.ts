@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { objectsOf } from "../bench/capacity/remark.ts";
 import { manifestText } from "../engine/input/testing.ts";
 import { readForCluster } from "./release.ts";
 import { app, clusterOf } from "./testing.ts";
@@ -10,12 +11,12 @@ Deno.test("plain manifests delete nothing, and get a remark only if their own po
     for (
       const [cpu, expected] of [[1, /^$/], [
         9,
-        /^does not fit: .*deployment\/web does not get all its pods.*$/,
+        /^does not fit: pods-do-not-fit deployment\/web$/,
       ]] as const
     ) {
       await Deno.writeTextFile(path, manifestText(app({ cpu }).slice(0, 1)));
       const { remarks = [], deleted, read } = await readForCluster(dump, { add: [path] });
-      assert.match(remarks.map(({ verdict, text }) => `${verdict}: ${text}`).join("\n"), expected);
+      assert.match(remarks.map((each) => `${each.verdict}: ${each.code} ${objectsOf(each)}`).join("\n"), expected);
       assert.deepEqual([deleted, read.assumptions], [[], []]);
     }
   } finally {

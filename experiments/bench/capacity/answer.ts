@@ -11,7 +11,7 @@ import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
 import { budgetResultsOf } from "./budgets.ts";
 import { judgeControlPlane } from "./control_plane.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Remark, remarkOn, sentenceOf } from "./remark.ts";
 import type { Scenario, ScenarioResult } from "./scenario.ts";
 import type { PodState } from "./simulation.ts";
 import { unreadKindsOf } from "./unread_kinds.ts";
@@ -85,7 +85,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     simulation.provisioner.remarks,
     remarkOn(
       "unknown",
-      "Rollouts that may get stuck, because a step finds no free node or quota",
+      "rollout-may-stick",
       result.stuckRollouts ?? [],
     ),
   ].flat();
@@ -97,7 +97,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
     doubtsRefusal && (isUnfit || verdict === "unknown") || isUnfit && !isRefused && mayShrink && takeRoom(mayShrink)
   );
   const textsOf = (verdict: Remark["verdict"]) =>
-    remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? each.text : []);
+    remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
   const isEmpty = pods.length + contents.finished.length === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
@@ -111,7 +111,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   // The summary begins with what decides the verdict.
   const sentences = [
-    ...doubts.map(({ text }) => text),
+    ...doubts.map(sentenceOf),
     ...textsOf("does not fit"),
     ...reasonsOf(scenario, counts),
     ...textsOf("unknown"),
@@ -129,10 +129,10 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: Scenario): Remark[] {
-  const remark = judgeControlPlane(contents, removedNodes);
+  const remark = judgeControlPlane(contents, removedNodes, "removed");
   if (remark === null) return [];
-  const condition = remark.verdict === "fits" ? "" : " The other figures assume a working control plane.";
-  return [{ ...remark, text: remark.text + condition }];
+  if (remark.verdict === "fits") return [remark];
+  return [remark, { code: "control-plane-assumed", verdict: remark.verdict, about: [] }];
 }
 
 function orderTextsOf({ orders }: Result): string[] {

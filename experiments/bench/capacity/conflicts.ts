@@ -6,12 +6,12 @@ import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.t
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../engine/input/api_rules.ts";
 import { type Input, nameOf } from "../../engine/input/mod.ts";
-import { isBuiltIn, ofKind, someOf } from "../../engine/input/objects.ts";
+import { isBuiltIn, ofKind } from "../../engine/input/objects.ts";
 import { requestsOf } from "./amounts.ts";
 import { isHook } from "./hooks.ts";
 import { droppedFieldRemarks, editedFieldRemarks, headlessErrorOf, type Update } from "./kept_fields.ts";
 import { managingReleaseOf, ownerOf, type Release } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import { changedValueOf, changesClaimAnnotations, comparable, keepsBarePod, keepsValues } from "./template_changes.ts";
 import { byKey } from "./volumes.ts";
@@ -19,12 +19,9 @@ import { byKey } from "./volumes.ts";
 /** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
 const completedKinds: readonly string[] = ["Service", "PersistentVolumeClaim", "PersistentVolume"];
 
-const keptSettings =
-  "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first";
-
 export interface Conflicts {
-  /** Each has the name of an object, and the API's reason. */
-  readonly refusals: readonly string[];
+  /** Each has an object, and the API's reason. */
+  readonly refusals: readonly Mention[];
   readonly remarks: readonly Remark[];
 }
 
@@ -37,7 +34,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
   const staying: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
-  const taken: string[] = [];
+  const taken: Mention[] = [];
   const switched: KubeObject[] = [];
   const updates: Update[] = [];
   for (const object of given) {
@@ -48,7 +45,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     if (object.kind === "CustomResourceDefinition") continue;
     const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
-      taken.push(`${nameOf(object)} (${holder})`);
+      taken.push({ object: nameOf(object), reason: holder });
     }
     const hashes = input.valueHashes?.get(nameOf(object));
     updates.push({ object, before, hashes });
@@ -62,26 +59,27 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
         growthErrorOf(object, before, classes) ?? headlessErrorOf({ object, before });
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
-    else if (reason !== undefined) refusals.push(`${nameOf(object)} is invalid: ${reason}`);
-    else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
+    else if (reason !== undefined) {
+      refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
+    } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) staying.push(nameOf(object));
     else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
   }
-  const lead = "Taken to be deleted first, because the cluster has them and they hardly allow a change";
+
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
   const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.objects.has(object);
   const remarks = [
-    ...remarkOn("unknown", keptSettings, switched.filter(isDoubtful).map(nameOf)),
-    ...remarkOn("fits", keptSettings, switched.filter((each) => !isDoubtful(each)).map(nameOf)),
-    ...remarkOn("unknown", "Labelled as another release's, which Helm would refuse to take over", taken),
+    ...remarkOn("unknown", "strategy-keeps-settings", switched.filter(isDoubtful).map(nameOf)),
+    ...remarkOn("fits", "strategy-keeps-settings", switched.filter((each) => !isDoubtful(each)).map(nameOf)),
+    ...remarkOn("unknown", "labelled-as-other-release", taken),
     ...remarkOn(
       release.objects.size > 0 ? "unknown" : "fits",
-      "Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses",
-      given.flatMap((each) => rules.unappliablePaths(each).map((path) => `${path} of ${nameOf(each)}`)),
+      "unappliable-list",
+      given.flatMap((each) => rules.unappliablePaths(each).map((item) => ({ object: nameOf(each), item }))),
     ),
     ...remarkOn(
       "unknown",
-      "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses unless the input is merely redacted",
+      "claim-annotations-change",
       updates.filter(({ object, before }) => changesClaimAnnotations(object, before))
         .map(({ object }) => nameOf(object)),
     ),
@@ -90,12 +88,12 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
     ...serviceRemarks(given, cluster),
     ...remarkOn(
       "unknown",
-      "Jobs whose variables, arguments or annotations may change, which the API refuses",
+      "job-may-change",
       unproven,
     ),
-    ...remarkOn("fits", lead, recreated),
-    ...remarkOn("fits", "Pods that stay, unless the API refuses a manifest that omits a field", staying),
-    ...remarkOn("fits", "Not compared with the cluster's version, which is incomplete in the input", sketched),
+    ...remarkOn("fits", "recreated", recreated),
+    ...remarkOn("fits", "pod-stays", staying),
+    ...remarkOn("fits", "incomplete-in-input", sketched),
   ];
   return { refusals, remarks };
 }
@@ -108,14 +106,10 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
   const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
-  const uncompared = others.length === 0
-    ? ""
-    : `, and these were not compared with the cluster's: ${someOf(others, 3)}`;
-  const advice = "kubectl apply --server-side --force-conflicts --dry-run=server asks the API itself";
-  return [{ verdict: "fits", text: "Fields that a template leaves out are taken to be removed." }, {
-    verdict: "fits",
-    text: `Not every reason to refuse an update is checked${uncompared}; ${advice}.`,
-  }];
+  return [
+    { code: "omitted-fields-removed", verdict: "fits", about: [] },
+    { code: "update-partly-checked", verdict: "fits", about: others.map((object) => ({ object })) },
+  ];
 }
 
 /** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */

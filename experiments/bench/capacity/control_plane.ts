@@ -1,4 +1,5 @@
 /** Judges whether the control plane survives the removal of nodes. Without it, no evicted pod is replaced. */
+import { objectText } from "../../engine/input/objects.ts";
 import { isControlPlane, zoneOf } from "../input/nodes.ts";
 import { type ClusterContents, type ClusterPod, isFailing, isNodeUnready } from "./contents.ts";
 import type { Remark } from "./remark.ts";
@@ -9,11 +10,16 @@ const componentAnnotation = "sauropod.dev/component";
 /** No pod is replaced unless one static pod of each of these is ready. */
 const servers: readonly string[] = ["kube-apiserver", "kube-controller-manager", "kube-scheduler"];
 
-/** Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane. */
+/**
+ * Returns null if there is nothing to say, as for a managed cluster, whose dump shows no control plane.
+ * @param how whether the nodes are removed on purpose or lost, which only changes the wording
+ */
 export function judgeControlPlane(
   { nodes, pods }: Pick<ClusterContents, "nodes" | "pods">,
   removedNodes: ReadonlySet<string>,
+  how: "removed" | "lost",
 ): Remark | null {
+  const about = [...removedNodes].map((name) => ({ object: objectText("node", { name }) }));
   const removedOf = (names: readonly string[]) => names.filter((name) => removedNodes.has(name)).length;
   const losesQuorum = (names: readonly string[]) => names.length > 0 && 2 * removedOf(names) >= names.length;
 
@@ -29,38 +35,34 @@ export function judgeControlPlane(
 
   const unready = new Set(nodes.filter((node) => isNodeUnready(node)).map(({ metadata }) => metadata?.name));
   const isDown = (name: string) => removedNodes.has(name) || unready.has(name);
-  const subjectOf = (lost: number, names: readonly string[]) =>
-    lost > removedOf(names) ? "The removed and the unready nodes" : "The removed nodes";
   const onLostNodes = members.filter(isDown).length;
   const failing = etcdPods.filter((each) => !isOnlyShown(each) && isFailing(each) && !isDown(each.from ?? "")).length;
   if (removedOf(members) > 0 && 2 * (onLostNodes + failing) >= members.length) {
-    const share = `${onLostNodes + failing} of ${members.length} members of etcd`;
-    const loss = failing > 0
-      ? `The removed nodes and unready pods take ${share}`
-      : `${subjectOf(onLostNodes, members)} run ${share}`;
-    return { verdict: "does not fit", text: `${loss}, which loses its quorum, so no pod can be scheduled.` };
+    const alongWith = failing > 0 ? "unready pods" : onLostNodes > removedOf(members) ? "unready nodes" : null;
+    const facts = { how, alongWith, down: onLostNodes + failing, all: members.length } as const;
+    return { code: "etcd-loses-quorum", verdict: "does not fit", about, facts };
   }
   if (removedOf(controlPlanes) > 0 && controlPlanes.every(isDown)) {
-    return { verdict: "does not fit", text: "No control-plane node is left, so no pod can be scheduled." };
+    return { code: "no-control-plane-node", verdict: "does not fit", about };
   }
   for (const server of servers) {
     const own = pods.filter((each) => componentOf(each) === server && !isOnlyShown(each));
     const isAnyLeft = own.some((each) => !isFailing(each) && !isDown(each.from ?? ""));
     if (isAnyLeft || !own.some(({ from }) => removedNodes.has(from ?? ""))) continue;
-    return { verdict: "does not fit", text: `No ready ${server} is left, so no pod can be replaced.` };
+    return { code: "no-ready-component", verdict: "does not fit", about, facts: { component: server } };
   }
   const lost = controlPlanes.filter(isDown).length;
   if (members.length === 0 && removedOf(controlPlanes) > 0 && 2 * lost >= controlPlanes.length) {
-    const loss = `${subjectOf(lost, controlPlanes)} include ${lost} of ${controlPlanes.length} control-plane nodes`;
-    return { verdict: "unknown", text: `${loss}. If etcd runs on those, it loses its quorum.` };
+    const alongWith = lost > removedOf(controlPlanes) ? "unready nodes" : null;
+    const facts = { how, alongWith, down: lost, all: controlPlanes.length } as const;
+    return { code: "etcd-may-lose-quorum", verdict: "unknown", about, facts };
   }
   if (removedOf(shownOn) === 0) return null;
-  const mirrors = "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
   const zonesLeft = new Set(nodes.filter(({ metadata }) => !removedNodes.has(metadata?.name ?? "")).map(zoneOf));
   // Sauropod's control planes are dealt to the zones as its workers are, so they can go with a whole zone.
   return losesQuorum(shownOn) && nodes.some((node) => !zonesLeft.has(zoneOf(node)))
-    ? { verdict: "unknown", text: `Sauropod's store may lose its quorum with the zone. ${mirrors}` }
-    : { verdict: "fits", text: mirrors };
+    ? { code: "store-may-lose-quorum", verdict: "unknown", about }
+    : { code: "store-only-mirrored", verdict: "fits", about };
 }
 
 /** Returns the nodes that have a role in the control plane or a static pod of it, and those pods. */

@@ -8,27 +8,24 @@ import { groupOf, isBuiltIn, nameOf, ofKind } from "../../engine/input/objects.t
 import { mayCreate } from "../../engine/input/rights.ts";
 import { isHook } from "./hooks.ts";
 import type { Release } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 
-/** Each lead is that of a remark, with its verdict. */
-const findings = {
-  refused: ["does not fit", "The API would refuse these"],
-  neverCreated: ["does not fit", "Kinds whose CRDs the cluster lacks, and helm upgrade does not create"],
-  perhapsRefused: ["unknown", "The API may refuse these, depending on whether their CRDs are updated"],
-  doubtfulFields: ["unknown", "Fields that their CRDs lack or do not allow to be null, which Helm 4 refuses"],
-  keptFields: ["unknown", "helm upgrade keeps the old CRDs, so Helm 4 would refuse these fields, and Helm 3 drop them"],
-  overwritten: [
-    "unknown",
-    "CRDs that differ from the cluster's, which Helm 4 refuses to overwrite if another made them",
-  ],
-  late: ["unknown", "Kinds that Helm needs before it creates or updates their CRDs"],
-  absent: ["unknown", "Kinds whose CRDs must exist, although the input does not show them"],
-  outdated: ["unknown", "helm upgrade keeps the old CRDs of these kinds, so add crd to the dump's kinds"],
-  unlisted: ["fits", "Kinds whose CRDs must exist and accept the resources, although the input does not show them"],
-  takenToBeNew: ["fits", "Kinds that are checked against the chart's CRDs, although Helm may keep older ones"],
-} as const;
+/** The remarks come in this order, with these verdicts. */
+const verdicts = [
+  ["custom-refused", "does not fit"],
+  ["crd-never-created", "does not fit"],
+  ["custom-perhaps-refused", "unknown"],
+  ["field-not-in-crd", "unknown"],
+  ["field-not-in-kept-crd", "unknown"],
+  ["crd-overwritten", "unknown"],
+  ["crd-too-late", "unknown"],
+  ["crd-absent", "unknown"],
+  ["crd-outdated", "unknown"],
+  ["crd-unlisted", "fits"],
+  ["crd-taken-to-be-new", "fits"],
+] as const;
 
-type Finding = readonly [keyof typeof findings, string];
+type Finding = readonly [code: typeof verdicts[number][0], about: Mention];
 
 interface Subject {
   readonly release: Release;
@@ -99,20 +96,12 @@ export async function customResourceRemarks(
     ...findingsOnDefinitions(subject, cluster),
     ...custom.flatMap((each) => [...findingsOn(each, subject)]),
   ];
-  const namesOf = Map.groupBy(found, ([key]): string => key);
-  const unchecked = release.isUpgrade
-    ? " Neither their quotas nor their immutable fields are checked."
-    : " Their quotas are not checked.";
+  const byCode = Map.groupBy(found, ([code]) => code);
   return [
-    ...Object.entries(findings).flatMap(([key, [verdict, lead]]) =>
-      remarkOn(verdict, lead, namesOf.get(key)?.map(([, name]) => name) ?? [])
+    ...verdicts.flatMap(([code, verdict]) =>
+      remarkOn(verdict, code, byCode.get(code)?.map(([, about]) => about) ?? [])
     ),
-    ...custom.length === 0 ? [] : [
-      {
-        verdict: "fits",
-        text: `Added custom resources, whose pods are not counted: ${custom.length}.${unchecked}`,
-      } as const,
-    ],
+    ...remarkOn("fits", "custom-pods-not-counted", custom.map(nameOf), { isUpgrade: release.isUpgrade }),
   ];
 }
 
@@ -129,41 +118,51 @@ function* findingsOnDefinitions({ release, own, rules }: Subject, cluster: reado
     const error = rules.definitionError(definition, isHook(definition) ? undefined : old);
     if (error === undefined) {
       const differs = old !== undefined && !equalJson(versionsOf(old), versionsOf(definition));
-      if (isSkipped && !release.isUpgrade && differs) yield ["overwritten", nameOf(definition)];
+      if (isSkipped && !release.isUpgrade && differs) yield ["crd-overwritten", { object: nameOf(definition) }];
       continue;
     }
-    yield [isSkipped && old !== undefined ? "perhapsRefused" : "refused", `${nameOf(definition)} (${error})`];
+    yield [isSkipped && old !== undefined ? "custom-perhaps-refused" : "custom-refused", {
+      object: nameOf(definition),
+      reason: error,
+    }];
   }
 }
 
 function* findingsOn(object: KubeObject, subject: Subject): Generator<Finding> {
   const { release, rules, mayChangeDefinitions } = subject;
   const kind = kindOf(object);
+  const ofItsKind = { object: nameOf(object), item: kind };
   const own = subject.own.get(kind);
   const old = subject.present.get(kind);
   const isSkipped = own !== undefined && release.skippedIfPresent.has(own);
   const isLeftOut = isSkipped && release.isRendered && release.isUpgrade;
   const hasAllDefinitions = subject.present.size > 0 && !subject.lacksDefinitions;
   if (old === undefined && (own === undefined || isLeftOut)) {
-    if (hasAllDefinitions) yield [isLeftOut && !isHook(object) ? "neverCreated" : "absent", kind];
-    else yield [isLeftOut && release.changesChart && !mayChangeDefinitions ? "outdated" : "unlisted", kind];
+    if (hasAllDefinitions) yield [isLeftOut && !isHook(object) ? "crd-never-created" : "crd-absent", ofItsKind];
+    else {yield [
+        isLeftOut && release.changesChart && !mayChangeDefinitions ? "crd-outdated" : "crd-unlisted",
+        ofItsKind,
+      ];}
     return;
   }
   // Helm looks up the kinds of all templates but hooks before it creates any of them.
   if (own !== undefined && release.objects.has(own) && !isSkipped && !isHook(object)) {
     const mayExist = subject.kindsInUse.has(kind) || release.isUpgrade && !hasAllDefinitions;
-    if (old === undefined ? !mayExist : servedVersionOf(old, object) === undefined) yield ["late", kind];
+    if (old === undefined ? !mayExist : servedVersionOf(old, object) === undefined) yield ["crd-too-late", ofItsKind];
   }
-  if (isSkipped && !hasAllDefinitions) yield ["takenToBeNew", kind];
+  if (isSkipped && !hasAllDefinitions) yield ["crd-taken-to-be-new", ofItsKind];
   // An installation by Helm 4 updates the CRDs of the directory, as kubectl does, and one by Helm 3 does not.
   const inForce = isLeftOut ? [mayChangeDefinitions ? own : old] : isSkipped ? [own, old] : [own ?? old];
   const checks = inForce.flatMap((definition) => definition === undefined ? [] : rules.check(object, definition));
   const [error, ...otherErrors] = checks.flatMap(({ error }) => error ?? []);
   // An update may keep a value that a stricter CRD no longer allows.
   const isCertain = 1 + otherErrors.length === checks.length && !(release.isUpgrade && inForce.includes(own));
-  const name = `${nameOf(object)}${isLeftOut && !mayChangeDefinitions ? ", for the CRD that helm upgrade keeps" : ""}`;
-  if (error !== undefined) yield [isCertain ? "refused" : "perhapsRefused", `${name} (${error})`];
+  const keptDefinition = isLeftOut && !mayChangeDefinitions ? old : undefined;
+  if (error !== undefined) {
+    const about = { object: nameOf(object), reason: error, ...keptDefinition && { item: nameOf(keptDefinition) } };
+    yield [isCertain ? "custom-refused" : "custom-perhaps-refused", about];
+  }
   for (const field of checks.flatMap(({ doubtfulFields }) => doubtfulFields)) {
-    yield [isLeftOut && !mayChangeDefinitions ? "keptFields" : "doubtfulFields", `${field} of ${nameOf(object)}`];
+    yield [keptDefinition ? "field-not-in-kept-crd" : "field-not-in-crd", { object: nameOf(object), item: field }];
   }
 }

@@ -6,8 +6,7 @@ import { isPodTerminal } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../engine/input/api_rules.ts";
 import { complete, type Input, nameOf, namespaceOf } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
-import { counted } from "../../engine/report/tables.ts";
+import { objectText, ofKind } from "../../engine/input/objects.ts";
 import { suspensionsOf } from "../input/manifests.ts";
 import type { QuestionOptions } from "../input/options.ts";
 import { Owners, ownerText } from "../input/owners.ts";
@@ -21,7 +20,7 @@ import { ownershipRemarks } from "./ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "./prerequisites.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 import { reusedValuesRemarks } from "./reused_values.ts";
 import type { RolloutPlan } from "./rollouts.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
@@ -110,8 +109,8 @@ export async function installApplication(
     },
   );
   const { doubtful = [], certain = [] } = Object.groupBy(
-    whole.refusals,
-    ([name]) => !release.isRendered && name === nameOf(secret.object) ? "doubtful" : "certain",
+    whole.refusals.entries().map(([object, reason]) => ({ object, reason })),
+    ({ object }) => !release.isRendered && object === nameOf(secret.object) ? "doubtful" : "certain",
   );
   const conflicts = conflictsOf(given, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
@@ -147,22 +146,20 @@ export async function installApplication(
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
       ...keptReplicasRemarks(given, existing),
       ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
-      ...refusalRemarks([...conflicts.refusals, ...certain.map(([, message]) => message)]),
-      ...remarkOn("unknown", "A quota has no room for these, unless the cluster has them already", whole.unsure),
-      ...remarkOn("unknown", "The API would refuse Helm's own Secret", doubtful.map(([, message]) => message)),
+      ...refusalRemarks([...conflicts.refusals, ...certain]),
+      ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
+      ...remarkOn("unknown", "release-secret-refused", doubtful),
       ...prerequisiteRemarks(release, given, contents, present),
-      ...remarkOn("fits", "Workloads that keep their room, although helm upgrade would delete them", lingering),
-      ...remarkOn("unknown", "Pods that need quota before helm upgrade deletes a workload", earlyPods.map(nameOf)),
+      ...remarkOn("fits", "deleted-keeps-room", lingering),
+      ...remarkOn("unknown", "quota-before-deletion", earlyPods.map(nameOf)),
       ...conflicts.remarks,
       ...remarkOn(
         "unknown",
-        "Namespaces that the cluster lacks, and Helm does not create",
+        "namespace-lacking",
         unseen(lackedNamespaces, contents),
       ),
       ...otherReleasesOf(given, contents.objects),
-      ...isRefused
-        ? []
-        : remarkOn("fits", "Taken to exist, although the input does not show them", unseen(standIns, contents)),
+      ...isRefused ? [] : remarkOn("fits", "taken-to-exist", unseen(standIns, contents)),
       ...updates.remarks,
       ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
       ...schedulerRemarks(given, contents, schedulerNames),
@@ -177,17 +174,15 @@ export async function installApplication(
 
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
-  const conflicts = isUpgrade
-    ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
-    : "";
   const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
   const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
   return [
-    ...remarkOn("fits", "Helm needs the release's namespace before the chart creates it", isLate ? [namespace] : []),
-    {
-      verdict: "fits",
-      text: `Not checked are ${conflicts}the templates' lookups, and Helm's own record of the release.`,
-    },
+    ...remarkOn(
+      "fits",
+      "namespace-too-late",
+      isLate ? [{ object: objectText("namespace", { name: namespace }), item: namespace }] : [],
+    ),
+    { code: "helm-partly-checked", verdict: "fits", about: [], facts: { isUpgrade } },
   ];
 }
 
@@ -210,9 +205,9 @@ function unreadWorkloadsOf({ pods }: ClusterContents): KubeObject[] {
   ));
 }
 
-function refusalRemarks([first, ...others]: readonly string[]): Remark[] {
-  const subject = others.length === 0 ? "an object" : `${counted(others.length + 1, "object")}, such as this`;
-  return first === undefined ? [] : [{ verdict: "does not fit", text: `The API would refuse ${subject}: ${first}.` }];
+/** The refusals keep their order, because the first may be the cause of the others. */
+function refusalRemarks(about: readonly Mention[]): Remark[] {
+  return about.length === 0 ? [] : [{ code: "refused", verdict: "does not fit", about }];
 }
 
 /** Returns the names of the stand-ins, except those whose originals a running pod proves to exist. */

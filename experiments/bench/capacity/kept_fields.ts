@@ -9,7 +9,7 @@ import { classOriginOf, editsOf } from "../../engine/input/field_origins.ts";
 import { isBuiltIn, nameOf, ofKind, podPartOf } from "../../engine/input/objects.ts";
 import type { ValueHashes } from "../../engine/input/types.ts";
 import type { Release } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 import { changedValueOf } from "./template_changes.ts";
 
 /** These fields of a workload change neither its rollout nor where its pods fit, or have a remark of their own. */
@@ -35,20 +35,23 @@ export function headlessErrorOf({ object, before }: Update): string | undefined 
 /** An update clears a field if the earlier manifest set it, and few dumps show whether that or admission did. */
 export function droppedFieldRemarks(updates: readonly Update[]): Remark[] {
   const dropped = updates.flatMap((update) => droppedFieldsOf(update).map((field) => ({ field, ...update })));
-  const advice =
-    dropped.some(({ field, before }) => field === "storageClassName" && classOriginOf(before) === undefined)
-      ? " (a dump with --show-managed-fields shows that for a class)"
-      : "";
-  const lead = "Immutable fields that the manifests leave out, which the API refuses if the earlier ones had them";
+  const hasClassOfUnknownOrigin = dropped.some(({ field, before }) =>
+    field === "storageClassName" && classOriginOf(before) === undefined
+  );
   // An update of Helm 3 that states the present class changes nothing, and so leaves no trace in the managed fields.
   const defaulted = updates.filter(({ object, before }) =>
     classOriginOf(before) === "default" && getPath(object, "spec", "storageClassName") === undefined
   );
   return [
-    ...remarkOn("unknown", lead + advice, dropped.map(({ field, object }) => `spec.${field} of ${nameOf(object)}`)),
+    ...remarkOn(
+      "unknown",
+      "immutable-field-omitted",
+      dropped.map(({ field, object }) => ({ object: nameOf(object), item: `spec.${field}` })),
+      { hasClassOfUnknownOrigin },
+    ),
     ...remarkOn(
       "fits",
-      "Claims that got the default class, which no later manifest is taken to have stated",
+      "default-class-kept",
       defaulted.map(({ object }) => nameOf(object)),
     ),
   ];
@@ -63,27 +66,27 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
   const autoscaled = minimumsIn(cluster);
   const minimums = minimumsIn(given);
   const names = given.filter((each) => isBuiltIn(each) && getPath(each, "spec", "replicas") === undefined).map(nameOf);
-  const lead = "Taken to keep their number of replicas, which becomes 1 if the earlier manifests stated it";
+
   const larger = names.filter((name) =>
     Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)
   );
   return [
-    ...remarkOn("unknown", lead, names.filter((name) => replicas.get(name) === 0)),
-    ...remarkOn("fits", lead, larger).map((each) => ({ ...each, mayShrink: new Set(larger) })),
+    ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
+    ...remarkOn("fits", "replicas-kept", larger).map((each) => ({ ...each, mayShrink: new Set(larger) })),
   ];
 }
 
 /** Helm 4 refuses to overwrite what another has set, and no tool removes a field that its manifests never had. */
 export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, { objects }: Release): Remark[] {
-  const conflicts: string[] = [];
-  const kept: string[] = [];
+  const conflicts: Mention[] = [];
+  const kept: Mention[] = [];
   for (const { object, before, hashes } of updates) {
     // A pause comes from `kubectl rollout pause` rather than a manifest, so it counts without managed fields too.
     if (getPath(before, "spec", "paused") && !getPath(object, "spec", "paused")) {
-      kept.push(`spec.paused of ${nameOf(object)}`);
+      kept.push({ object: nameOf(object), item: "spec.paused" });
     }
-    const textOf = (path: string) => `${path.slice(1)} of ${nameOf(object)}`;
-    kept.push(...defaultedStrategyOf({ object, before }, rules).slice(0, 1).map(textOf));
+    const mentionOf = (path: string) => ({ object: nameOf(object), item: path.slice(1) });
+    kept.push(...defaultedStrategyOf({ object, before }, rules).slice(0, 1).map(mentionOf));
     const edits = editsOf(before);
     if (edits === null) continue;
     const { modified, removed } = rules.compare(before, object);
@@ -91,21 +94,21 @@ export function editedFieldRemarks(updates: readonly Update[], rules: ApiRules, 
     // A placeholder differs from every value.
     const keepsValues = hashes !== undefined && changedValueOf(object, before, hashes) === undefined;
     const changed = editedOf(modified).filter((path) => !keepsValues || !/\.(value|command|args)$/.test(path));
-    if (edits.isApplied && objects.has(object)) conflicts.push(...changed.map(textOf));
+    if (edits.isApplied && objects.has(object)) conflicts.push(...changed.map(mentionOf));
     // A client's merge keeps the keys that others have added to this map, although a manager owns it as a whole.
-    else kept.push(...changed.filter((path) => path.endsWith(".nodeSelector")).map(textOf));
+    else kept.push(...changed.filter((path) => path.endsWith(".nodeSelector")).map(mentionOf));
     if (podPartOf(object) === undefined) continue;
-    kept.push(...editedOf(removed).filter((path) => !harmlessPaths.test(path)).slice(0, 1).map(textOf));
+    kept.push(...editedOf(removed).filter((path) => !harmlessPaths.test(path)).slice(0, 1).map(mentionOf));
   }
   return [
     ...remarkOn(
       "unknown",
-      "Fields that others have changed, which stay unless the chart states them, and then need Helm 4's --force-conflicts",
+      "fields-changed-by-others",
       conflicts,
     ),
     ...remarkOn(
       "unknown",
-      "Fields that others may have added, which would stay although this answer leaves them out",
+      "fields-added-by-others",
       kept,
     ),
   ];

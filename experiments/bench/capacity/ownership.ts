@@ -1,9 +1,9 @@
 /** Finds the objects of a release that Helm refuses to create or take over. @see helm pkg/action/validate.go */
 import type { KubeObject } from "../../../api/meta.ts";
-import { groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind, someOf } from "../../engine/input/objects.ts";
+import { groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind } from "../../engine/input/objects.ts";
 import { isDeletedBeforeCreation, isHook } from "./hooks.ts";
 import { hasHelmLabel, ownerOf, type Release, siblingsOf } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 
 /**
  * @param listedKinds the built-in kinds of which the input has all objects
@@ -22,8 +22,8 @@ export function ownershipRemarks(
     object: KubeObject,
   ) => [keyOf(object), ...isBuiltIn(object) ? [] : [keyOf(object, namespaceOf(object)), keyOf(object, "")]];
   const present = new Map(cluster.map((each) => [keyOf(each), each]));
-  const foreign: string[] = [];
-  const unannotated: string[] = [];
+  const foreign: Mention[] = [];
+  const unannotated: Mention[] = [];
   const leftHooks: string[] = [];
   for (const object of release.objects) {
     const before = keysOf(object).map((key) => present.get(key)).find(Boolean);
@@ -34,26 +34,26 @@ export function ownershipRemarks(
       if (!isDeletedBeforeCreation(object)) leftHooks.push(name);
     } else if (owner !== undefined) {
       const isOwn = owner.name === release.name && owner.namespace === release.namespace;
-      if (!isOwn) foreign.push(`${name} (of ${owner.name} in ${owner.namespace})`);
+      if (!isOwn) foreign.push({ object: name, reason: `of ${owner.name} in ${owner.namespace}` });
     } else if (before.metadata?.uid !== undefined) {
       // An object without a UID was written by hand, and says nothing about its owner.
-      (hasHelmLabel(before) ? unannotated : foreign).push(name);
+      (hasHelmLabel(before) ? unannotated : foreign).push({ object: name });
     }
   }
   const { isRendered } = release;
   return [
     ...remarkOn(
       isRendered ? "does not fit" : "unknown",
-      "Helm would refuse to take over these, which exist and are not the release's",
+      "owned-by-others",
       foreign,
     ),
     // Argo CD and `helm template | kubectl apply` leave such objects, and update them without complaint.
     ...remarkOn(
       isRendered ? "unknown" : "fits",
-      "kubectl would update these, but Helm would refuse them, because they lack its annotations",
+      "helm-annotations-lacking",
       unannotated,
     ),
-    ...remarkOn("unknown", "Hooks that exist already, which Helm 3 refuses without before-hook-creation", leftHooks),
+    ...remarkOn("unknown", "hook-exists", leftHooks),
     ...unlistedRemarks(release, cluster, listedKinds, lacksDefinitions),
   ];
 }
@@ -85,29 +85,27 @@ function unlistedRemarks(
     ownWords.some((word) => `-${metadata?.name?.replace(/[.:]/g, "-")}-`.includes(word));
   const { own = [], fixed = [] } = Object.groupBy(wide, (each) => hasOwnName(each) ? "own" : "fixed");
   const [sibling] = siblings;
-  const resourcesOf = (some: readonly KubeObject[]) => [...new Set(some.map((each) => infoOfObject(each)?.resource))];
-  const doubt = `The release ${sibling?.name} in ${sibling?.namespace} is of the same chart, and probably owns these ` +
-    `(add ${resourcesOf(fixed)} to the dump's kinds)`;
-  const lead = release.isUpgrade
-    ? "Cluster-wide objects whose owners and immutable fields are not checked"
-    : "Cluster-wide objects that are taken to be new";
+  const resourcesOf = (
+    some: readonly KubeObject[],
+  ) => [...new Set(some.flatMap((each) => infoOfObject(each)?.resource ?? []))];
+  const { isUpgrade } = release;
   // An object without the release's name is the likelier to be another's, so it comes first.
   const named = [...sibling === undefined ? fixed : [], ...own];
-  const text = `${lead}: ${someOf(named.map(nameOf), 3)} (add ${resourcesOf(named)} to the dump's kinds).`;
+  const unchecked: Remark = {
+    code: "cluster-wide-unchecked",
+    verdict: "fits",
+    about: named.map((each) => ({ object: nameOf(each) })),
+    facts: { isUpgrade, resources: resourcesOf(named) },
+  };
   const namespaces = new Set(ofKind(cluster, "Namespace").map(({ metadata }) => metadata?.name));
   const mayExist = (object: KubeObject) =>
     namespaces.size === 0 || !isBuiltIn(object) || namespaces.has(namespaceOf(object));
-  const kinds = [...new Set(local.filter(mayExist).map(({ kind }) => kind))].sort();
+  const ofUnlistedKinds = local.filter(mayExist).map((each) => ({ object: nameOf(each), item: each.kind ?? "" }));
   return [
-    ...remarkOn("unknown", doubt, sibling === undefined ? [] : fixed.map(nameOf)),
-    ...named.length === 0 ? [] : [{ verdict: "fits", text } as const],
-    ...kinds.length === 0 ? [] : [
-      {
-        verdict: "fits",
-        text: `Kinds whose owners${
-          release.isUpgrade ? " and immutable fields" : ""
-        } are not checked, since the input has none: ${kinds.join(", ")}.`,
-      } as const,
-    ],
+    ...sibling === undefined
+      ? []
+      : remarkOn("unknown", "owned-by-sibling", fixed.map(nameOf), { sibling, resources: resourcesOf(fixed) }),
+    ...named.length === 0 ? [] : [unchecked],
+    ...remarkOn("fits", "owners-unchecked", ofUnlistedKinds, { isUpgrade }),
   ];
 }

@@ -13,7 +13,7 @@ import { ownerText } from "../input/owners.ts";
 import type { ClusterContents } from "./contents.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, stepsOf } from "./hooks.ts";
 import type { Release } from "./releases.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 
 /** Returns the names of the objects without which a pod, or the pods of a workload, do not start. */
 export function namesUsedBy(object: KubeObject): string[] {
@@ -52,8 +52,8 @@ export function prerequisiteRemarks(
   const earlier = new Map(cluster.map((each) => [nameOf(each), each]));
   const future = new Map([...release.objects].map((each) => [nameOf(each), each]));
   /** The names of the objects that Helm has deleted, each with the list of such objects that a pod needs. */
-  const deleted = new Map<string, string[]>();
-  const lacking: Record<"early" | "perhapsEarly" | "afterHook" | "afterUpgrade", string[]> = {
+  const deleted = new Map<string, Mention[]>();
+  const lacking: Record<"early" | "perhapsEarly" | "afterHook" | "afterUpgrade", Mention[]> = {
     early: [],
     perhapsEarly: [],
     afterHook: [],
@@ -69,10 +69,11 @@ export function prerequisiteRemarks(
     for (
       const name of replicasOf(workload) === 0 ? [] : [...namesUsedBy(workload), ...keptAccountOf(workload, earlier)]
     ) {
-      deleted.get(name)?.push(name);
+      const need = { object: name, workload: nameOf(workload) };
+      deleted.get(name)?.push(need);
       const kind = future.get(name)?.kind;
       if (kind === undefined || present.has(name)) continue;
-      lacking[release.isUpgrade && !contents.listedKinds.has(kind) ? "perhapsEarly" : "early"].push(name);
+      lacking[release.isUpgrade && !contents.listedKinds.has(kind) ? "perhapsEarly" : "early"].push(need);
     }
   }
 
@@ -97,26 +98,28 @@ export function prerequisiteRemarks(
   const claims = ofKind([...pre, ...post], "PersistentVolumeClaim");
   const busyClaims = claims.filter((each) => isDeletedBeforeCreation(each) && heldBefore.has(nameOf(each)));
   const lastingClaims = claims.filter((each) => isDeletedOnSuccess(each) && heldAfter.has(nameOf(each)));
-  const unlistedAccounts = main.flatMap((each) => keptAccountOf(each, earlier))
-    .filter((name) => !earlier.has(name) && !future.has(name) && !name.endsWith("/default"));
+  const unlistedAccounts = main.flatMap((each) =>
+    keptAccountOf(each, earlier).map((object) => ({ object, workload: nameOf(each) }))
+  )
+    .filter(({ object: name }) => !earlier.has(name) && !future.has(name) && !name.endsWith("/default"));
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [
-    ...remarkOn("does not fit", "A hook needs these before Helm creates them", lacking.early),
-    ...remarkOn("unknown", "A hook needs these from an earlier revision, which the input lacks", lacking.perhapsEarly),
-    ...remarkOn(verdict, "Helm would delete these hooks once they succeed, and the pods need them", lacking.afterHook),
-    ...remarkOn(verdict, "helm upgrade would delete these, which the pods need", lacking.afterUpgrade),
-    ...remarkOn("unknown", "helm upgrade would delete these, which an operator's pods use", others.ofOperators),
-    ...remarkOn("unknown", "Accounts that the pods keep, and that helm upgrade may delete", unlistedAccounts),
-    ...remarkOn(verdict, "Helm would wait to delete these hooks, which pods have mounted", busyClaims.map(nameOf)),
+    ...remarkOn("does not fit", "needed-before-creation", lacking.early),
+    ...remarkOn("unknown", "needed-from-earlier-revision", lacking.perhapsEarly),
+    ...remarkOn(verdict, "needed-hook-deleted", lacking.afterHook),
+    ...remarkOn(verdict, "needed-object-deleted", lacking.afterUpgrade),
+    ...remarkOn("unknown", "operator-object-deleted", others.ofOperators),
+    ...remarkOn("unknown", "account-may-be-deleted", unlistedAccounts),
+    ...remarkOn(verdict, "mounted-hook-deleted", busyClaims.map(nameOf)),
     ...remarkOn(
       "unknown",
-      "With --wait, Helm would wait to delete these, which finished hooks hold",
+      "held-hook-deleted",
       lastingClaims.map(nameOf),
     ),
     ...remarkOn(
       "fits",
-      "CRDs that helm upgrade would delete, with all their resources",
+      "crd-deleted",
       ofKind(cluster, "CustomResourceDefinition").map(nameOf).filter((name) => release.deleted.has(name)),
     ),
     ...unlistedRemarks(release, given, contents),
@@ -132,10 +135,10 @@ function needsOfOthers(
   given: readonly KubeObject[],
   { objects, pods }: ClusterContents,
   deleted: ReadonlySet<string>,
-): { readonly ofWorkloads: string[]; readonly ofOperators: string[] } {
+): { readonly ofWorkloads: Mention[]; readonly ofOperators: Mention[] } {
   if (deleted.size === 0) return { ofWorkloads: [], ofOperators: [] };
   const needsOf = (object: KubeObject, user: string) =>
-    namesUsedBy(object).filter((name) => deleted.has(name)).map((name) => `${name} of ${user}`);
+    namesUsedBy(object).filter((name) => deleted.has(name)).map((item) => ({ object: user, item }));
   const updated = new Set(given.map(nameOf)).union(release.deleted);
   const { standalone = [], owned = [] } = Object.groupBy(
     objects,
@@ -175,23 +178,23 @@ function unlistedRemarks(release: Release, given: readonly KubeObject[], { objec
   const names = new Set(own.map(nameOf));
   const known = new Set([...objects, ...given].map(nameOf));
   const inUse = namesInUse(pods.filter(({ owner }) => names.has(ownerText(owner))));
-  const unlisted = own.flatMap(namesUsedBy)
-    .filter((name) => /^(secret|configmap)\//.test(name) && inUse.has(name) && !known.has(name))
+  const unlisted = own.flatMap((each) => namesUsedBy(each).map((object) => ({ object, workload: nameOf(each) })))
+    .filter(({ object: name }) => /^(secret|configmap)\//.test(name) && inUse.has(name) && !known.has(name))
     // Kubernetes puts this ConfigMap into every namespace.
-    .filter((name) => !name.endsWith("/kube-root-ca.crt"));
+    .filter(({ object }) => !object.endsWith("/kube-root-ca.crt"));
   // A chart tends to give one name to its objects. If it may create Secrets, one of its pods may have made this one.
   const chartNames = new Set(mayCreate(own, "secrets") ? [] : own.map(({ metadata }) => metadata?.name));
-  const isLikely = (name: string) => chartNames.has(name.split("/").at(-1));
+  const isLikely = ({ object }: Mention) => chartNames.has(object.split("/").at(-1));
   return [
     ...remarkOn(
       "unknown",
-      "helm upgrade probably deletes these, which the pods need and the chart lacks",
+      "probably-deleted",
       unlisted.filter(isLikely),
     ),
     ...remarkOn(
       "fits",
-      "Taken to stay, although helm upgrade deletes them if an earlier revision had them",
-      unlisted.filter((name) => !isLikely(name)),
+      "perhaps-deleted",
+      unlisted.filter((each) => !isLikely(each)),
     ),
   ];
 }

@@ -12,10 +12,11 @@ import { localProvisioner, requestedSize, storageClassNameOf, zonalParameter } f
 import { keyOf } from "../../../client/cache.ts";
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import { matchVolumes } from "../../../scheduler/core/volumes.ts";
+import { objectText } from "../../engine/input/objects.ts";
 import { sharedProvisioners } from "../../engine/input/storage.ts";
 import { hostLabel, zoneLabel } from "../input/shapes.ts";
 import type { StaticListers } from "../static_listers.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 import { bound, isShared, newVolume, originalClassName, standInClass } from "./volumes.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
@@ -35,15 +36,15 @@ const hostProvisioners = /local-path|hostpath|lvm|openebs\.io\/local|zfs\.csi/i;
 /** The drivers of clouds' disks, whose file systems only one node mounts. */
 const diskProvisioners = /^(ebs|disk|pd|cinder)\.csi\./;
 
-/** Each doubt about a new volume has the verdict that it allows, and the text before the names of its claims. */
+/** Each doubt about a new volume is a remark with this verdict. */
 const doubts = {
-  room: ["unknown", "Claims that fit their driver's capacity one by one, but not together"],
-  capacity: ["unknown", "Claims whose driver reports its capacity, which the input lacks"],
-  driver: ["unknown", "Claims whose CSI driver is on no node"],
-  selector: ["unknown", "Claims with a selector, for which drivers usually make no volume"],
-  disk: ["unknown", "Claims for several nodes, whose driver usually makes volumes for one"],
-  sharing: ["fits", "Claims for several nodes, whose driver is taken to support that"],
-  zone: ["fits", "Claims whose driver chooses a zone before the pod is scheduled, which is taken to suit the pod"],
+  "driver-full": "unknown",
+  "capacity-unreported": "unknown",
+  "driver-absent": "unknown",
+  "claim-has-selector": "unknown",
+  "disk-not-shareable": "unknown",
+  "sharing-assumed": "fits",
+  "zone-assumed": "fits",
 } as const;
 
 export class Provisioner {
@@ -54,7 +55,7 @@ export class Provisioner {
   /** The input's volumes, which show what the driver of their class makes. */
   readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
   readonly #knowsDrivers: boolean;
-  readonly #doubts: { readonly name: keyof typeof doubts; readonly claim: string }[] = [];
+  readonly #doubts: { readonly name: keyof typeof doubts; readonly claim: Mention }[] = [];
 
   /** Adapts the store's classes and drivers to what the input shows. */
   constructor(store: StaticListers, listedKinds: ReadonlySet<string>) {
@@ -84,7 +85,7 @@ export class Provisioner {
   /** Says what keeps the new volumes from being certain. */
   get remarks(): Remark[] {
     return [...Map.groupBy(this.#doubts, ({ name }) => name)]
-      .flatMap(([name, own]) => remarkOn(doubts[name][0], doubts[name][1], own.map(({ claim }) => claim)));
+      .flatMap(([name, own]) => remarkOn(doubts[name], name, own.map(({ claim }) => claim)));
   }
 
   /** Returns a function that forgets the doubts about the volumes that are made from now on. */
@@ -109,18 +110,24 @@ export class Provisioner {
       provisioner !== standInClass.provisioner && !sharedProvisioners.test(provisioner) && !siblings.some(isShared);
     const isForOneNode = hostProvisioners.test(provisioner) || diskProvisioners.test(provisioner);
     const found: Record<keyof typeof doubts, boolean> = {
-      room: !this.#takeRoom(claim, storageClass, node),
-      capacity: this.#unreported.has(provisioner),
-      driver: this.#knowsDrivers && /\bcsi\b/.test(provisioner) && !this.#topologyKeysByDriver.has(provisioner) &&
+      "driver-full": !this.#takeRoom(claim, storageClass, node),
+      "capacity-unreported": this.#unreported.has(provisioner),
+      "driver-absent": this.#knowsDrivers && /\bcsi\b/.test(provisioner) &&
+        !this.#topologyKeysByDriver.has(provisioner) &&
         siblings.length === 0,
-      selector: claim.spec?.selector !== undefined && provisioner !== standInClass.provisioner,
-      disk: needsSharing && isForOneNode,
-      sharing: needsSharing && !isForOneNode,
-      zone: keyOf(storageClass) !== originalClassName(storageClass) && keys.length > 0,
+      "claim-has-selector": claim.spec?.selector !== undefined && provisioner !== standInClass.provisioner,
+      "disk-not-shareable": needsSharing && isForOneNode,
+      "sharing-assumed": needsSharing && !isForOneNode,
+      "zone-assumed": keyOf(storageClass) !== originalClassName(storageClass) && keys.length > 0,
     };
     // The cast is safe, because the record has exactly those keys.
     for (const name of Object.keys(found) as (keyof typeof doubts)[]) {
-      if (found[name]) this.#doubts.push({ name, claim: keyOf(claim) });
+      if (found[name]) {
+        this.#doubts.push({
+          name,
+          claim: { object: objectText("persistentvolumeclaim", claim.metadata), item: keyOf(claim) },
+        });
+      }
     }
     return newVolume(claim, labelsNamed(node, keys), provisioner);
   }

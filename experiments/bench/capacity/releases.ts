@@ -106,11 +106,11 @@ export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly 
   const own = given.flatMap((each) => releaseOf(each) ?? []);
   const charts = new Set(own.map(({ chart }) => chart));
   const names = new Set(own.map(({ name }) => name));
-  const present = cluster.flatMap((each) => releaseOf(each) ?? []).filter(({ chart }) => charts.has(chart));
-  const others = present.some(({ name }) => names.has(name)) ? [] : present.map(({ name }) => name);
-  const lead =
-    "This is a second installation, and no upgrade (--release-name) of the namespace's release of that chart";
-  return remarkOn("fits", lead, others);
+  const present = cluster.flatMap((each) => {
+    const release = releaseOf(each);
+    return release !== undefined && charts.has(release.chart) ? [{ object: nameOf(each), item: release.name }] : [];
+  });
+  return remarkOn("fits", "second-installation", present.some(({ item }) => names.has(item)) ? [] : present);
 }
 
 /** Returns the releases of the application's chart that the cluster has in any namespace, besides its own. */

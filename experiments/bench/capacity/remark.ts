@@ -1,18 +1,49 @@
-import { someOf } from "../../engine/input/objects.ts";
+/** A remark is what the model has to say besides the fate of the pods. `remark_sentences.ts` puts it into words. */
 import type { CapacityAnswer } from "../report/capacity_types.ts";
+import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./remark_sentences.ts";
 
-/** Sentences for an answer's summary, with the best verdict that the answer can have in their light. */
-export interface Remark {
+export type { Mention };
+
+interface CommonFields {
+  /** The best verdict that an answer with this remark can have. */
   readonly verdict: CapacityAnswer["verdict"];
-  readonly text: string;
+  /** It has every object, although a sentence names only a few. It is empty for a remark on the whole input. */
+  readonly about: readonly Mention[];
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
   /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
   readonly mayShrink?: ReadonlySet<string>;
 }
 
-/** Returns one remark that names some things, or none if there are none. @param lead the text before the names */
-export function remarkOn(verdict: Remark["verdict"], lead: string, names: Iterable<string>): Remark[] {
-  const distinct = [...new Set(names)].sort();
-  return distinct.length === 0 ? [] : [{ verdict, text: `${lead}: ${someOf(distinct, 3)}.` }];
+type RemarkOf<Code extends keyof FactsByCode> = {
+  [Each in Code]: CommonFields & { readonly code: Each; readonly facts: FactsByCode[Each] };
+}[Code];
+
+export type Remark = CommonFields & { readonly code: keyof typeof plainSentences } | RemarkOf<keyof FactsByCode>;
+
+/** Returns one remark about some objects, or none if there are none. A string is the name of an object. */
+export function remarkOn<Code extends Remark["code"]>(
+  verdict: Remark["verdict"],
+  code: Code,
+  objects: Iterable<string | Mention>,
+  ...[facts]: Code extends keyof FactsByCode ? [FactsByCode[Code]] : []
+): Remark[] {
+  const keyOf = ({ object, item }: Mention) => item === undefined ? object : `${item} ${object}`;
+  const about = Array.from(objects, (each) => typeof each === "string" ? { object: each } : each)
+    .sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+  // The cast is safe, because the signature ties the facts to the code.
+  return about.length === 0 ? [] : [{ code, verdict, about, ...facts && { facts } } as Remark];
+}
+
+/** Returns the names of the objects that a remark is about, and then those of the workloads that own or need them. */
+export function objectsOf({ about }: Remark): string[] {
+  return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
+}
+
+export function sentenceOf(remark: Remark): string {
+  return "facts" in remark ? sentenceWithFacts(remark) : plainSentences[remark.code](remark);
+}
+
+function sentenceWithFacts<Code extends keyof FactsByCode>(remark: RemarkOf<Code>): string {
+  return sentencesWithFacts[remark.code](remark);
 }

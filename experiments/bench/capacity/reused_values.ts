@@ -29,9 +29,8 @@ export function reusedValuesRemarks(
   };
   const isAlike = release.deleted.size === 0 &&
     !release.objects.values().some((each) => !isHook(each) && differs(each));
-  const text = "This answer is for the chart's defaults, but helm upgrade without values reuses the release's: " +
-    `give --values <(helm get values ${release.name} -n ${release.namespace} -o yaml), or --reset-values.`;
-  return [{ verdict: isAlike ? "fits" : "unknown", text, doubtsRefusal: true }];
+  const facts = { release: release.name, namespace: release.namespace };
+  return [{ code: "values-reused", verdict: isAlike ? "fits" : "unknown", about: [], facts, doubtsRefusal: true }];
 }
 
 function demandsOf(object: KubeObject): unknown[] {

@@ -2,24 +2,24 @@
 import type { Service } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { nameOf, ofKind } from "../../engine/input/objects.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { type Mention, type Remark, remarkOn } from "./remark.ts";
 
 export function serviceRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   return [
     ...remarkOn(
       "unknown",
-      "Node ports outside the default range, which the API probably refuses",
+      "node-port-out-of-range",
       unusualPortsOf(given, cluster),
     ),
     ...addressRemarks(given, cluster),
     ...remarkOn(
       "unknown",
-      "Services that require an IP family which no Service of the cluster has",
+      "ip-family-absent",
       foreignFamiliesOf(given, cluster),
     ),
     ...remarkOn(
       "unknown",
-      "Refused unless another Service of the manifests gives it up first",
+      "allocation-moved",
       movedAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service")),
     ),
   ];
@@ -32,36 +32,31 @@ export function nodePortsOf({ spec }: Readonly<Service>): number[] {
 }
 
 /** A dump does not show the range of node ports, unless a Service has one beyond the default range. */
-function unusualPortsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+function unusualPortsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): Mention[] {
   const used = ofKind<Service>(cluster, "Service").flatMap(nodePortsOf);
   const least = used.reduce((a, b) => Math.min(a, b), 30_000);
   const most = used.reduce((a, b) => Math.max(a, b), 32_767);
-  return ofKind<Service>(given, "Service").flatMap(nodePortsOf).filter((port) => port < least || port > most).map(
-    String,
+  return ofKind<Service>(given, "Service").flatMap((service) =>
+    nodePortsOf(service).filter((port) => port < least || port > most).map((port) => ({
+      object: nameOf(service),
+      item: String(port),
+    }))
   );
 }
 
 /** A dump does not show the range of cluster IPs either. An address far from all others is probably outside it. */
 function addressRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const addressesIn = (objects: readonly KubeObject[]) =>
-    new Set(
-      ofKind<Service>(objects, "Service").flatMap(({ spec }) => spec?.clusterIP || []).filter((each) =>
-        each !== "None"
-      ),
-    );
+    ofKind<Service>(objects, "Service").map((each) => ({ object: nameOf(each), item: each.spec?.clusterIP ?? "" }))
+      .filter(({ item }) => item !== "" && item !== "None");
   const networkOf = (address: string) => address.split(/[.:]/, 2).join();
-  const present = addressesIn(cluster);
+  const present = new Set(addressesIn(cluster).map(({ item }) => item));
   const networks = new Set(present.values().map(networkOf));
-  const isNear = (address: string) => networks.size === 0 || networks.has(networkOf(address));
-  const fixed = [...addressesIn(given).difference(present)];
-  return [
-    ...remarkOn(
-      "unknown",
-      "Cluster IPs far from those of the cluster's Services",
-      fixed.filter((each) => !isNear(each)),
-    ),
-    ...remarkOn("fits", "Cluster IPs that are taken to be in the cluster's range", fixed.filter(isNear)),
-  ];
+  const { near = [], far = [] } = Object.groupBy(
+    addressesIn(given).filter(({ item }) => !present.has(item)),
+    ({ item }) => networks.size === 0 || networks.has(networkOf(item)) ? "near" : "far",
+  );
+  return [...remarkOn("unknown", "cluster-ip-far", far), ...remarkOn("fits", "cluster-ip-assumed", near)];
 }
 
 function foreignFamiliesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
@@ -88,16 +83,16 @@ function allocationsOf(service: Readonly<Service>): string[] {
 }
 
 /** Returns why the API refuses each Service that asks for what another has. */
-export function takenAllocationsOf(given: readonly Service[], present: readonly Service[]): string[] {
+export function takenAllocationsOf(given: readonly Service[], present: readonly Service[]): Mention[] {
   const names = new Set(given.map(nameOf));
   const holders = new Map<string, string>();
-  const refusals: string[] = [];
+  const refusals: Mention[] = [];
   for (const service of [...present.filter((each) => !names.has(nameOf(each))), ...given]) {
     const name = nameOf(service);
     for (const allocation of allocationsOf(service)) {
       const holder = holders.getOrInsert(allocation, name);
       if (holder !== name && names.has(name)) {
-        refusals.push(`${name} asks for ${allocation}, which ${holder} has`);
+        refusals.push({ object: name, reason: `${name} asks for ${allocation}, which ${holder} has` });
       }
     }
   }
@@ -105,12 +100,12 @@ export function takenAllocationsOf(given: readonly Service[], present: readonly 
 }
 
 /** An updated Service keeps a port that it no longer states, and gives another up only when its turn comes. */
-function movedAllocationsOf(given: readonly Service[], present: readonly Service[]): string[] {
+function movedAllocationsOf(given: readonly Service[], present: readonly Service[]): Mention[] {
   const names = new Set(given.map(nameOf));
   const updated = present.filter((each) => names.has(nameOf(each)));
   const holders = new Map(updated.flatMap((each) => allocationsOf(each).map((held) => [held, nameOf(each)] as const)));
   return given.flatMap((service) =>
     allocationsOf(service).filter((each) => holders.has(each) && holders.get(each) !== nameOf(service))
-      .map((each) => `${each} for ${nameOf(service)}`)
+      .map((item) => ({ object: nameOf(service), item }))
   );
 }

@@ -5,7 +5,7 @@ import { defineResource, pods } from "../../../api/resources.ts";
 import { isAdmissionConfigResource, isMatched } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { infoOfVersion, servedVersionOf } from "../../engine/input/custom_rules.ts";
-import { groupOf, infoOfObject, namespaceOf, ofKind } from "../../engine/input/objects.ts";
+import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind } from "../../engine/input/objects.ts";
 import { nodeSelectorsOf } from "./admission.ts";
 import { definitionOf, definitionsIn } from "./custom_resources.ts";
 import { type Remark, remarkOn } from "./remark.ts";
@@ -43,9 +43,14 @@ export function admissionRemarks(
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
   const policies = ["Mutating", "Validating"].flatMap((type) => ofKind(all, `${type}AdmissionPolicyBinding`));
   const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
+  const mentionOf = (object: KubeObject) => ({ object: nameOf(object), item: keyOf(object) });
   return [
-    ...remarkOn("fits", "Webhooks that may change or refuse the added objects, and are not run", webhooks.map(keyOf)),
-    ...remarkOn("fits", "Bindings of admission policies, which are not evaluated", policies.map(keyOf)),
-    ...remarkOn("fits", "Namespaces whose node selector annotation is taken to be in force", selecting),
+    ...remarkOn("fits", "webhooks-not-run", webhooks.map(mentionOf)),
+    ...remarkOn("fits", "policies-not-evaluated", policies.map(mentionOf)),
+    ...remarkOn(
+      "fits",
+      "namespace-selector-assumed",
+      selecting.map((name) => mentionOf({ kind: "Namespace", metadata: { name } })),
+    ),
   ];
 }

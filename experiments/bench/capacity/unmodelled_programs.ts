@@ -14,21 +14,26 @@ export function schedulerRemarks(
   known: readonly string[],
 ): Remark[] {
   const workloads = given.filter((each) => podPartOf(each) !== undefined && replicasOf(each) > 0);
-  const others = new Set(workloads.flatMap((each) => podPartOf(each)?.pod.spec.schedulerName ?? []))
-    .difference(new Set(["default-scheduler", ...known]));
+  const others = workloads.flatMap((each) => {
+    const item = podPartOf(each)?.pod.spec.schedulerName ?? "default-scheduler";
+    return item === "default-scheduler" || known.includes(item) ? [] : [{ object: nameOf(each), item }];
+  });
   const bindings = ["RoleBinding", "ClusterRoleBinding"].flatMap((kind) => ofKind<RoleBinding>(given, kind));
   const bringsScheduler = ["pods/binding", "bindings"].some((resource) => grants(given, "create", resource)) ||
     bindings.some(({ roleRef }) => roleRef.name === "system:kube-scheduler");
   const active = new Set(pods.flatMap(({ pod, from }) => from === null ? [] : pod.spec?.schedulerName ?? []));
-  const unseen = bringsScheduler ? new Set<string>() : others.difference(active);
+  const { seen = [], unseen = [] } = Object.groupBy(
+    others,
+    ({ item }) => bringsScheduler || active.has(item) ? "seen" : "unseen",
+  );
   const gated = workloads.filter((each) => podPartOf(each)?.pod.spec.schedulingGates?.length);
   return [
-    ...remarkOn("unknown", "Schedulers that have placed no pod of the cluster, and may not run", unseen),
-    ...remarkOn("unknown", "Workloads whose pods wait until their scheduling gates are removed", gated.map(nameOf)),
+    ...remarkOn("unknown", "scheduler-unseen", unseen),
+    ...remarkOn("unknown", "scheduling-gates", gated.map(nameOf)),
     ...remarkOn(
       "fits",
-      "Schedulers that are not run, and are taken to act as the default one",
-      others.difference(unseen),
+      "scheduler-not-run",
+      seen,
     ),
   ];
 }
@@ -55,10 +60,10 @@ export function storageRemarks(
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const verdict = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount") ? "unknown" : "fits";
   return [
-    ...remarkOn(verdict, "New claims that need a StorageClass, of which the input has none", withoutClass),
+    ...remarkOn(verdict, "storage-class-lacking", withoutClass),
     ...remarkOn(
       verdict,
-      "These need a PersistentVolume that exists, of which the input has none",
+      "volume-lacking",
       withoutVolume.map(nameOf),
     ),
   ];

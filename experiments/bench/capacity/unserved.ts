@@ -13,8 +13,8 @@ export function unservedRemarks(
   const isRemoved = Number(clusterVersion?.split(".")[1]) >= firstMinorWithoutThem;
   return [
     ...isRemoved
-      ? remarkOn("does not fit", `Kubernetes ${clusterVersion} no longer serves the kinds of these`, removedObjects)
-      : remarkOn("fits", "Left out, because Kubernetes has removed their kinds", removedObjects),
-    ...remarkOn("unknown", "Unknown fields, which kubectl and Helm 4 refuse", unknownFields),
+      ? remarkOn("does not fit", "kind-not-served", removedObjects, { clusterVersion })
+      : remarkOn("fits", "removed-kind-left-out", removedObjects),
+    ...remarkOn("unknown", "unknown-field", unknownFields.map(({ object, field }) => ({ object, item: field }))),
   ];
 }

@@ -61,18 +61,18 @@ export function updatesOf(
   const remarks = [
     ...remarkOn(
       "unknown",
-      "Pending pods and unready ones that the update replaces only if you delete them",
-      stuck.map(({ pod }) => nameOf(pod)),
+      "pod-not-replaced",
+      stuck.map(({ pod, owner }) => ({ object: nameOf(pod), workload: ownerText(owner) })),
     ),
     ...remarkOn(
       "unknown",
-      "StatefulSets that grow below their partition, where new pods use an earlier template that is not checked",
+      "grows-below-partition",
       ofKind<StatefulSet>(changed, "StatefulSet")
         .filter((each) => growsBelowPartition(each, podsByOwner.get(nameOf(each)) ?? [])).map(nameOf),
     ),
     ...remarkOn(
       "unknown",
-      "StatefulSets that lose some ordinals and gain others, so that they need room for new pods before the old ones end",
+      "ordinals-exchanged",
       withPods(
         ofKind<StatefulSet>(upgraded, "StatefulSet").filter((each) =>
           exchangesOrdinals(each, podsByOwner.get(nameOf(each)) ?? [])
@@ -81,29 +81,29 @@ export function updatesOf(
     ),
     ...remarkOn(
       "unknown",
-      "Paused Deployments, which do not run the manifest's template until you resume them",
+      "paused",
       ofKind<Deployment>(applied, "Deployment").filter((each) => each.spec?.paused && replicasOf(each) > 0)
         .map(nameOf).filter((name) => !unchanged.has(name)),
     ),
     ...remarkOn(
       "unknown",
-      "Rollouts that are not checked, because their pods have ResourceClaims, a PodGroup or a scheduling gate",
+      "rollout-unchecked",
       withPods(changed.filter((each) => reasonUnchecked(podPartOf(each)?.pod ?? {}, () => true) !== null)),
     ),
     ...remarkOn(
       "unknown",
-      "Rollouts that are not played, although a quota limits their revisions",
+      "revision-quota-unchecked",
       unplayed.filter((each) => limited.has(namespaceOf(each))).map(nameOf),
     ),
-    ...remarkOn("fits", "Whether a rollout has room for its extra pods is not checked", withPods(unplayed)),
+    ...remarkOn("fits", "surge-unchecked", withPods(unplayed)),
     ...remarkOn(
       "fits",
-      "May be counted with their new pods, although they keep old ones until you delete those or resume the update",
+      "updated-by-hand",
       withPods(changed.filter(isUpdatedByHand)),
     ),
     ...remarkOn(
       "fits",
-      "Taken to roll out, because the dump is redacted and may hide that nothing changes",
+      "rollout-assumed",
       withPods(upgraded).filter((name) => earlier.has(name) && cluster.valueHashes?.has(name) === false),
     ),
   ];

@@ -34,7 +34,7 @@ export interface AcceptedInput extends Input {
   /** Whether there is a chart, and it was given no values. */
   readonly hasDefaultValues?: boolean;
   /** Each has the name of an object and the path of a field that is ignored. */
-  readonly unknownFields?: readonly string[];
+  readonly unknownFields?: readonly Pick<Assumption, "object" | "field">[];
   /** The names of the objects that are left out because Kubernetes has removed their kinds. */
   readonly removedObjects?: readonly string[];
 }
@@ -42,7 +42,7 @@ export interface AcceptedInput extends Input {
 /** The reader collects these while it accepts the objects. */
 interface Findings {
   readonly assumptions: Assumption[];
-  readonly unknownFields: string[];
+  readonly unknownFields: Pick<Assumption, "object" | "field">[];
   readonly removedObjects: string[];
 }
 
@@ -161,7 +161,7 @@ function accept(given: KubeObject, rules: ApiRules, findings: Findings, command:
   if (getPath(given, "spec", "replicas") === undefined) delete asRecord(getPath(object, "spec"))["replicas"];
   const unknown = `Kubernetes ${rules.features.version} has no such field, so it is ignored.`;
   assumptions.push(...unknownFields.map((field) => assumption(object, field, unknown)));
-  findings.unknownFields.push(...unknownFields.map((field) => `${field} of ${nameOf(object)}`));
+  findings.unknownFields.push(...unknownFields.map((field) => ({ object: nameOf(object), field })));
   return object;
 }
 

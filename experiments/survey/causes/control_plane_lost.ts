@@ -1,3 +1,4 @@
+import { sentenceOf } from "../../bench/capacity/remark.ts";
 import { advice } from "../remedies.ts";
 import type { Cause } from "../weakness.ts";
 
@@ -6,9 +7,9 @@ export const controlPlaneLost: Cause = {
   meaning: "One loss takes the cluster's own control plane, so that no pod is replaced.",
   checks: {},
   explains: {
-    "control plane lost": ({ remark: { verdict, text } }) => ({
-      severity: verdict === "unknown" ? "warning" : "error",
-      explanation: text.replace("The removed", "The lost"),
+    "control plane lost": ({ remark }) => ({
+      severity: remark.verdict === "unknown" ? "warning" : "error",
+      explanation: sentenceOf(remark),
       remedy: advice("Keep three control-plane nodes and their pods ready in different zones, or list it in --accept."),
     }),
   },

@@ -8,9 +8,14 @@ Deno.test("controlPlaneLost is a warning only if the loss of the quorum is uncer
   const web = await fixture();
   const lost = (verdict: "unknown" | "does not fit") =>
     web.claim(controlPlaneLost, "control plane lost", {}, {
-      remark: { verdict, text: "The removed nodes hold etcd." },
+      remark: {
+        code: "etcd-loses-quorum",
+        verdict,
+        about: [],
+        facts: { how: "lost", alongWith: null, down: 2, all: 3 },
+      },
     });
-  assert.match(lost("does not fit"), /^error: The lost nodes hold etcd\. Keep three/);
+  assert.match(lost("does not fit"), /^error: The lost nodes run 2 of 3 members of etcd, .* Keep three/);
   assert.match(lost("unknown"), /^warning/);
   assert.equal(web.claim(controlPlaneLost, "down"), "");
 });

@@ -49,17 +49,17 @@ function impatientProbesOf(workload: Workload): Doubt[] {
 }
 
 function waitForStart(workload: Workload, container: Container, startMs: number): Suggestion {
-  const text = `Give the container a startupProbe that allows ${Math.ceil(startMs / 500)} s.`;
+  const text = `Give the container a startupProbe that allows ${Math.ceil(startMs / 500)} s`;
   const { httpGet, tcpSocket, grpc, exec } = container.startupProbe === undefined ? container.livenessProbe ?? {} : {};
   // A command, a header or a path may hold a password, which no report may copy, so such a probe is delayed instead.
   if (exec !== undefined || httpGet?.httpHeaders !== undefined || !isCommonPath(httpGet?.path ?? "/")) {
     const livenessProbe = { initialDelaySeconds: Math.ceil(startMs / 500) };
     return {
-      advice: text.replace(/\.$/, ", or delay its livenessProbe by as much."),
+      advice: `${text}, or delay its livenessProbe by as much.`,
       patches: [containerPatch(workload, container, { livenessProbe })],
     };
   }
   const pace = { periodSeconds: 5, failureThreshold: Math.ceil(startMs / 2_500) };
   const startupProbe = omitUndefined({ httpGet, tcpSocket, grpc, ...pace });
-  return { advice: text, patches: [containerPatch(workload, container, { startupProbe })] };
+  return { advice: `${text}.`, patches: [containerPatch(workload, container, { startupProbe })] };
 }

@@ -2,7 +2,7 @@ import type { Pod, PodTemplateSpec, Service } from "../../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { isPodReady } from "../../../api/pods.ts";
-import type { Remark } from "../../bench/capacity/remark.ts";
+import { objectsOf, type Remark, sentenceOf } from "../../bench/capacity/remark.ts";
 import { nameOf, podPartOf, someOf } from "../../engine/input/objects.ts";
 import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../application.ts";
 import { advice } from "../remedies.ts";
@@ -24,12 +24,11 @@ export const updateIncomplete: Cause = {
     const { updates, remarks = [], application: { objects, workloads } } = scene.subject;
     if (updates === undefined) return [];
     const names = new Set(objects.map(({ object }) => nameOf(object)));
-    // A remark belongs to the first object that it names, or else to the first workload.
+    // A finding needs an object, so the first workload stands for the release as a whole.
+    const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
     const remarksByName = Map.groupBy(
       remarks,
-      ({ text }) =>
-        text.match(/\w+\/[\w./-]*\w/g)?.find((word) => names.has(word)) ??
-          nameOf((workloads[0] ?? objects[0])?.object ?? {}),
+      (remark) => objectsOf(remark).find((name) => names.has(name)) ?? release,
     );
     const isCertain = !remarks.some(({ doubtsRefusal }) => doubtsRefusal);
     return objects.flatMap((each): Doubt[] => {
@@ -66,7 +65,7 @@ function ofRemarks(remarks: readonly Remark[], isCertain: boolean): Diagnosis[] 
   return [
     diagnosis(
       fails ? "error" : "warning",
-      remarks.map(({ text }) => text).join(" "),
+      remarks.map(sentenceOf).join(" "),
       "Resolve this first, because the other results assume that the manifests are applied as given.",
     ),
   ];

@@ -46,12 +46,12 @@ Deno.test("a field that others have set is a warning only if it can matter", asy
 });
 
 Deno.test("a remark belongs to the object that it names, and is an error only if a refusal is certain", async () => {
-  const refusal: Remark = { verdict: "does not fit", text: "The API refuses service/web." };
-  const doubt: Remark = { verdict: "unknown", text: "Others own service/web." };
+  const refusal: Remark = { code: "refused", verdict: "does not fit", about: [{ object: "service/web" }] };
+  const doubt: Remark = { code: "owned-by-others", verdict: "unknown", about: [{ object: "service/web" }] };
   const cases: [Remark[], string][] = [[[refusal, doubt], "error service/web"], [[doubt], "warning service/web"], [[
     refusal,
     { ...doubt, doubtsRefusal: true },
-  ], "warning service/web"], [[{ ...refusal, text: "Helm refuses it." }], "error deployment/web"]];
+  ], "warning service/web"], [[{ ...refusal, about: [] }], "error deployment/web"]];
   for (const [remarks, expected] of cases) {
     const found = await doubtsOf([app(), service()], {}, remarks);
     assert.deepEqual(found.map(({ severity, blamed }) => `${severity} ${blamed.name}`), [expected]);

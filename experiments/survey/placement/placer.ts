@@ -60,7 +60,7 @@ export class Placer {
     const { contents: { nodes }, scene: { subject } } = this.#model;
     if (!subject.isRunning || !isOutage(loss) || loss.isWorstPlacement) return undefined;
     if (this.controlPlanesOf(loss).length === 0) return undefined;
-    const remark = judgeControlPlane({ nodes, pods: this.#controlPlane.pods }, this.#namesOf(loss));
+    const remark = judgeControlPlane({ nodes, pods: this.#controlPlane.pods }, this.#namesOf(loss), "lost");
     return remark === null || remark.verdict === "fits" ? undefined : remark;
   }
 
