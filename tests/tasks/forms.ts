@@ -70,6 +70,7 @@ export const smallestForms: Readonly<Record<string, SmallestForm>> = {
   // The shortest run of this task starts two browsers, so it only loads its jobs and refuses another.
   "soak:browsers": { args: ["none"], prints: /There is no job "none".*survey/s, exitCodes: [2] },
   "soak:released": { args: ["up --all-in-one"], prints: passed, needsRoot: true },
+  "recorded": { args: ["update-sound-add"], prints: /^1 cases: 1 the same/m },
   "soak:demo": { args: ["4"], prints: /^1 passed, 0 failed$/m },
   // The shortest run of this task takes two minutes.
   "soak:demo-workloads": onlyLoaded,

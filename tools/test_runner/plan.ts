@@ -49,9 +49,11 @@ const cpuBound: readonly string[] = [
   "scheduler/",
   "tests/long/bad_objects_test.ts",
   "tests/soak/lasting_faults_test.ts",
+  "tests/long/recorded_test.ts",
   "tests/long/released_test.ts",
   "tests/long/sim/",
   "tests/long/store_seeds_test.ts",
+  "tests/recorded/",
   "tests/sim/",
   "tests/soak/sim/",
 ];
