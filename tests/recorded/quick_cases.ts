@@ -2,7 +2,6 @@ import type { Case } from "./cases.ts";
 
 /** These surveys and experiments take at most a CPU second each, and differ most in their causes. */
 export const quickSimulations: ReadonlySet<string> = new Set([
-  "disruption-4-survey",
   "disruption-9-survey",
   "disruption-10-survey",
   "disruption-17-survey",
@@ -16,15 +15,11 @@ export const quickSimulations: ReadonlySet<string> = new Set([
   "planted-ingress-port-survey",
   "planted-internal-local-survey",
   "planted-no-hook-survey",
-  "planted-no-room-survey",
   "planted-recreate-survey",
   "planted-selector-survey",
   "planted-shared-disk-survey",
-  "planted-slow-sidecar-survey",
-  "planted-slow-start-survey",
   "planted-target-port-survey",
   "release-15-survey",
-  "release-48-survey",
   "release-66-survey",
   "update-daemon-set-survey",
   "update-on-delete-survey",
@@ -33,7 +28,10 @@ export const quickSimulations: ReadonlySet<string> = new Set([
   "released-run-node-loss-f672",
 ]);
 
+/** These runs of `bench` replay a trace or search for long, and each has a cheaper relative. */
+const slowBenchmarks = /^(cluster-1-shape|released-bench-(sacct-(?!7d82)|jobs-(?!9a15)|shop-cluster))/;
+
 /** Returns whether `deno task test` runs a case. Most runs of `bench` take a twentieth of a CPU second. */
 export function isQuick({ name, args: [verb] }: Case): boolean {
-  return verb === "bench" || quickSimulations.has(name);
+  return verb === "bench" ? !slowBenchmarks.test(name) : quickSimulations.has(name);
 }
