@@ -1,11 +1,11 @@
 import type { ConfigMap } from "../api/gen/types.ts";
 import { configMaps } from "../api/resources.ts";
 import { must } from "../base/assert.ts";
-import { apiRegisters } from "../experiments/engine/clients/api_registers.ts";
 import { liveFaultableCluster } from "../cluster/operations/control/mod.ts";
+import { apiRegisters } from "../experiments/engine/clients/api_registers.ts";
 import { isAckedWrite } from "../experiments/engine/clients/load.ts";
-import { awaitRecovery, exitDetectionMs } from "../experiments/engine/driver/recovery.ts";
-import { LatencyHistogram, type LatencySummary } from "../experiments/engine/common/histogram.ts";
+import { awaitRecovery, exitDetectionMs } from "../experiments/engine/observers/recovery.ts";
+import { LatencyHistogram, type LatencySummary } from "../experiments/report/histogram.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine, type Machine } from "./machine.ts";
 import { measureWriteGaps } from "./write_gaps.ts";

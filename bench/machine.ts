@@ -1,4 +1,4 @@
-export { cpuSeconds } from "../experiments/engine/common/cpu_time.ts";
+export { cpuSeconds } from "../experiments/engine/measurement/cpu_time.ts";
 
 /** The machine that a benchmark ran on, which is needed to interpret its figures. */
 export interface Machine {

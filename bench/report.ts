@@ -1,6 +1,6 @@
-import { escapeHtml, htmlPage, htmlTable } from "../experiments/engine/common/page.ts";
-import { htmlPlot } from "../experiments/engine/common/plot.ts";
-import type { LatencyHistogram } from "../experiments/engine/common/histogram.ts";
+import type { LatencyHistogram } from "../experiments/report/histogram.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../experiments/report/page.ts";
+import { htmlPlot } from "../experiments/report/plot.ts";
 
 /** Writes a result as JSON, one .hgrm file per latency and a page. @param sections the HTML above the JSON on that page */
 export async function writeReport(

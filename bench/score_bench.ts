@@ -16,7 +16,7 @@
  */
 import { crc32c } from "../base/crc32c.ts";
 import { prng } from "../base/prng.ts";
-import { percentile } from "../experiments/engine/common/statistics.ts";
+import { percentile } from "../experiments/report/statistics.ts";
 import { selectNode } from "../scheduler/core/cycle.ts";
 import { type PodInfo, podInfo } from "../scheduler/core/node_info.ts";
 import type { Evaluator } from "../scheduler/core/profile.ts";

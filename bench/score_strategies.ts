@@ -7,7 +7,7 @@ import { cpuUsage } from "node:process";
 import { featuresOf } from "../api/versions/mod.ts";
 import { must } from "../base/assert.ts";
 import { prng } from "../base/prng.ts";
-import { percentile } from "../experiments/engine/common/statistics.ts";
+import { percentile } from "../experiments/report/statistics.ts";
 import { podInfo } from "../scheduler/core/node_info.ts";
 import { placePod } from "../scheduler/core/placement.ts";
 import { Snapshot } from "../scheduler/core/snapshot.ts";

@@ -4,7 +4,7 @@ import { isPodTerminal } from "../api/pods.ts";
 import { persistentVolumeClaims, pods } from "../api/resources.ts";
 import { failedError } from "../cluster/system/errors.ts";
 import { exists } from "../cluster/system/files.ts";
-import { percentile } from "../experiments/engine/common/statistics.ts";
+import { percentile } from "../experiments/report/statistics.ts";
 import { poll } from "../platform/async/mod.ts";
 import { startLiveCluster } from "./live_cluster.ts";
 import { describeMachine } from "./machine.ts";

@@ -1,9 +1,9 @@
 /** Implements `bench`. */
 import { exitCode } from "../cluster/system/mod.ts";
-import { oneLine } from "../experiments/engine/report/text.ts";
 import { type BenchOptions, runBench } from "../experiments/bench/pipeline.ts";
 import { durationText, runText } from "../experiments/bench/report/tables.ts";
 import { benchText } from "../experiments/bench/report/text.ts";
+import { oneLine } from "../experiments/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
 

@@ -2,9 +2,9 @@
 import { createRestClient, createTransport } from "../client/mod.ts";
 import { cliPlatform } from "../cluster/host/access/mod.ts";
 import { exitCode, failedError, mayExist } from "../cluster/system/mod.ts";
-import { refuseToReplace, writeFiles } from "../experiments/engine/common/output_files.ts";
-import { accessFor, dumpText, listCluster, readFailure } from "../experiments/engine/input/mod.ts";
 import { recordTrace } from "../experiments/bench/record.ts";
+import { accessFor, dumpText, listCluster, readFailure } from "../experiments/input/mod.ts";
+import { refuseToReplace, writeFiles } from "../experiments/report/output_files.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, printNote } from "./output.ts";
 

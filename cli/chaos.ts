@@ -1,5 +1,5 @@
 /** The verbs that inject single faults and heal them. */
-import type { Platform } from "../platform/mod.ts";
+import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
 import { adminClient, cliPlatform } from "../cluster/host/access/mod.ts";
 import { type ComponentState, describeFaults, type Fault, type FaultRequest } from "../cluster/host/faults/mod.ts";
 import type { ClusterSpec } from "../cluster/model/mod.ts";
@@ -9,7 +9,7 @@ import {
   injectFaults,
   liveFaultableCluster,
 } from "../cluster/operations/control/mod.ts";
-import { clusterPaths, dataDirectory } from "../cluster/directory/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import { ok, printNote } from "./output.ts";
 
 /** The owner recorded on faults injected from the command line. `heal` removes faults of every owner. */
@@ -82,8 +82,8 @@ export async function chaosHeal(spec: ClusterSpec, target?: string, namespace?: 
 /** Removes the cordons, taints and client pods that killed experiments have left. It needs the API only if there are any. */
 async function undoExperiments(spec: ClusterSpec, platform: Platform): Promise<string[]> {
   if (await platform.disk.stat(`${dataDirectory(spec.name)}/${clusterPaths.experimentUndo}`) === null) return [];
-  const { undoJournalledChanges } = await import("../experiments/engine/driver/node_changes.ts");
-  const { removeAbandonedClients } = await import("../experiments/engine/driver/client_records.ts");
+  const { undoJournalledChanges } = await import("../experiments/engine/steps/node_changes.ts");
+  const { removeAbandonedClients } = await import("../experiments/engine/client_pods/client_records.ts");
   const directory = dataDirectory(spec.name);
   const client = adminClient(spec, platform);
   return [

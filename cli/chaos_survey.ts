@@ -1,12 +1,12 @@
 /** Implements `chaos survey`. */
 import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
-import { writeFiles } from "../experiments/engine/common/output_files.ts";
-import { kubeconfigFlagOf } from "../experiments/engine/input/kubeconfig_source.ts";
-import type { ManifestOptions } from "../experiments/engine/input/mod.ts";
+import { kubeconfigFlagOf } from "../experiments/input/kubeconfig_source.ts";
+import type { ManifestOptions } from "../experiments/input/mod.ts";
+import { writeFiles } from "../experiments/report/output_files.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
+import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
 import { surveyFiles } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
-import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
 

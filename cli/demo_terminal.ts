@@ -9,7 +9,7 @@ import {
 } from "../addons/dashboard/mod.ts";
 import { alignColumns } from "../base/text_table.ts";
 import type { Demo } from "../experiments/demo/demo.ts";
-import { oneLine } from "../experiments/engine/report/text.ts";
+import { oneLine } from "../experiments/report/text.ts";
 import { poll } from "../platform/async/mod.ts";
 import type { Platform } from "../platform/mod.ts";
 import { print, redraw, useAlternateScreen } from "./output.ts";

@@ -1,15 +1,16 @@
 import type { CoreV1Event } from "../api/gen/types.ts";
 import { events as eventResource } from "../api/resources.ts";
+import { escapeForTerminal } from "../base/printable.ts";
 import { createInformer } from "../client/mod.ts";
-import type { Platform } from "../platform/mod.ts";
 import { adminClient, cliPlatform } from "../cluster/host/access/mod.ts";
-import { type TimelineEvent, timelineEventOfLogLine } from "./events/timeline_event.ts";
+import { type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
+import type { Platform } from "../platform/mod.ts";
 import { mirroredComponentsOf, toTimelineEvent } from "./events/kubernetes_event.ts";
 import { drawTimeLine } from "./events/picture.ts";
-import { type ClusterSpec, isWorkerOnly } from "../cluster/model/mod.ts";
+import { type TimelineEvent, timelineEventOfLogLine } from "./events/timeline_event.ts";
 import { followLogs } from "./logs.ts";
 import { print, printNote, table } from "./output.ts";
-import { escapeForTerminal } from "../base/printable.ts";
+import { terminalWidth } from "./terminal_width.ts";
 
 export interface EventsOptions {
   readonly sinceMs: number;
@@ -69,7 +70,7 @@ function rowOf({ at, kind, source, says }: TimelineEvent): string[] {
 
 function columnsOfTerminal(entries: readonly TimelineEvent[]): number {
   const names = Math.max(...entries.map(({ source }) => source.length)) + 2;
-  const columns = Deno.stdout.isTerminal() ? Deno.consoleSize().columns : defaultColumns;
+  const columns = terminalWidth(defaultColumns);
   return Math.max(20, columns - names);
 }
 

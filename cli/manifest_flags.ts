@@ -1,8 +1,8 @@
 /** The flags with which the verbs that read manifests take them as `helm install` and `kubectl apply` do. */
-import type { Flags } from "../cluster/model/mod.ts";
 import { parseObjectName, ValueError } from "../base/values/mod.ts";
+import type { Flags } from "../cluster/model/mod.ts";
 import { usageError } from "../cluster/system/mod.ts";
-import { parseAssignments, parseNamespace } from "../experiments/engine/input/option_values.ts";
+import { parseAssignments, parseNamespace } from "../experiments/input/option_values.ts";
 import { path } from "./flags.ts";
 
 /** As for helm, `-` is standard input. */

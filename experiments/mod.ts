@@ -4,7 +4,7 @@ import type { ExperimentReport } from "./engine/analysis/report.ts";
 import { reportOfVerb } from "./run_cli.ts";
 
 export type { ExperimentReport };
-export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/mod.ts";
+export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/api.ts";
 
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {

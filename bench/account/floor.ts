@@ -1,7 +1,7 @@
 /** Measures the least that a write or a pod could cost on this machine. */
 import { benchmarkPod } from "../../experiments/bench/input/workload.ts";
-import { runOpenLoop } from "../../experiments/engine/common/open_loop.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { runOpenLoop } from "../../experiments/engine/measurement/open_loop.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { realTime } from "../workers.ts";
 import { type Counts, measureCountersDuring } from "./counters.ts";
 

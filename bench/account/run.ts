@@ -3,7 +3,7 @@ import { configMaps, leases, pathOf } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { table } from "../../cli/output.ts";
-import { LatencyHistogram, type LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { LatencyHistogram, type LatencySummary } from "../../experiments/report/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";

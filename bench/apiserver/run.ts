@@ -1,13 +1,13 @@
-import { describeMachine, type Machine } from "../machine.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
+import { describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";
 import type { ApiStep } from "../step_names.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { killApiServers } from "./failover.ts";
 import { applyDefinitions, measureMemoryPerCrd } from "./definitions.ts";
+import { killApiServers } from "./failover.ts";
 import { cachedObjectOverhead, residentBytes } from "./memory.ts";
-import { idleWatchBytes } from "./watch_memory.ts";
 import { type ApiTarget, createPods, listPods, measureWatchFanout, type StepResult } from "./steps.ts";
+import { idleWatchBytes } from "./watch_memory.ts";
 
 export interface ApiServerOptions {
   readonly steps: readonly ApiStep[];

@@ -1,4 +1,4 @@
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import type { FailureCounts } from "./vitals.ts";
 
 /** The figures of one interval of a long run. Its disruption counts are cumulative since the run began. */

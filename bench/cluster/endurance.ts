@@ -1,5 +1,5 @@
 import { pods } from "../../api/resources.ts";
-import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
+import { LatencyHistogram } from "../../experiments/report/histogram.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";

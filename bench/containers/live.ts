@@ -1,15 +1,15 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { openImageStore } from "../../cluster/host/images/mod.ts";
 import { dockerArchive } from "../../containers/images/testing.ts";
 import { makeBusyboxRoot } from "../../containers/launch/testing.ts";
-import { openImageStore } from "../../cluster/host/images/mod.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { startContainerd, testImage } from "../../kubelet/runtime/cri/testing.ts";
+import { programPath } from "../../platform/deno/test_tools.ts";
 import type { Figure } from "../apiserver/run.ts";
 import { type LiveCluster, startLiveCluster, type WorkerOptions } from "../live_cluster.ts";
 import { profileCluster } from "../profile.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { openPodLoad } from "./pods.ts";
 import { cpuByProcessKind, pidsOf, privateBytes } from "./processes.ts";
-import { programPath } from "../../platform/deno/test_tools.ts";
 
 /** Options for measuring pod start latency and cost on a full cluster with real containers. */
 export interface LiveOptions {

@@ -1,12 +1,12 @@
+import { percentile } from "../../experiments/report/statistics.ts";
 import { containerdObstacle, containerdPrograms } from "../../kubelet/runtime/cri/testing.ts";
+import { requires } from "../../platform/deno/test_tools.ts";
 import type { Figure } from "../apiserver/run.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import type { ContainerStep } from "../step_names.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { benchLiveCluster, type LiveOptions, type LiveResult } from "./live.ts";
 import { benchContainerStart, type ContainerStartResult } from "./start.ts";
 import { benchUnpack, type UnpackCosts } from "./unpack.ts";
-import { requires } from "../../platform/deno/test_tools.ts";
 
 export { formatResultTable } from "../apiserver/run.ts";
 

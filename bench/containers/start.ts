@@ -1,6 +1,6 @@
 import { runByRunc, runc } from "../../containers/launch/test_runc.ts";
 import { withWorld } from "../../containers/launch/testing.ts";
-import { LatencyHistogram, type LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { LatencyHistogram, type LatencySummary } from "../../experiments/report/histogram.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 
 export interface ContainerStartResult {

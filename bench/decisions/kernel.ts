@@ -3,7 +3,7 @@ import { resultWordIndexes, type ScoreEngine } from "../../asm/mod.ts";
 import { must } from "../../base/assert.ts";
 import { crc32c } from "../../base/crc32c.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { NodeColumns } from "../../scheduler/hot/columns.ts";
 import type { Kernel } from "../../scheduler/hot/scalar_kernel.ts";
 import { defaultProfile } from "../../scheduler/plugins/mod.ts";

@@ -6,7 +6,7 @@ import { createBatchingTransport, createRestClient, type RestClient } from "../.
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { totalOf } from "../../experiments/bench/live/measure.ts";
 import { ObjectFactory } from "../../experiments/bench/live/object_factory.ts";
-import { untilQuiet } from "../../experiments/engine/common/cpu_time.ts";
+import { untilQuiet } from "../../experiments/engine/measurement/cpu_time.ts";
 import { pollUntil } from "../../platform/async/mod.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { defaultUpstreamVersion } from "../../tests/long/upstream.ts";

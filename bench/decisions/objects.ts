@@ -1,7 +1,6 @@
 /** The nodes and pods on which `deno task bench decisions` measures every scheduler. */
 import type { Node, Pod, PodSpec } from "../../api/gen/types.ts";
-import { hostLabel, zoneLabel } from "../../experiments/bench/input/shapes.ts";
-import { defaultNode } from "../../experiments/bench/input/workload.ts";
+import { defaultNode, hostLabel, zoneLabel } from "../../experiments/objects/shapes.ts";
 import type { PodKind } from "../step_names.ts";
 
 export const namespace = "default";

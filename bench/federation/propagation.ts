@@ -3,10 +3,10 @@ import { configMaps } from "../../api/resources.ts";
 import { createInformer } from "../../client/mod.ts";
 import { adminClient } from "../../cluster/host/access/api_access.ts";
 import { requireRunning } from "../../cluster/operations/control/processes.ts";
+import { LatencyHistogram } from "../../experiments/report/histogram.ts";
 import { propagationPolicies, type PropagationPolicy } from "../../federation/mod.ts";
 import { mapLimit, pollUntil } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
 import { cpuSeconds } from "../machine.ts";
 import { type Clusters, secondsSince } from "./clusters.ts";
 

@@ -1,4 +1,4 @@
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 
 /** Collects samples by figure name, in the order in which each figure was first measured. */
 export class Figures {

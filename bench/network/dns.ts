@@ -3,9 +3,9 @@ import { services } from "../../api/resources.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import { balancerUrl } from "../../cluster/model/addresses.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { NetworkInput, RecordFigure } from "./types.ts";
 
 const names = Array.from({ length: 200 }, (_, i) => `web-${i}`);

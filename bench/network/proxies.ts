@@ -1,8 +1,8 @@
 import { networkPolicies, pods } from "../../api/resources.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import type { Host } from "../../proxy/testing/hosts.ts";
 import { type Plane, World } from "../../proxy/testing/world.ts";
 import { cpuSeconds } from "../machine.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
 import type { NetworkInput, RecordFigure } from "./types.ts";
 
 const timeoutMs = 30_000;

@@ -1,6 +1,6 @@
+import { percentile } from "../../experiments/report/statistics.ts";
 import { formatResultTable as tableOfFigures } from "../apiserver/run.ts";
 import { describeMachine, type Machine } from "../machine.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
 import { round } from "../store/compare.ts";
 import { benchDns } from "./dns.ts";
 import { benchPolicies, benchServices } from "./proxies.ts";

@@ -1,9 +1,9 @@
 /** Checks that a live `sauropod bench` recovers what was planted in a scheduler or in the store, in the right part of the path. */
 import { must } from "../../base/assert.ts";
-import { type BenchmarkOptions, runBenchmark } from "../../experiments/bench/mod.ts";
+import { type BenchmarkOptions, runBenchmark } from "../../experiments/bench/api.ts";
 import { pathParts } from "../../experiments/bench/report/latency_types.ts";
 import type { BenchReport } from "../../experiments/bench/report/types.ts";
-import { mean } from "../../experiments/engine/common/statistics.ts";
+import { mean } from "../../experiments/report/statistics.ts";
 import { startLiveCluster } from "../live_cluster.ts";
 import { measuredSauropod } from "../scheduling/clusters.ts";
 import { fillCluster, runPodLoad } from "../scheduling/pod_load.ts";

@@ -1,5 +1,5 @@
 /** Checks that a live `sauropod bench` finds a known delay in a scheduler, and finds none between equal schedulers. */
-import { type BenchmarkOptions, runBenchmark } from "../../experiments/bench/mod.ts";
+import { type BenchmarkOptions, runBenchmark } from "../../experiments/bench/api.ts";
 import type { BenchReport } from "../../experiments/bench/report/types.ts";
 import { describeMachine } from "../machine.ts";
 import { plantedChecks, slowedParts } from "../step_names.ts";

@@ -2,8 +2,8 @@
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { nodes as nodesInfo, pods as podsInfo } from "../../api/resources.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import type { LatencyHistogram, LatencySummary } from "../../experiments/engine/common/histogram.ts";
-import { mean } from "../../experiments/engine/common/statistics.ts";
+import type { LatencyHistogram, LatencySummary } from "../../experiments/report/histogram.ts";
+import { mean } from "../../experiments/report/statistics.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { cpuSeconds, describeMachine, type Machine } from "../machine.ts";
 import { profileCluster } from "../profile.ts";

@@ -2,8 +2,8 @@ import { getPath, items, text } from "../../api/json_value.ts";
 import { table } from "../../cli/output.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
-import { htmlTable } from "../../experiments/engine/common/page.ts";
-import { mean } from "../../experiments/engine/common/statistics.ts";
+import { htmlTable } from "../../experiments/report/page.ts";
+import { mean } from "../../experiments/report/statistics.ts";
 import { type Curve, latencyPlot } from "../report.ts";
 
 export interface WorkloadResult {

@@ -1,10 +1,11 @@
 /** Describes scheduler_perf's SchedulingBasic as workloads of `sauropod bench`, and summarizes their measurement. */
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { paced } from "../../experiments/bench/input/arrivals.ts";
-import { benchmarkPod, copiesOf, defaultNode, type Operation } from "../../experiments/bench/input/workload.ts";
+import { benchmarkPod, copiesOf, type WorkloadOperation } from "../../experiments/bench/input/workload.ts";
 import { type MeasuredCluster, type Measurement, measureWorkload } from "../../experiments/bench/live/measure.ts";
-import type { RunRecording } from "../../experiments/bench/pod_log.ts";
-import { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
+import type { BenchRecording } from "../../experiments/bench/pod_log.ts";
+import { defaultNode } from "../../experiments/objects/shapes.ts";
+import { LatencyHistogram } from "../../experiments/report/histogram.ts";
 
 export interface Load {
   readonly pods: number;
@@ -47,7 +48,7 @@ export async function runPodLoad(cluster: MeasuredCluster, load: Load): Promise<
 }
 
 export function loadResultOf(
-  { log, spentSeconds = new Map() }: Pick<RunRecording, "log" | "spentSeconds">,
+  { log, spentSeconds = new Map() }: Pick<BenchRecording, "log" | "spentSeconds">,
   load: Load,
 ): LoadResult {
   const elapsedMs = log.boundMs.reduce((last, atMs) => Math.max(last, atMs), 0) - log.measuredSinceMs;
@@ -70,12 +71,16 @@ export function loadResultOf(
   };
 }
 
-export function creationOf({ pods: count, rate, seed = 1 }: Load, collectMetrics = true): Operation {
+export function creationOf({ pods: count, rate, seed = 1 }: Load, collectMetrics = true): WorkloadOperation {
   const pods = paced(copiesOf(benchmarkPod(), count), { rate: rate ?? undefined }, seed);
   return { opcode: "createPods", namespace: "default", pods, collectMetrics };
 }
 
-async function perform(cluster: MeasuredCluster, setUp: readonly Operation[], load: Load): Promise<Measurement> {
+async function perform(
+  cluster: MeasuredCluster,
+  setUp: readonly WorkloadOperation[],
+  load: Load,
+): Promise<Measurement> {
   const { concurrency, seed = 1 } = load;
   const operations = [...setUp, creationOf(load)];
   const measurement = await measureWorkload(cluster, { name: "", operations }, { concurrency, seed });

@@ -1,11 +1,11 @@
 import type { Pod, PodAffinityTerm, PodSpec, Service } from "../../api/gen/types.ts";
 import {
   benchmarkPod,
+  type BenchWorkload,
   copiesOf,
-  defaultNode,
-  type Operation,
-  type Workload,
+  type WorkloadOperation,
 } from "../../experiments/bench/input/workload.ts";
+import { defaultNode } from "../../experiments/objects/shapes.ts";
 
 const host = "kubernetes.io/hostname";
 const zone = "topology.kubernetes.io/zone";
@@ -33,9 +33,9 @@ function spread(whenUnsatisfiable: string): Pod {
 }
 
 /** Returns workloads like scheduler_perf's, with its thresholds for 5,000 nodes. Pod counts scale with `nodes`. */
-export function standardWorkloads(nodes: number): Workload[] {
+export function standardWorkloads(nodes: number): BenchWorkload[] {
   const namespace = "bench-0";
-  const before = (share: number, template: Pod, more = {}): Operation => ({
+  const before = (share: number, template: Pod, more = {}): WorkloadOperation => ({
     opcode: "createPods",
     namespace,
     pods: copiesOf(template, Math.floor(share * nodes)),
@@ -47,8 +47,12 @@ export function standardWorkloads(nodes: number): Workload[] {
     number: number,
     intervalMs: number,
     ...templates: object[]
-  ): Operation => ({ opcode: "churn", mode, number, namespace: "churn", intervalMs, templates });
-  const workload = (name: string, threshold: number | undefined, ...operations: Operation[]): Workload => ({
+  ): WorkloadOperation => ({ opcode: "churn", mode, number, namespace: "churn", intervalMs, templates });
+  const workload = (
+    name: string,
+    threshold: number | undefined,
+    ...operations: WorkloadOperation[]
+  ): BenchWorkload => ({
     name,
     threshold,
     operations: [

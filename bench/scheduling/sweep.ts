@@ -1,8 +1,8 @@
 /** Makes a live run of `sauropod bench` for each of several rates, and arranges them as this task's JSON. */
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
-import { defaultNode } from "../../experiments/bench/input/workload.ts";
 import { runLive } from "../../experiments/bench/live/run.ts";
-import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import { defaultNode } from "../../experiments/objects/shapes.ts";
+import type { LatencySummary } from "../../experiments/report/histogram.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import { requireKubernetes } from "./clusters.ts";
 import { creationOf, loadResultOf, podsPerNode, requireCapacity } from "./pod_load.ts";

@@ -1,7 +1,7 @@
 import { table } from "../../cli/output.ts";
-import { htmlTable } from "../../experiments/engine/common/page.ts";
-import { htmlPlot, type Series } from "../../experiments/engine/common/plot.ts";
-import { mean } from "../../experiments/engine/common/statistics.ts";
+import { htmlTable } from "../../experiments/report/page.ts";
+import { htmlPlot, type Series } from "../../experiments/report/plot.ts";
+import { mean } from "../../experiments/report/statistics.ts";
 import type { SweepPoint, SweepResult } from "./sweep.ts";
 
 type Figure = (point: SweepPoint) => number;

@@ -4,17 +4,17 @@ import { must } from "../../base/assert.ts";
 import { table } from "../../cli/output.ts";
 import { ApiError } from "../../client/mod.ts";
 import { readElectionLease } from "../../cluster/host/access/mod.ts";
+import { cliPlatform } from "../../cluster/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { finishedRun } from "../../experiments/bench/analysis/run_result.ts";
 import { isSelected, readPerfConfig, withPacing } from "../../experiments/bench/input/perf/config.ts";
-import { featureGatesFor, type Workload } from "../../experiments/bench/input/workload.ts";
-import { cliPlatform } from "../../cluster/mod.ts";
+import { type BenchWorkload, featureGatesFor } from "../../experiments/bench/input/workload.ts";
 import { startKubernetes } from "../../experiments/bench/live/kubernetes.ts";
 import { type MeasuredCluster, type MeasureOptions, measureWorkload } from "../../experiments/bench/live/measure.ts";
 import { ObjectFactory, WorkloadError } from "../../experiments/bench/live/object_factory.ts";
-import { PodLog, type RunRecording } from "../../experiments/bench/pod_log.ts";
+import { type BenchRecording, PodLog } from "../../experiments/bench/pod_log.ts";
 import type { DataItem, RunIdentity } from "../../experiments/bench/report/types.ts";
-import type { LatencyHistogram } from "../../experiments/engine/common/histogram.ts";
+import type { LatencyHistogram } from "../../experiments/report/histogram.ts";
 import { type LiveCluster, startLiveCluster } from "../live_cluster.ts";
 import { describeMachine } from "../machine.ts";
 import { measuredSauropod, openKubeconfig, requireKubernetes } from "./clusters.ts";
@@ -89,7 +89,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
   let run = 0;
   const first = kubeconfig === undefined
     ? { subject: "Sauropod", perform: onOwnCluster }
-    : { subject: "kubeconfig", perform: (workload: Workload) => onAnyCluster(workload, kubeconfig, options) };
+    : { subject: "kubeconfig", perform: (workload: BenchWorkload) => onAnyCluster(workload, kubeconfig, options) };
   const peer = { subject: "Kubernetes", perform: onKubernetes };
   for (const workload of workloads) {
     const { name, threshold = null } = workload;
@@ -138,7 +138,7 @@ export async function benchWorkloads(options: WorkloadOptions) {
   };
 }
 
-function measurementOf({ log, problems }: RunRecording, workload: Workload, identity: RunIdentity) {
+function measurementOf({ log, problems }: BenchRecording, workload: BenchWorkload, identity: RunIdentity) {
   const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: false } };
   const { result, waitsMs, dataItems: items } = finishedRun(identity, { log, problems, live }, workload);
   const times = Float64Array.from(log.boundMs.filter((atMs, row) => log.isMeasured[row] && !Number.isNaN(atMs))).sort();
@@ -154,7 +154,11 @@ function measurementOf({ log, problems }: RunRecording, workload: Workload, iden
 }
 
 /** A workload that the cluster refuses fails alone, and the others still run. */
-async function measure(cluster: MeasuredCluster, workload: Workload, options: MeasureOptions): Promise<RunRecording> {
+async function measure(
+  cluster: MeasuredCluster,
+  workload: BenchWorkload,
+  options: MeasureOptions,
+): Promise<BenchRecording> {
   try {
     const { log, violations } = await measureWorkload(cluster, workload, options);
     return { log, problems: violations };
@@ -165,9 +169,9 @@ async function measure(cluster: MeasuredCluster, workload: Workload, options: Me
 }
 
 async function onOwnCluster(
-  workload: Workload,
+  workload: BenchWorkload,
   { controlPlanes, allInOne = false, failover, concurrency, seed, log }: WorkloadOptions,
-): Promise<RunRecording> {
+): Promise<BenchRecording> {
   const settings = {
     featureGates: featureGatesFor(workload, defaultFeatures),
     ...workload.profiles && { schedulerProfiles: workload.profiles },
@@ -183,18 +187,18 @@ async function killLeadingScheduler(cluster: LiveCluster): Promise<void> {
 }
 
 async function onKubernetes(
-  workload: Workload,
+  workload: BenchWorkload,
   { controlPlanes, concurrency, seed }: WorkloadOptions,
-): Promise<RunRecording> {
+): Promise<BenchRecording> {
   await using cluster = await startKubernetes({ etcdMembers: controlPlanes }, cliPlatform());
   return await measure(cluster, workload, { concurrency, seed });
 }
 
 async function onAnyCluster(
-  workload: Workload,
+  workload: BenchWorkload,
   kubeconfig: string,
   { concurrency, seed, log }: WorkloadOptions,
-): Promise<RunRecording> {
+): Promise<BenchRecording> {
   using cluster = await openKubeconfig(kubeconfig);
   const factory = new ObjectFactory(cluster.client);
   log(`all that is made has the label ${factory.selector}`);

@@ -1,13 +1,13 @@
-import { eventually } from "../workers.ts";
 import { utf8 } from "../../base/bytes.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { describeMachine, type Machine } from "../machine.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { etcdVersion } from "../../store/etcd/test_etcd.ts";
+import { describeMachine, type Machine } from "../machine.ts";
+import type { StoreStep } from "../step_names.ts";
+import { eventually } from "../workers.ts";
 import { etcdTarget } from "./etcd.ts";
 import { sauropod } from "./ours.ts";
-import type { StoreStep } from "../step_names.ts";
 import { runStep, type StepOptions, type StepResult, warmUp } from "./steps.ts";
-import { type RunningStore, type Target } from "./target.ts";
+import type { RunningStore, Target } from "./target.ts";
 
 /** bench/METHOD.md describes what is measured, the order of the runs and each row. */
 export interface CompareOptions extends StepOptions {

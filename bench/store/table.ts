@@ -1,7 +1,7 @@
 import { alignColumns } from "../../base/text_table.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { type CompareResult, round, type Run } from "./compare.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import type { StoreStep } from "../step_names.ts";
+import { type CompareResult, round, type Run } from "./compare.ts";
 
 interface Row {
   readonly what: string;

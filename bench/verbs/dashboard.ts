@@ -1,6 +1,6 @@
 import { table } from "../../cli/output.ts";
 import { defineVerb } from "../../cli/verb.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { count, emitResult, log, outputFlags } from "./emit.ts";
 
 export const dashboard = defineVerb({

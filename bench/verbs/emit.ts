@@ -2,7 +2,7 @@ import { parseIntegerBetween, parseNameList, ValueError } from "../../base/value
 import { outputFlag } from "../../cli/flags.ts";
 import { print, printProgress } from "../../cli/output.ts";
 import type { Flags } from "../../cluster/model/flag_types.ts";
-import type { LatencyHistogram, LatencySummary } from "../../experiments/engine/common/histogram.ts";
+import type { LatencyHistogram, LatencySummary } from "../../experiments/report/histogram.ts";
 
 /** Every benchmark has these flags for its result. */
 

@@ -1,7 +1,7 @@
 import { table } from "../../cli/output.ts";
 import { defineVerb } from "../../cli/verb.ts";
 import { exitCode } from "../../cluster/system/errors.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { count, emitResult, log, outputFlags } from "./emit.ts";
 
 export const ingress = defineVerb({

@@ -1,7 +1,7 @@
 /** The schedulers that a benchmark compares. */
 import type { ProfileSettings, ScoringStrategy, UserPluginSettings } from "../../scheduler/mod.ts";
-import { demandOf, gpuMilliResource, gpuResource } from "./input/shapes.ts";
-import { podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import { demandOf, gpuMilliResource, gpuResource } from "../objects/shapes.ts";
+import { type BenchWorkload, podListsOf, samplePods } from "./input/workload.ts";
 import type { Policy, QueueName } from "./policy_names.ts";
 import type { SchedulerFile } from "./scheduler_file/types.ts";
 
@@ -43,7 +43,7 @@ const strategies: Readonly<Partial<Record<Policy, Omit<ScoringStrategy, "resourc
 };
 
 /** Returns the built-in scheduler's profiles. A policy's strategy weighs CPU, memory and GPUs equally. */
-export function profilesFor(contender: Contender, workload: Workload): readonly ProfileSettings[] {
+export function profilesFor(contender: Contender, workload: BenchWorkload): readonly ProfileSettings[] {
   const { plugin } = contender;
   return placementProfiles(contender, workload)
     .map((each) => plugin === undefined ? each : { ...each, userPlugins: [...each.userPlugins ?? [], plugin] });
@@ -61,7 +61,7 @@ export function hasUserPlugins({ plugin, profiles = [] }: Contender): boolean {
   return plugin !== undefined || profiles.some(({ userPlugins = [] }) => userPlugins.length > 0);
 }
 
-function placementProfiles({ policy, profiles }: Contender, workload: Workload): readonly ProfileSettings[] {
+function placementProfiles({ policy, profiles }: Contender, workload: BenchWorkload): readonly ProfileSettings[] {
   const strategy = policy && strategies[policy];
   if (strategy === undefined) return profiles ?? workload.profiles ?? [{ schedulerName: defaultScheduler }];
   const gpuPod = samplePods(workload, 1_000).find((pod) => demandOf(pod).gpuMilli > 0);
@@ -78,7 +78,7 @@ export function schedulerNameOf({ profiles = [], schedulerName }: Contender): st
 }
 
 /** Returns a note if a configuration has profiles that no pod of the workload uses. */
-export function unusedProfileNotes(contender: Contender, workload: Workload): string[] {
+export function unusedProfileNotes(contender: Contender, workload: BenchWorkload): string[] {
   const unused = new Set(contender.profiles?.map(({ schedulerName }) => schedulerName));
   const fallback = schedulerNameOf(contender);
   for (const { count, podAt } of podListsOf(workload)) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostLabel, zoneLabel } from "./input/shapes.ts";
+import { hostLabel, zoneLabel } from "../objects/shapes.ts";
 import { apart, benchOn, type BenchOutcome, node, podsOf, requesting, workload, zonedNodes } from "./test_cluster.ts";
 
 function nodesOf({ placed }: BenchOutcome, prefix = ""): string[] {

@@ -1,5 +1,5 @@
 import { jobAnnotation } from "../../scheduler/extension/context.ts";
-import { estimateMsOf, type PodList, type Workload } from "./input/workload.ts";
+import { type BenchWorkload, estimateMsOf, type PodList } from "./input/workload.ts";
 
 function annotated(list: PodList): PodList {
   if (list.rowAt === undefined && list.lifetimeAt === undefined) return list;
@@ -15,7 +15,7 @@ function annotated(list: PodList): PodList {
 }
 
 /** Writes each job's user, estimate and columns into its pods, where a plug-in or another scheduler can read them. */
-export function withJobAnnotations(workload: Workload): Workload {
+export function withJobAnnotations(workload: BenchWorkload): BenchWorkload {
   const operations = workload.operations
     .map((each) => each.opcode === "createPods" ? { ...each, pods: annotated(each.pods) } : each);
   return { ...workload, operations };

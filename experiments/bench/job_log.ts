@@ -1,6 +1,6 @@
 /** Records the jobs of a run. A job is a single pod, or a gang. */
 import type { PodInfo } from "../../scheduler/core/node_info.ts";
-import { demandOf } from "./input/shapes.ts";
+import { demandOf } from "../objects/shapes.ts";
 import { jobNameOf, type TraceRow } from "./input/workload.ts";
 
 /** The rows are columns of numbers, in which NaN is a value that is not known, because a trace has millions. */

@@ -2,8 +2,6 @@
 export const maxVirtualPods = 2_000_000;
 export const maxLivePods = 200_000;
 export const maxNodes = 50_000;
-/** The pods of a cluster that a question is asked of, with those of `--add`. Kubernetes supports 150,000. */
-export const maxClusterPods = 200_000;
 export const maxTraceBytes = 256 * 2 ** 20;
 /** A table's header must be among this many lines, not counting empty ones and comments, and at most this long. */
 export const maxTitleLines = 50;
@@ -75,5 +73,3 @@ export const maxTimelineRows = 100_000;
 export const plotPoints = 400;
 /** Pods of one shape share an object. The cache of them is emptied at this size. */
 export const maxCachedShapes = 20_000;
-/** A rollout may take a step for each replica, and each step retries the pending pods. */
-export const maxRolloutReplicas = 1_000;

@@ -1,9 +1,9 @@
 /** Samples how much of the machine's CPU time goes to other programs while a live benchmark runs. */
-import { procStatField } from "../../base/proc_stat.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
+import { procStatField } from "../../base/proc_stat.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { machineTicksIn } from "../engine/common/cpu_time.ts";
-import { mean } from "../engine/common/statistics.ts";
+import { machineTicksIn } from "../engine/measurement/cpu_time.ts";
+import { mean } from "../report/statistics.ts";
 
 /** The shares of all cores that processes outside the benchmark used. */
 export interface OtherLoad {

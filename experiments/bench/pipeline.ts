@@ -5,34 +5,34 @@ import { featuresOf, type VersionSettings } from "../../api/versions/mod.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import { hostPlatform, usageError } from "../../cluster/system/mod.ts";
-import { redactedAssignments } from "../engine/input/option_values.ts";
 import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
-import { lockDirectory, writeFiles } from "../engine/common/output_files.ts";
-import { pauses } from "../engine/common/pauses.ts";
-import { kubeconfigFlagOf } from "../engine/input/kubeconfig_source.ts";
+import { pauses } from "../engine/measurement/pauses.ts";
+import { kubeconfigFlagOf } from "../input/kubeconfig_source.ts";
+import { redactedAssignments } from "../input/option_values.ts";
+import { demandOf } from "../objects/shapes.ts";
+import { lockDirectory, writeFiles } from "../report/output_files.ts";
 import { auditNotes } from "./analysis/audit_notes.ts";
-import { type FinishedRun, finishedRun } from "./analysis/run_result.ts";
+import { type FinishedBenchRun, finishedRun } from "./analysis/run_result.ts";
 import { summarize } from "./analysis/summary.ts";
 import type { Question } from "./capacity/mod.ts";
 import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
-import { publishedContenders } from "./report/redact.ts";
 import { type Contender, hasQueue, hasUserPlugins, unusedProfileNotes } from "./contenders.ts";
 import { type BenchCase, type BenchInput, readInput } from "./input/mod.ts";
 import { curveFlagOf, type CurveOptions, type InputOptions } from "./input/options.ts";
 import { type CurveInput, readCurveInput } from "./input/points.ts";
 import { questionFlagOf } from "./input/question.ts";
-import { demandOf } from "./input/shapes.ts";
-import { canServePodGroups, nodesOfWorkload, podListsOf, samplePods, type Workload } from "./input/workload.ts";
+import { type BenchWorkload, canServePodGroups, nodesOfWorkload, podListsOf, samplePods } from "./input/workload.ts";
 import { withJobAnnotations } from "./job_annotations.ts";
 import * as limits from "./limits.ts";
 import { consistsOfJobs } from "./live/job_plan.ts";
 import { LoadSampler } from "./machine_load.ts";
-import type { RunRecording } from "./pod_log.ts";
+import type { BenchRecording } from "./pod_log.ts";
 import { parsePolicy } from "./policy_names.ts";
 import { sustainedRatesOf } from "./rate_search.ts";
 import { appendRun, beginDirectory, finishDirectory, writeHistogram } from "./report/directory.ts";
 import { jobNotes } from "./report/job_tables.ts";
+import { publishedContenders } from "./report/redact.ts";
 import { durationText, isPlainReplay, runText } from "./report/tables.ts";
 import type { BenchReport, BenchRun } from "./report/types.ts";
 import { warningsOf } from "./report/warnings.ts";
@@ -99,7 +99,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     ? null
     : { cores: navigator.hardwareConcurrency, loadAverage: Math.round((loadavg()[0] ?? 0) * 10) / 10 };
   const lacksPodGroups = options.against !== undefined || !canServePodGroups(versionSettings);
-  const isRunAsJobs = (workload: Workload) =>
+  const isRunAsJobs = (workload: BenchWorkload) =>
     contenders.some((each) => needsJobs(each, workload, curveFlag !== undefined)) || consistsOfJobs(workload) ||
     // Only a run of jobs can submit a gang's pods without its PodGroup.
     lacksPodGroups && Boolean(workload.hasGangs) && jobStepOf(workload) !== null;
@@ -112,10 +112,10 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
     : await lockDirectory(out, hooks.signal, (what) => hooks.onStatus(`waiting for ${what}`));
   if (out !== undefined) await beginDirectory(out, kinds);
 
-  const finished: FinishedRun[] = [];
+  const finished: FinishedBenchRun[] = [];
   const capacity: BenchReport["capacity"][number][] = [];
   /** A run that was interrupted, or whose scheduler failed, is reported, but would distort a comparison. */
-  const broken = new Set<FinishedRun>();
+  const broken = new Set<FinishedBenchRun>();
   const { signal } = hooks;
   const planned = input.searches === undefined || options.slo === undefined
     ? planRuns(cases, contenders, { seed, repeat })
@@ -141,7 +141,7 @@ export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<
         onStatus(share === undefined ? "placing pods" : `${Math.floor(100 * share)} % of the pods have arrived`)
       ),
     };
-    const recording: RunRecording | null = question
+    const recording: BenchRecording | null = question
       ? await question.answer(contender, seed, deps)
       : virtual || contender.isSimulated
       ? await runVirtually(workload, contender, seed, deps)
@@ -279,7 +279,7 @@ function checkSharedGpus(contenders: readonly Contender[], cases: readonly Bench
 }
 
 /** A scheduler file gets plain pods if it allows them, and if they never end or only their latency is asked for. */
-function needsJobs(contender: Contender, workload: Workload, isCurve: boolean): boolean {
+function needsJobs(contender: Contender, workload: BenchWorkload, isCurve: boolean): boolean {
   const isPlain = !workload.hasGangs && (isCurve || !workload.mayLeavePods && !jobsEnd(workload));
   return hasQueue(contender) || contender.definition !== undefined && !(contender.definition.plainPods && isPlain);
 }
@@ -312,7 +312,7 @@ function checkCurve(flag: string, virtualFlag: string | undefined, contenders: r
 }
 
 /** Returns why a workload is too much for a live run, or null. */
-function liveProblem(workload: Workload): string | null {
+function liveProblem(workload: BenchWorkload): string | null {
   const lists = podListsOf(workload);
   if (lists.reduce((sum, { count }) => sum + count, 0) > limits.maxLivePods) {
     return `a live run takes at most ${limits.maxLivePods} pods; use --virtual or --pods`;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { prng } from "../../base/prng.ts";
-import { pairedDifference } from "../engine/common/statistics.ts";
+import { pairedDifference } from "../report/statistics.ts";
 import { type BenchOptions, runBench } from "./pipeline.ts";
 import { benchText } from "./report/text.ts";
 import { bench } from "./test_run.ts";

@@ -1,14 +1,14 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
 import type { Node, Pod, PodCondition } from "../../api/gen/types.ts";
-import { type Demand, demandOf } from "./input/shapes.ts";
-import { samplePods, type Workload } from "./input/workload.ts";
+import type { CapacityAnswer } from "../model/answer_types.ts";
+import { type Demand, demandOf } from "../objects/shapes.ts";
+import { type BenchWorkload, samplePods } from "./input/workload.ts";
 import type { JobLog } from "./job_log.ts";
-import type { CapacityAnswer } from "./report/capacity_types.ts";
 import type { PathPart, SchedulerSteps } from "./report/latency_types.ts";
 import type { LiveFigures, SlowPod, Stage } from "./report/types.ts";
 import { ClusterUsage, type GpusOfNode } from "./usage.ts";
 
-export interface RunRecording {
+export interface BenchRecording {
   readonly log: PodLog;
   readonly problems: readonly string[];
   /** Whether the run ended because a request of the workload got no response, as happens under overload. */
@@ -28,11 +28,6 @@ export interface RunRecording {
   readonly jobs?: JobLog | undefined;
   /** The answer to a question about a cluster, which alone decides whether such a run is green. */
   readonly answer?: CapacityAnswer;
-}
-
-/** Returns the key that breaks a pod's ties, which is the same in a live run and a virtual one. */
-export function tieBreakKey(seed: number, row: number): string {
-  return `${seed}-${row}`;
 }
 
 /** The stranded resources are estimated from this many pods of the workload. */
@@ -94,7 +89,7 @@ export class PodLog {
   /** Why each waiting pod has no node, as far as that is known. */
   readonly #reasons = new Map<number, string>();
 
-  constructor(workload: Workload, gpusOf?: GpusOfNode) {
+  constructor(workload: BenchWorkload, gpusOf?: GpusOfNode) {
     this.usage = new ClusterUsage(samplePods(workload, sampleSize).map(demandOf), gpusOf);
     this.hasFixedSizes = workload.operations.every(({ opcode }) => opcode !== "updateAny");
   }

@@ -1,11 +1,11 @@
 /** Chooses the rates that `--slo` tries, and says which of them a scheduler sustains. */
-import { mean, quantile } from "../engine/common/statistics.ts";
-import type { FinishedRun } from "./analysis/run_result.ts";
+import { mean, quantile } from "../report/statistics.ts";
+import type { FinishedBenchRun } from "./analysis/run_result.ts";
 import * as limits from "./limits.ts";
 import type { SustainedRate } from "./report/latency_types.ts";
 
 /** The runs of one scheduler at one rate and number of nodes. */
-export interface Trial {
+export interface RateTrial {
   readonly rate: number;
   readonly keptUp: boolean;
   readonly podsPerSecond: number;
@@ -15,7 +15,7 @@ export interface Trial {
   readonly hasFailed: boolean;
 }
 
-export function trialsOf(finished: readonly FinishedRun[]): Trial[] {
+export function trialsOf(finished: readonly FinishedBenchRun[]): RateTrial[] {
   return Array.from(Map.groupBy(finished, ({ result }) => result.rate ?? NaN), ([rate, own]) => {
     const runs = own.map(({ result }) => result);
     const waitsMs = Float64Array.from(own.flatMap(({ waitsMs }) => [...waitsMs])).sort();
@@ -30,16 +30,16 @@ export function trialsOf(finished: readonly FinishedRun[]): Trial[] {
   });
 }
 
-function meets({ keptUp, hasFailed, p99Ms }: Trial, sloMs: number): boolean {
+function meets({ keptUp, hasFailed, p99Ms }: RateTrial, sloMs: number): boolean {
   return keptUp && !hasFailed && p99Ms <= sloMs;
 }
 
-export function highestRateOf(trials: readonly Trial[], sloMs: number): number | null {
+export function highestRateOf(trials: readonly RateTrial[], sloMs: number): number | null {
   const rates = trials.filter((trial) => meets(trial, sloMs)).map(({ rate }) => rate);
   return rates.length === 0 ? null : Math.max(...rates);
 }
 
-export function sustainedRatesOf(finished: readonly FinishedRun[], sloMs: number): SustainedRate[] {
+export function sustainedRatesOf(finished: readonly FinishedBenchRun[], sloMs: number): SustainedRate[] {
   return [...Map.groupBy(finished, ({ result }) => result.nodes)].flatMap(([nodes, all]) =>
     Array.from(
       Map.groupBy(all, ({ result }) => result.scheduler),
@@ -58,7 +58,7 @@ function rounded(rate: number): number {
  * higher one misses it, and then bisects. An overloaded run shows about how many pods can pass, which saves some steps.
  * @param podsAt returns the number of pods that a run at a rate would have
  */
-export function nextRate(trials: readonly Trial[], sloMs: number, podsAt: (rate: number) => number): number | null {
+export function nextRate(trials: readonly RateTrial[], sloMs: number, podsAt: (rate: number) => number): number | null {
   if (trials.some(({ hasFailed }) => hasFailed)) return null;
   const { resolution, lowestRate, shortestRunMs, fruitlessRuns } = limits.rateSearch;
   const low = highestRateOf(trials, sloMs);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import * as limits from "./limits.ts";
-import { highestRateOf, nextRate, type Trial } from "./rate_search.ts";
+import { highestRateOf, nextRate, type RateTrial } from "./rate_search.ts";
 
 interface Queue {
   /** The p99 exceeds the limit from this rate on. */
@@ -11,8 +11,8 @@ interface Queue {
   readonly overloadedShare: number;
 }
 
-function search({ knee, capacity, overloadedShare }: Queue, podsAt = (rate: number) => 10 * rate): Trial[] {
-  const trials: Trial[] = [];
+function search({ knee, capacity, overloadedShare }: Queue, podsAt = (rate: number) => 10 * rate): RateTrial[] {
+  const trials: RateTrial[] = [];
   for (let rate: number | null = 100; rate !== null; rate = nextRate(trials, 100, podsAt)) {
     assert.ok(trials.length < limits.rateSearch.maxSteps && trials.every((each) => each.rate !== rate));
     const keptUp = rate <= capacity;

@@ -6,10 +6,10 @@ import { ApiError, createInformer, keyOf, type RestClient } from "../../client/m
 import type { Platform } from "../../platform/mod.ts";
 import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
 import { requestOf } from "../../scheduler/core/requests.ts";
-import { csvLine } from "../engine/common/formats.ts";
-import { listAll } from "../engine/input/mod.ts";
-import { lastingTaintsOf } from "./input/nodes.ts";
-import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "./input/shapes.ts";
+import { listAll } from "../input/mod.ts";
+import { lastingTaintsOf } from "../objects/nodes.ts";
+import { demandOf, gpuMilliIn, gpuMilliResource, gpuModelLabel, gpuResource, zoneLabel } from "../objects/shapes.ts";
+import { csvLine } from "../report/formats.ts";
 import { taintsCell, tolerationsCell } from "./input/taint_cells.ts";
 import {
   type GangReference,

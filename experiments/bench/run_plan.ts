@@ -1,12 +1,12 @@
 /** Decides which runs a benchmark makes, and in which order. */
-import type { FinishedRun } from "./analysis/run_result.ts";
+import type { FinishedBenchRun } from "./analysis/run_result.ts";
 import type { Contender } from "./contenders.ts";
 import type { BenchCase } from "./input/mod.ts";
 import type { RateSeries } from "./input/points.ts";
 import * as limits from "./limits.ts";
 import { nextRate, trialsOf } from "./rate_search.ts";
 
-export interface PlannedRun {
+export interface PlannedBenchRun {
   readonly benchCase: BenchCase;
   readonly contender: Contender;
   readonly seed: number;
@@ -18,14 +18,18 @@ export interface Seeds {
 }
 
 /** Interleaves the schedulers, in an order that is reversed each time, so that a drift of the machine meets all alike. */
-function interleaved(entries: readonly Omit<PlannedRun, "seed">[], { seed, repeat }: Seeds): PlannedRun[] {
+function interleaved(entries: readonly Omit<PlannedBenchRun, "seed">[], { seed, repeat }: Seeds): PlannedBenchRun[] {
   return Array.from(
     { length: repeat },
     (_, i) => (i % 2 === 0 ? entries : entries.toReversed()).map((entry) => ({ ...entry, seed: seed + i })),
   ).flat();
 }
 
-export function planRuns(cases: readonly BenchCase[], contenders: readonly Contender[], seeds: Seeds): PlannedRun[] {
+export function planRuns(
+  cases: readonly BenchCase[],
+  contenders: readonly Contender[],
+  seeds: Seeds,
+): PlannedBenchRun[] {
   return cases.flatMap((benchCase) => interleaved(contenders.map((contender) => ({ benchCase, contender })), seeds));
 }
 
@@ -37,8 +41,8 @@ export async function* searchRuns(
   allSeries: readonly RateSeries[],
   contenders: readonly Contender[],
   { sloMs, ...seeds }: Seeds & { readonly sloMs: number },
-  finished: readonly FinishedRun[],
-): AsyncGenerator<PlannedRun> {
+  finished: readonly FinishedBenchRun[],
+): AsyncGenerator<PlannedBenchRun> {
   for (const { firstRate, podsAt, caseAt } of allSeries) {
     const before = finished.length;
     for (let step = 0; step < limits.rateSearch.maxSteps; step++) {

@@ -2,9 +2,9 @@
 import type { Node, Pod, PodSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
-import { hostLabel, zoneLabel } from "./input/shapes.ts";
+import type { CapacityAnswer } from "../model/answer_types.ts";
+import { hostLabel, zoneLabel } from "../objects/shapes.ts";
 import { type BenchOptions, runBench } from "./pipeline.ts";
-import type { CapacityAnswer } from "./report/capacity_types.ts";
 import type { BenchReport } from "./report/types.ts";
 
 export interface NodeShape {

@@ -1,7 +1,7 @@
 /** Follows how much of a cluster is allocated and stranded as pods come and go. */
 import type { Node } from "../../api/gen/types.ts";
 import { allocatableOf, labelOf } from "../../scheduler/core/node_info.ts";
-import { type Demand, type FreeGpus, gpuMilliIn, gpuModelLabel, usableGpuMilli } from "./input/shapes.ts";
+import { type Demand, type FreeGpus, gpuMilliIn, gpuModelLabel, usableGpuMilli } from "../objects/shapes.ts";
 import * as limits from "./limits.ts";
 import { type Gauge, gaugeNames, type GaugeSummary } from "./report/types.ts";
 

@@ -3,7 +3,7 @@ import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { Experiment } from "../engine/file/types.ts";
-import { type Place, scenarioFile, type ScenarioSettings } from "./scenario_file.ts";
+import { scenarioFile, type ScenarioPlace, type ScenarioSettings } from "./scenario_file.ts";
 import { isStoreScenario } from "./scenarios.ts";
 
 /** The names of the variants that run on etcd. Its default timers are those of the profile `upstream`. */
@@ -12,7 +12,7 @@ export const etcdVariants = { default: "etcd, default timers", tuned: "etcd, tun
 /** @param options.withEtcd adds a variant for each of {@linkcode etcdVariants} */
 export async function scenarioExperiment(
   settings: ScenarioSettings,
-  place: Exclude<Place, "etcd">,
+  place: Exclude<ScenarioPlace, "etcd">,
   { withEtcd = false }: { readonly withEtcd?: boolean } = {},
 ): Promise<Experiment> {
   const own = await readExperiment(scenarioFile(settings, place), settings.scenario);

@@ -18,7 +18,7 @@ export interface ScenarioSettings {
 }
 
 /** Where a scenario runs: on a cluster that exists, on one that is made for it, in the simulator, or on etcd. */
-export type Place = ClusterSpec | "temporary" | "virtual" | "etcd";
+export type ScenarioPlace = ClusterSpec | "temporary" | "virtual" | "etcd";
 
 const summaries: Readonly<Record<Scenario, string>> = {
   "leader-kill": "The store's leader is killed.",
@@ -32,7 +32,7 @@ const summaries: Readonly<Record<Scenario, string>> = {
   nemesis: "Random faults hit the members of the store.",
 };
 
-export function scenarioFile(settings: ScenarioSettings, place: Place): string {
+export function scenarioFile(settings: ScenarioSettings, place: ScenarioPlace): string {
   const { scenario, repeat, seed } = settings;
   return [
     `# ${summaries[scenario]}`,
@@ -51,7 +51,7 @@ export function scenarioFile(settings: ScenarioSettings, place: Place): string {
   ].join("\n");
 }
 
-function clusterLines({ scenario, on, timers, bug }: ScenarioSettings, place: Place): string[] {
+function clusterLines({ scenario, on, timers, bug }: ScenarioSettings, place: ScenarioPlace): string[] {
   if (typeof place === "object") return [];
   if (place === "virtual") {
     // Real machines never have the profile `fast`, which does not tolerate a silent loss.
@@ -78,7 +78,7 @@ function trafficOf({ scenario, on, rate }: ScenarioSettings): string {
   return `{ ${on}: ${rate}rps, timeout: 5s${more[scenario] ?? ""} }`;
 }
 
-function faultOf({ scenario, forMs }: ScenarioSettings, place: Place): string {
+function faultOf({ scenario, forMs }: ScenarioSettings, place: ScenarioPlace): string {
   switch (scenario) {
     case "leader-kill":
       return "{ kill: leader }";
@@ -104,7 +104,7 @@ function faultOf({ scenario, forMs }: ScenarioSettings, place: Place): string {
   }
 }
 
-function membersOf(place: Place): string[] {
+function membersOf(place: ScenarioPlace): string[] {
   if (typeof place !== "object") return ["store-0", "store-1", "store-2"];
   return instancesOf(place).filter(({ kind }) => kind === "store").map(({ name }) => name);
 }

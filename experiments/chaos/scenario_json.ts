@@ -5,7 +5,7 @@ import type { Failover, FaultTimeline } from "../engine/analysis/failover.ts";
 import type { HistoryVerdict } from "../engine/analysis/history.ts";
 import type { RunResult } from "../engine/analysis/run_result.ts";
 import type { WindowChecks } from "../engine/checkers/window_checks.ts";
-import { type NemesisKind, nemesisKinds } from "../engine/driver/nemesis.ts";
+import { type NemesisKind, nemesisKinds } from "../engine/steps/nemesis.ts";
 import { etcdVariants } from "./scenario_experiment.ts";
 import type { ScenarioSettings } from "./scenario_file.ts";
 

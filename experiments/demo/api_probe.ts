@@ -5,9 +5,9 @@ import { errorMessage } from "../../base/errors.ts";
 import { isNotFound } from "../../client/mod.ts";
 import { raceTimeout } from "../../platform/async/mod.ts";
 import type { Timer } from "../../platform/mod.ts";
-import { RequestLog } from "../engine/driver/request_log.ts";
 import { requestErrors } from "../engine/recording/rows.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
+import { RequestLog } from "../engine/traffic/request_log.ts";
 
 export const idlePace = { rate: 1, timeoutMs: 2_000 };
 

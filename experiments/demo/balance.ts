@@ -4,8 +4,8 @@ import * as resources from "../../api/resources.ts";
 import { isNotFound } from "../../client/mod.ts";
 import { isReady } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
 import type { ObjectName } from "../engine/file/types.ts";
+import type { ClusterView } from "../engine/observers/cluster_view.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import type { Story } from "./story.ts";
 

@@ -5,7 +5,7 @@ import { chooseRuntime } from "../../cluster/host/runtime/mod.ts";
 import type { AddOn, ClusterSpec } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
-import { StepRunner } from "../engine/driver/steps.ts";
+import { StepRunner } from "../engine/steps/steps.ts";
 import { liveSubject, temporaryCluster } from "../engine/subjects/live.ts";
 import { type PlanOptions, readPlan } from "./read_plan.ts";
 import { Story } from "./story.ts";

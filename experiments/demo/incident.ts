@@ -27,7 +27,7 @@ export interface Interval {
 }
 
 /** The state of the cluster at the end of an incident. */
-export interface Ending {
+export interface IncidentEnding {
   /** The traffic whose successes are worth a sentence. Failures always are. */
   readonly plotted: ReadonlySet<string>;
   /** When the present outage began, for each traffic whose failures have not been seen to end. */
@@ -64,7 +64,7 @@ export class Incident {
     null;
   election: { readonly leader: string; readonly term: number } | null = null;
 
-  summary(ending: Ending): Statement[] {
+  summary(ending: IncidentEnding): Statement[] {
     const { uncounted, workloads, upstream } = ending;
     const lacking = workloads.filter(({ ready, desired }) => ready < desired);
     return [
@@ -86,7 +86,7 @@ export class Incident {
     ];
   }
 
-  #ofRequests({ plotted, failing, succeededWithin }: Ending): Statement[] {
+  #ofRequests({ plotted, failing, succeededWithin }: IncidentEnding): Statement[] {
     return [...this.requests].flatMap(([name, { ok, failed, failedFromMs, failedUntilMs }]): Statement[] => {
       if (failed > 0) {
         const earlierFromMs = this.earlierFailures.get(name);

@@ -1,8 +1,8 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
-import { type Ending, Incident, noRequests } from "./incident.ts";
+import { Incident, type IncidentEnding, noRequests } from "./incident.ts";
 
-function summaryOf(incident: Incident, fields: Partial<Ending> = {}): string[] {
-  const ending: Ending = {
+function summaryOf(incident: Incident, fields: Partial<IncidentEnding> = {}): string[] {
+  const ending: IncidentEnding = {
     plotted: new Set(),
     failing: new Map(),
     uncounted: [],

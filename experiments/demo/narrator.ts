@@ -1,7 +1,7 @@
 /** Tells observations as a running account in plain words. It is pure: the caller gives the time. */
 import type { AccountLine, Actor, Statement } from "../../addons/dashboard/core/account.ts";
 import type { Fault } from "../../cluster/host/faults/mod.ts";
-import { addCounts, type Ending, Incident, noRequests, type RequestCounts } from "./incident.ts";
+import { addCounts, Incident, type IncidentEnding, noRequests, type RequestCounts } from "./incident.ts";
 
 const maxLines = 100;
 /** Equal events of pods within this time share a line, unless that would change the order of the account. */
@@ -196,7 +196,7 @@ export class Narrator {
   }
 
   /** Ends the incident, and tells its summary. @returns the summary */
-  conclude(nowMs: number, ending: Omit<Ending, "failing">): Statement[] {
+  conclude(nowMs: number, ending: Omit<IncidentEnding, "failing">): Statement[] {
     const failing = [...this.#failing].filter(([, { seenAtMs }]) => nowMs - seenAtMs < quietMs);
     for (const [traffic, outage] of failing) this.#failing.set(traffic, { ...outage, hasSummary: true });
     const summary = this.incident?.summary({

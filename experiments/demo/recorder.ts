@@ -1,7 +1,7 @@
 import { Mutex } from "../../platform/async/mod.ts";
-import { csvLine } from "../engine/common/formats.ts";
-import { writeFiles } from "../engine/common/output_files.ts";
 import { csvHeads, requestLines } from "../engine/report/directory.ts";
+import { csvLine } from "../report/formats.ts";
+import { writeFiles } from "../report/output_files.ts";
 import type { StoryRecorder } from "./story_traffic.ts";
 
 /** Writes a story's requests and timeline as they happen, in the files and columns of an experiment. @throws CliError */

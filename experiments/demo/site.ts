@@ -8,7 +8,7 @@ import { ownVersion } from "../../cluster/directory/mod.ts";
 import { buildSite } from "../../cluster/host/addons/mod.ts";
 import { parseObjectOrEmpty, readUserFile, systemFailure, usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
-import { refuseToReplace, writeFiles } from "../engine/common/output_files.ts";
+import { refuseToReplace, writeFiles } from "../report/output_files.ts";
 import { plainCluster } from "../survey/of_files.ts";
 import { requirePlayable } from "./check_tour.ts";
 import type { DemoPlan, SitePlan } from "./plan.ts";

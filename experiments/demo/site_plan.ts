@@ -5,7 +5,7 @@ import { asRecord } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import type { Step, Traffic } from "../engine/file/types.ts";
-import { Redactor } from "../engine/input/redact.ts";
+import { Redactor } from "../input/redact.ts";
 import type { DemoPlan, SitePlan, TourStep } from "./plan.ts";
 
 /** @param publicTextOf returns the text of a file that is published as it is */

@@ -6,7 +6,7 @@ import type { DaemonSet, Deployment, V2HorizontalPodAutoscaler } from "../../api
 import { isPodTerminal, podRequests } from "../../api/pods.ts";
 import { milliValue, parseQuantity } from "../../api/quantity.ts";
 import { isReady } from "../../cluster/model/mod.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
+import type { ClusterView } from "../engine/observers/cluster_view.ts";
 import { requestErrors } from "../engine/recording/rows.ts";
 
 const kinds = { deployments: "Deployment", statefulsets: "StatefulSet", daemonsets: "DaemonSet" } as const;

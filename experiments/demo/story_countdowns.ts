@@ -5,8 +5,8 @@ import type { LeaseObject } from "../../client/mod.ts";
 import type { ComponentState } from "../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, isReady } from "../../cluster/model/mod.ts";
 import type { Clock } from "../../platform/mod.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
-import type { Timeline } from "../engine/driver/timeline.ts";
+import type { ClusterView } from "../engine/observers/cluster_view.ts";
+import type { Timeline } from "../engine/observers/timeline.ts";
 import { evictionCountdowns } from "./story_symptoms.ts";
 
 export class StoryCountdowns {

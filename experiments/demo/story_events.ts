@@ -4,7 +4,7 @@ import type { ServiceView } from "../../addons/dashboard/demo_types.ts";
 import type { Pod, V2HorizontalPodAutoscaler } from "../../api/gen/types.ts";
 import { controllerOf, isMirrorPod, podCondition } from "../../api/pods.ts";
 import { isReady } from "../../cluster/model/mod.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
+import type { ClusterView } from "../engine/observers/cluster_view.ts";
 import type { TimelineEvent } from "../engine/recording/rows.ts";
 import type { Narrator } from "./narrator.ts";
 import { workloadOf } from "./story_symptoms.ts";

@@ -1,8 +1,8 @@
 /** Tells of the faults that begin and end, whoever injects them. */
 import { type Fault, lostNodesOf, namesIn } from "../../cluster/host/faults/mod.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
-import type { ClusterView } from "../engine/driver/cluster_view.ts";
-import type { Timeline } from "../engine/driver/timeline.ts";
+import type { ClusterView } from "../engine/observers/cluster_view.ts";
+import type { Timeline } from "../engine/observers/timeline.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { nameOf, type Narrator } from "./narrator.ts";
 

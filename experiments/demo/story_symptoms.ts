@@ -5,7 +5,7 @@ import { isMirrorPod, isPodTerminal, tolerates } from "../../api/pods.ts";
 import { parseTime } from "../../api/time.ts";
 import { isReady } from "../../cluster/model/mod.ts";
 import { isLostNodeTaint } from "../engine/analysis/causes.ts";
-import { type ClusterView, statusesOf } from "../engine/driver/cluster_view.ts";
+import { type ClusterView, statusesOf } from "../engine/observers/cluster_view.ts";
 
 export function workloadOf(pod: Readonly<Pod> | undefined): string | undefined {
   const { name, ownerReferences, labels } = pod?.metadata ?? {};

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
 import { nodes, pods } from "../../api/resources.ts";
-import { ScriptedCluster } from "../engine/driver/testing.ts";
+import { ScriptedCluster } from "../engine/run/testing.ts";
 import { evictionCountdowns, stuckWorkloads } from "./story_symptoms.ts";
 
 Deno.test("a user's workload is stuck if a container or an init container cannot start", async () => {

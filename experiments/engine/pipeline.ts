@@ -8,27 +8,27 @@ import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
 import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
+import { lockDirectory, writeFiles } from "../report/output_files.ts";
 import { type ExperimentReport, type FinishedRun, isRed, type Provenance, reportOf } from "./analysis/report.ts";
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
-import { lockDirectory, writeFiles } from "./common/output_files.ts";
-import { driveRun } from "./driver/run.ts";
 import { defaultCluster, experimentError } from "./file/read.ts";
 import type { Experiment } from "./file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
-import { canRun, type Group, groupsOf, type PlannedRun, planRuns } from "./plan/runs.ts";
+import { canRun, groupsOf, type PlannedRun, planRuns, type RunGroup } from "./plan/runs.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
 import { nemesisFileOf } from "./report/nemesis_file.ts";
+import { driveRun } from "./run/run.ts";
+import { runAllVirtually } from "./run/virtual_runs.ts";
 import { etcdSubject } from "./subjects/etcd.ts";
 import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
 import type { Subject } from "./subjects/subject.ts";
 import { machinesSubject } from "./subjects/three_machines.ts";
 import { virtualProblems } from "./subjects/virtual.ts";
-import { runAllVirtually } from "./driver/virtual_runs.ts";
 
 export interface PipelineOptions {
   /** Runs in the simulator. */
@@ -213,7 +213,7 @@ async function chooseExisting(
 }
 
 /** @throws CliError with every problem that shows without a cluster */
-export async function requireSound({ file }: Pick<Experiment, "file">, groups: readonly Group[]): Promise<void> {
+export async function requireSound({ file }: Pick<Experiment, "file">, groups: readonly RunGroup[]): Promise<void> {
   const problems: string[] = [];
   for (const { variant, system } of groups) {
     if (variant.cluster === null) continue;
@@ -229,7 +229,7 @@ export async function requireSound({ file }: Pick<Experiment, "file">, groups: r
 }
 
 function liveSubjectOf(
-  { variant: { cluster }, system }: Group,
+  { variant: { cluster }, system }: RunGroup,
   existing: ClusterSpec | null,
   { name, signal }: { readonly name: string | undefined; readonly signal: AbortSignal },
 ): Promise<Subject> {

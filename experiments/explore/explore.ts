@@ -2,9 +2,9 @@ import { failedError } from "../../cluster/system/errors.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
 import { apiFaults, crashPlans, type Fault, faultText, seededPlans, type StepActivity } from "./faults.ts";
-import { differenceText, type Finding, type Report, type RunRecord } from "./report.ts";
-import { type Baseline, type RunResult, runScenario, type RunSettings } from "./run.ts";
-import { type ClusterState, type Difference, diffStates, maskKeyOf } from "./state.ts";
+import { differenceText, type ExploreFinding, type Report, type RunRecord } from "./report.ts";
+import { type Baseline, type ExploreRunResult, runScenario, type RunSettings } from "./run.ts";
+import { type ClusterState, diffStates, maskKeyOf, type StateDifference } from "./state.ts";
 
 export interface ExploreSettings extends RunSettings {
   /** The number of runs with seeded faults. */
@@ -42,7 +42,7 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
     faults: readonly Fault[],
     baseline: Baseline | null,
     waits: Partial<RunSettings> = {},
-  ): Promise<RunResult> {
+  ): Promise<ExploreRunResult> {
     const startedMs = platform.clock.monotonic();
     const result = await runOnce(
       { ...settings, ...unconfirmed > 0 && longWaits, ...waits },
@@ -62,7 +62,7 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
   }
 
   onProgress("Running the scenario twice without faults", true);
-  const faultFreeRuns: RunResult[] = [];
+  const faultFreeRuns: ExploreRunResult[] = [];
   while (faultFreeRuns.length < 2) {
     let result = await run("quiet", [], null);
     if (result.failure !== null) {
@@ -74,16 +74,19 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
     }
     faultFreeRuns.push(result);
   }
-  const { baseline, steps, masked } = baselineOf(faultFreeRuns as [RunResult, RunResult], settings.restMs);
-  function report(finding: Finding | null): Report {
+  const { baseline, steps, masked } = baselineOf(
+    faultFreeRuns as [ExploreRunResult, ExploreRunResult],
+    settings.restMs,
+  );
+  function report(finding: ExploreFinding | null): Report {
     const tried = new Set(records.flatMap(({ faults }) => faults.map(faultText)));
     const untried = replay === null ? apiFaults(steps).filter((fault) => !tried.has(faultText(fault))).length : 0;
     return { records, seed, masked: [...baseline.masked], untried, unconfirmed, finding };
   }
 
   /** Reruns the faults to see how often they cause a failure. Returns null if they never do with the longer wait. */
-  async function confirm(faults: readonly Fault[], failedBefore: number): Promise<Finding | null> {
-    const all: RunResult[] = [];
+  async function confirm(faults: readonly Fault[], failedBefore: number): Promise<ExploreFinding | null> {
+    const all: ExploreRunResult[] = [];
     while (all.length < reruns && !all.at(-1)?.failure) all.push(await runPastRaces("rerun", faults, longWaits));
     const result = all.at(-1);
     if (!result?.failure) {
@@ -132,13 +135,13 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
     phase: RunRecord["phase"],
     faults: readonly Fault[],
     waits?: Partial<RunSettings>,
-  ): Promise<RunResult> {
+  ): Promise<ExploreRunResult> {
     await masking;
     const result = await run(phase, faults, baseline, waits);
     const found = result.failure?.reason === "differs" ? result.failure.differences : [];
     if (found.length === 0 || found.some(({ field }) => field === "")) return result;
     await (masking ??= maskRaces());
-    const isMasked = (each: Difference) =>
+    const isMasked = (each: StateDifference) =>
       [each, { ...each, actual: undefined }].some((it) => masked.has(maskKeyOf(it)));
     return found.every(isMasked) ? await run(phase, faults, baseline, waits) : result;
   }
@@ -176,7 +179,7 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
 
 /** Fields that differ between two runs without faults, such as generated passwords, are not compared later. */
 function baselineOf(
-  [first, second]: [RunResult, RunResult],
+  [first, second]: [ExploreRunResult, ExploreRunResult],
   restMs: number,
 ): { baseline: Baseline; steps: StepActivity[]; masked: Set<string> } {
   if (first.steps.every(({ writes }) => writes === 0)) {
@@ -203,7 +206,7 @@ function baselineOf(
   };
 }
 
-function requireSameObjects(varying: readonly Difference[]): void {
+function requireSameObjects(varying: readonly StateDifference[]): void {
   const objects = varying.filter(({ field }) => field === "");
   if (objects.length > 0) {
     throw failedError(`Two runs without faults made different objects:\n${differenceText(objects)}`, {
@@ -212,6 +215,6 @@ function requireSameObjects(varying: readonly Difference[]): void {
   }
 }
 
-function varyingBetween(states: readonly ClusterState[], others: readonly ClusterState[]): Difference[] {
+function varyingBetween(states: readonly ClusterState[], others: readonly ClusterState[]): StateDifference[] {
   return states.flatMap((state, step) => diffStates(state, others[step] ?? new Map()));
 }

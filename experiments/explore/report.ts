@@ -1,7 +1,7 @@
-import { junitSuite, type TestCase } from "../engine/common/formats.ts";
+import { junitSuite, type TestCase } from "../report/formats.ts";
 import { type Fault, faultText } from "./faults.ts";
-import type { Failure, RunResult } from "./run.ts";
-import { type Difference, keptSuffix } from "./state.ts";
+import type { ExploreFailure, ExploreRunResult } from "./run.ts";
+import { keptSuffix, type StateDifference } from "./state.ts";
 
 export interface RunRecord {
   readonly phase: "quiet" | "crash" | "seeded" | "shrink" | "rerun";
@@ -13,9 +13,9 @@ export interface RunRecord {
   readonly seconds: number;
 }
 
-export interface Finding {
+export interface ExploreFinding {
   readonly faults: readonly Fault[];
-  readonly result: RunResult;
+  readonly result: ExploreRunResult;
   readonly failed: number;
   readonly tried: number;
 }
@@ -29,14 +29,14 @@ export interface Report {
   readonly untried: number;
   /** How many failures did not repeat with a longer wait. */
   readonly unconfirmed?: number;
-  readonly finding: Finding | null;
+  readonly finding: ExploreFinding | null;
 }
 
 const differencesMax = 30;
 const storyLinesMax = 80;
 const valueLengthMax = 200;
 
-const verdicts: Readonly<Record<Failure["reason"], string>> = {
+const verdicts: Readonly<Record<ExploreFailure["reason"], string>> = {
   differs: "the objects differ from those of a run without faults",
   restless: "the writes do not come to rest",
   exits: "the operator has crashed (--allow-crashes accepts that)",
@@ -45,7 +45,7 @@ const verdicts: Readonly<Record<Failure["reason"], string>> = {
   refused: "a write of the scenario is refused",
 };
 
-export function differenceText(all: readonly Difference[]): string {
+export function differenceText(all: readonly StateDifference[]): string {
   const truncate = (value = "absent") => value.length > valueLengthMax ? `${value.slice(0, valueLengthMax)}...` : value;
   const lines = all.slice(0, differencesMax).map(({ object, field, expected, actual }) =>
     field === ""
@@ -69,13 +69,13 @@ export function coverageText({ records, untried, unconfirmed = 0 }: Report): str
   ].join("; ");
 }
 
-function verdictOf({ result: { failure } }: Finding): string {
+function verdictOf({ result: { failure } }: ExploreFinding): string {
   return `${failure?.step ? `After step ${failure.step}` : "After the operator's start"}, ${
     verdicts[failure?.reason ?? "differs"]
   }`;
 }
 
-export function findingText(finding: Finding): string {
+export function findingText(finding: ExploreFinding): string {
   const { faults, result: { story, failure, output }, failed, tried } = finding;
   // Truncate a long log by dropping later writes. Steps and faults are always kept.
   const lines = story.filter((line, index) => index < storyLinesMax || !line.startsWith("  write"));

@@ -3,10 +3,10 @@ import type { KubeObject } from "../../api/meta.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { fromUtf8, utf8 } from "../../base/bytes.ts";
 import type { Transport } from "../../client/mod.ts";
-import { applyObject, deleteObject } from "../../cluster/operations/lifecycle/apply_objects.ts";
-import type { EnvtestMode } from "../../cluster/model/envtest_modes.ts";
 import { startTestServer, type TestServer } from "../../cluster/compat/envtest/server.ts";
 import type { TestKeys } from "../../cluster/compat/envtest/standalone.ts";
+import type { EnvtestMode } from "../../cluster/model/envtest_modes.ts";
+import { applyObject, deleteObject } from "../../cluster/operations/lifecycle/apply_objects.ts";
 import { CliError, failedError } from "../../cluster/system/errors.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -15,11 +15,11 @@ import type { Fault, StepActivity } from "./faults.ts";
 import { FaultInjector } from "./injector.ts";
 import { isLeaderLock } from "./leader_lock.ts";
 import { OperatorProcess } from "./operator_process.ts";
-import { type Scenario, type Step, stepText } from "./scenario.ts";
-import { type ClusterState, type Difference, diffStates, firstRevision, isIgnored, stateOf } from "./state.ts";
+import { type ExploreScenario, type ExploreStep, stepText } from "./scenario.ts";
+import { type ClusterState, diffStates, firstRevision, isIgnored, type StateDifference, stateOf } from "./state.ts";
 
 export interface RunSettings {
-  readonly scenario: Scenario;
+  readonly scenario: ExploreScenario;
   readonly command: readonly string[];
   readonly mode: EnvtestMode;
   readonly features?: Features;
@@ -47,15 +47,15 @@ export interface Baseline {
   readonly pauseMs: number;
 }
 
-export interface Failure {
+export interface ExploreFailure {
   readonly step: number;
   readonly reason: "differs" | "restless" | "exits" | "crashes" | "hangs" | "refused";
-  readonly differences: readonly Difference[];
+  readonly differences: readonly StateDifference[];
 }
 
-export interface RunResult extends Omit<Baseline, "masked"> {
+export interface ExploreRunResult extends Omit<Baseline, "masked"> {
   readonly steps: readonly StepActivity[];
-  readonly failure: Failure | null;
+  readonly failure: ExploreFailure | null;
   /** The number of faults actually injected. A fault is skipped if the write that it targets never happens. */
   readonly injected: number;
   /** The number of times that the operator exited on its own. */
@@ -76,7 +76,7 @@ export async function runScenario(
   faults: readonly Fault[],
   baseline: Baseline | null,
   platform: Platform,
-): Promise<RunResult> {
+): Promise<ExploreRunResult> {
   const run = new Run(settings, baseline, platform);
   const { keys, mode, features } = settings;
   const server = await startTestServer(
@@ -131,7 +131,7 @@ class Run {
     });
   }
 
-  async play(server: TestServer, faults: readonly Fault[]): Promise<RunResult> {
+  async play(server: TestServer, faults: readonly Fault[]): Promise<ExploreRunResult> {
     const { scenario, keys } = this.#settings;
     const transport: Transport = (path, { method, headers, body }) =>
       server.admin.fetch(server.url + path, { method, headers, body: body?.slice() ?? null });
@@ -141,11 +141,11 @@ class Run {
     const states: ClusterState[] = [];
     const steps: StepActivity[] = [];
     let watched: Set<string> = new Set();
-    let failure: Failure | null = null;
+    let failure: ExploreFailure | null = null;
     for (let index = 0; index <= scenario.steps.length && failure === null; index++) {
       const step = scenario.steps[index - 1];
       const own = faults.filter((fault) => fault.step === index);
-      this.#eventLog.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
+      this.#eventLog.push(step === undefined ? "The operator starts" : `ExploreStep ${index}: ${stepText(step)}`);
       if (own.some(({ kind }) => kind === "down")) {
         this.#record("! the operator is down while this is applied, and then starts again");
         this.injector.injected++;
@@ -249,7 +249,7 @@ class Run {
   }
 
   /** Performs a step. Returns false if a write that succeeds without faults was rejected. */
-  async #perform(step: Step, transport: Transport, hasOperator: boolean): Promise<boolean> {
+  async #perform(step: ExploreStep, transport: Transport, hasOperator: boolean): Promise<boolean> {
     const { waitMs, signal } = this.#settings;
     const write = async (object: KubeObject, send: typeof applyObject) => {
       let refusal = "";
@@ -271,7 +271,7 @@ class Run {
     return true;
   }
 
-  async #awaitQuiescence(step: number, transport: Transport): Promise<Failure | null> {
+  async #awaitQuiescence(step: number, transport: Transport): Promise<ExploreFailure | null> {
     const { injector } = this;
     const { restMs, settleMs, waitMs, signal } = this.#settings;
     const { clock, timers } = this.#platform;

@@ -1,24 +1,24 @@
-import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { dirname, resolve } from "node:path";
+import { stringifyWithBigints } from "../../api/codec/json.ts";
 import { parseYaml } from "../../api/codec/yaml.ts";
 import { isRecord, type Json } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { errorMessage } from "../../base/errors.ts";
-import { CliError, usageError } from "../../cluster/system/errors.ts";
 import { parseManifestText } from "../../cluster/operations/lifecycle/manifest_text.ts";
+import { CliError, usageError } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import type { IgnoreRule } from "./state.ts";
 
 /** One step of a scenario. Its deletions run before its applies. */
-export interface Step {
+export interface ExploreStep {
   readonly delete: readonly KubeObject[];
   readonly apply: readonly KubeObject[];
 }
 
-export interface Scenario {
+export interface ExploreScenario {
   /** Applied before the operator starts. */
   readonly setup: readonly KubeObject[];
-  readonly steps: readonly Step[];
+  readonly steps: readonly ExploreStep[];
   readonly ignore: readonly IgnoreRule[];
 }
 
@@ -29,7 +29,7 @@ const setupKinds = ["CustomResourceDefinition", "Namespace"];
  * @param crds a manifest or a directory of them, which is applied before the rest of the set-up
  * @throws CliError
  */
-export async function readScenario(file: string, crds?: string): Promise<Scenario> {
+export async function readScenario(file: string, crds?: string): Promise<ExploreScenario> {
   try {
     const content = await isDirectory(file) ? "" : await readUserFile(file);
     const scenario = /^["']?(steps|setup)["']?\s*:|^\s*\{\s*"(steps|setup|ignore)"/m.test(content)
@@ -49,7 +49,7 @@ export async function readScenario(file: string, crds?: string): Promise<Scenari
 }
 
 /** Every object is applied in a step of its own, and then deleted in one, in reverse order. */
-function scenarioOfManifest(objects: readonly KubeObject[]): Scenario {
+function scenarioOfManifest(objects: readonly KubeObject[]): ExploreScenario {
   const changing = objects.map(named).filter(({ kind = "" }) => !setupKinds.includes(kind));
   return {
     setup: objects.filter(({ kind = "" }) => setupKinds.includes(kind)),
@@ -61,7 +61,7 @@ function scenarioOfManifest(objects: readonly KubeObject[]): Scenario {
   };
 }
 
-async function scenarioOf(value: unknown, directory: string): Promise<Scenario> {
+async function scenarioOf(value: unknown, directory: string): Promise<ExploreScenario> {
   const { setup, steps, ignore } = fieldsOf(value, "the scenario", ["setup", "steps", "ignore"]);
   const read = async (sources: unknown) =>
     (await Promise.all(listOf(sources).map((source) => objectsOf(source, directory)))).flat().map(named);
@@ -129,7 +129,7 @@ function isDirectory(path: string): Promise<boolean> {
   return Deno.stat(path).then((info) => info.isDirectory, () => false);
 }
 
-export function stepText(step: Step): string {
+export function stepText(step: ExploreStep): string {
   return (["delete", "apply"] as const).filter((verb) => step[verb].length > 0)
     .map((verb) => `${verb} ${step[verb].map(({ kind, metadata }) => `${kind} ${metadata?.name}`).join(", ")}`).join(
       "; ",

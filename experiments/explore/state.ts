@@ -11,7 +11,7 @@ export interface IgnoreRule {
   readonly field?: string | undefined;
 }
 
-export interface Difference {
+export interface StateDifference {
   readonly object: string;
   /** "" if the whole object is missing or surplus. */
   readonly field: string;
@@ -134,7 +134,7 @@ function fieldsOf(
 }
 
 /** Returns a difference's key for the `masked` argument of {@linkcode diffStates}. A masked field must still exist. */
-export function maskKeyOf({ object, field, expected, actual }: Difference): string {
+export function maskKeyOf({ object, field, expected, actual }: StateDifference): string {
   return `${object} ${field}${expected === undefined || actual === undefined ? " (present or not)" : ""}`;
 }
 
@@ -142,8 +142,8 @@ export function diffStates(
   expected: ClusterState,
   actual: ClusterState,
   masked: ReadonlySet<string> = new Set(),
-): Difference[] {
-  return [...new Set([...expected.keys(), ...actual.keys()])].sort().flatMap((object): Difference[] => {
+): StateDifference[] {
+  return [...new Set([...expected.keys(), ...actual.keys()])].sort().flatMap((object): StateDifference[] => {
     const before = expected.get(object);
     const after = actual.get(object);
     if (before === undefined || after === undefined) {

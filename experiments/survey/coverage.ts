@@ -1,19 +1,19 @@
 /** Says what a survey has judged, and what it has not. */
 import type { Service } from "../../api/gen/types.ts";
-import { groupOf } from "../engine/input/objects.ts";
-import { grants } from "../engine/input/rights.ts";
-import { namedOfKind, type Workload } from "./application.ts";
+import { groupOf } from "../objects/objects.ts";
+import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
 import type { Examination } from "./examination.ts";
-import type { SurveyInput } from "./input.ts";
+import { namedOfKind, type Workload } from "./input/application.ts";
+import type { SurveyInput } from "./input/input.ts";
+import { zonesOf } from "./input/nodes.ts";
+import { routesOf, webhooksOf } from "./input/routes.ts";
+import { hasRollout, isJob, whyQuorum } from "./input/workloads.ts";
 import { type Loss, scaleMax } from "./losses.ts";
-import { zonesOf } from "./nodes.ts";
 import { pendingMax } from "./placement/model.ts";
 import { upgradedMax, upgradeWidth } from "./placement/worst_cases.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
-import { routesOf, webhooksOf } from "./routes.ts";
-import { hasRollout, isJob, whyQuorum } from "./workloads.ts";
 
 export interface CoveredWorkload {
   readonly name: string;
@@ -39,7 +39,7 @@ export interface Coverage {
   readonly notCovered: readonly string[];
 }
 
-export interface Check {
+export interface CoverageCheck {
   readonly object: string;
   readonly cause: string;
 }
@@ -227,7 +227,7 @@ export function checksOf(
   { application }: SurveyInput,
   { workloads }: Coverage,
   isInstallationJudged: boolean,
-): Check[] {
+): CoverageCheck[] {
   const byName = new Map(application.workloads.map((each) => [each.name, each]));
   const checks = workloads.flatMap(({ name, losses }) => {
     const { services = [], budgets = [] } = byName.get(name) ?? {};
@@ -247,6 +247,6 @@ export function checksOf(
   return uniqueChecks(checks);
 }
 
-export function uniqueChecks(checks: readonly Check[]): Check[] {
+export function uniqueChecks(checks: readonly CoverageCheck[]): CoverageCheck[] {
   return [...new Map(checks.map(({ object, cause }) => [`${object} ${cause}`, { object, cause }])).values()];
 }

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { node, zonedNodes } from "../bench/test_cluster.ts";
 import { checksOf, coverageOf, namesText } from "./coverage.ts";
-import { missingWorkloadsOf } from "./missing_workloads.ts";
+import { missingWorkloadsOf } from "./input/missing_workloads.ts";
 import { pendingMax } from "./placement/model.ts";
 import {
   app,

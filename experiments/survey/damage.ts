@@ -1,11 +1,11 @@
 /** Says what went wrong, and nothing about why. The verdict rests on this file, and a cause only explains its results. */
 import type { Container, Pod, Service, ServicePort } from "../../api/gen/types.ts";
-import type { Remark } from "../bench/capacity/remark.ts";
-import type { Budget, Named, SurveyedService, Workload } from "./application.ts";
-import type { Ending, Evidence, Failure, RefusedEviction } from "./evidence.ts";
+import type { Remark } from "../model/remark.ts";
+import type { Evidence, LossEnding, LossFailure, RefusedEviction } from "./evidence.ts";
+import type { Budget, Named, SurveyedService, Workload } from "./input/application.ts";
+import type { Route } from "./input/routes.ts";
+import { cutContainerOf, keptBy, majorityOf, selectorsMissingTemplateOf, whyQuorum } from "./input/workloads.ts";
 import { followsRecovery, isOutage } from "./losses.ts";
-import type { Route } from "./routes.ts";
-import { cutContainerOf, keptBy, majorityOf, selectorsMissingTemplateOf, whyQuorum } from "./workloads.ts";
 
 interface OfLoss {
   readonly evidence: Evidence;
@@ -22,12 +22,12 @@ interface Details {
   /** Only the size of a stand-in zone kept its other pods out of that zone. */
   "fills zone": OfLoss;
   /** It did not get all its pods back. */
-  "short": OfLoss & Ending;
+  "short": OfLoss & LossEnding;
   "stuck": OfLoss;
   /** A drain has finished, but has not emptied its node. */
   "back on node": OfLoss;
   "not evicted": OfLoss & { readonly refusal: RefusedEviction };
-  "failed requests": OfLoss & { readonly service: SurveyedService; readonly failure: Failure };
+  "failed requests": OfLoss & { readonly service: SurveyedService; readonly failure: LossFailure };
   /** A container was killed before it had shut down. */
   "killed": OfLoss & { readonly container: Container };
   /** This Service or budget has selected a lost pod, and would not select one that is made from the template. */

@@ -1,13 +1,13 @@
 /** Evidence says what one loss has done to one workload. Placement and runs in virtual time both give their results in this form. */
 import type { Service } from "../../api/gen/types.ts";
-import type { Refusal } from "../bench/capacity/drain.ts";
 import type { TrafficResult } from "../engine/analysis/run_result.ts";
-import type { Budget, Named, SurveyedService, Workload } from "./application.ts";
+import type { Refusal } from "../model/placement/drain.ts";
+import type { Budget, Named, SurveyedService, Workload } from "./input/application.ts";
 import type { Loss } from "./losses.ts";
 import type { Obstacle } from "./obstacles.ts";
 
 /** The state in which a workload comes to rest. */
-export interface Ending {
+export interface LossEnding {
   readonly after: number;
   /** The reason why a pod is not ready, if that is known. */
   readonly obstacle: Obstacle | null;
@@ -24,7 +24,14 @@ export interface RefusedEviction {
 }
 
 /** A request to a lost pod is `late` if the node has been NotReady for long enough to remove its endpoints. */
-export type Failure = "starting" | "stopped" | "lost pod" | "late" | "no endpoints" | "no local endpoints" | "other";
+export type LossFailure =
+  | "starting"
+  | "stopped"
+  | "lost pod"
+  | "late"
+  | "no endpoints"
+  | "no local endpoints"
+  | "other";
 
 export type TrafficFigures = Pick<TrafficResult, "requests" | "failed" | "outageMs" | "gapMs" | "hasRecovered">;
 
@@ -32,7 +39,7 @@ export interface Requests {
   readonly service: SurveyedService;
   readonly figures: TrafficFigures;
   /** The ways in which requests failed that went to the workload's pods, or to no pod. */
-  readonly failures: readonly Failure[];
+  readonly failures: readonly LossFailure[];
 }
 
 /** The facts that only a run in virtual time can show. */
@@ -47,7 +54,7 @@ export interface Times {
   readonly isEstimate: boolean;
 }
 
-export interface Evidence extends Ending {
+export interface Evidence extends LossEnding {
   readonly loss: Loss;
   readonly workload: Workload;
   /** The ready pods before the loss, those of them outside its place, and those at the worst moment. */
@@ -57,7 +64,7 @@ export interface Evidence extends Ending {
   /** Whether at every moment it or one of its standbys had a ready pod. */
   readonly isServed: boolean;
   /** The ending once the lost Nodes are deleted. The evidence's own is that of machines that hang. */
-  readonly ifDeleted?: Ending;
+  readonly ifDeleted?: LossEnding;
   /** The workload whose pod has preempted one of its pods. */
   readonly preemptedBy?: Workload | undefined;
   readonly refusals: readonly RefusedEviction[];

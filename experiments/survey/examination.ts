@@ -1,30 +1,30 @@
 /** Tries the losses: at once by placement where that can answer, and in virtual time where time matters. */
 import { must } from "../../base/assert.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
-import type { PodState } from "../bench/capacity/simulation.ts";
-import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
-import { nameOf } from "../engine/input/objects.ts";
 import type { Setup } from "../engine/recording/rows.ts";
-import { named, namedOfKind, type Workload } from "./application.ts";
+import type { VirtualPool } from "../engine/run/virtual_pool.ts";
+import type { PodState } from "../model/placement/simulation.ts";
+import { nameOf } from "../objects/objects.ts";
 import { type Damage, damagesOf } from "./damage.ts";
 import type { Evidence } from "./evidence.ts";
-import type { Subject } from "./input.ts";
+import { named, namedOfKind, type Workload } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
+import { zonesOf } from "./input/nodes.ts";
+import { isJob } from "./input/workloads.ts";
 import { installation, type Loss, movingRolloutsOf, scalingsOf, singleLossesOf } from "./losses.ts";
-import { zonesOf } from "./nodes.ts";
-import { ClusterModel, type ModelOptions } from "./placement/model.ts";
+import { ClusterAtRest, type ModelOptions } from "./placement/model.ts";
 import { Placer } from "./placement/placer.ts";
 import { gather, upgradesOf, worstPlacementsOf } from "./placement/worst_cases.ts";
-import { Runner, type RunOptions, type RunPlan } from "./runs/runner.ts";
+import { type LossRunOptions, Runner, type RunPlan } from "./runs/runner.ts";
 import type { SavedState } from "./runs/saved_state.ts";
 import { acrossInstallations, attemptsFor, installationsOf } from "./runs/ties.ts";
 import { isAtRiskInRollout, mayNotScale, plansOf, webhookLossesOf } from "./runs/timed_losses.ts";
 import { type CopyResults, Timing } from "./runs/timing.ts";
 import type { Selection } from "./selection.ts";
 import { displacedIn, standingDamagesOf } from "./standing_damage.ts";
-import { isJob } from "./workloads.ts";
 
 /** The outcome of one loss. */
-export interface Trial {
+export interface LossTrial {
   readonly loss: Loss;
   /** The evidence about the judged workloads that it has touched. The full simulation's comes after that of placement. */
   readonly evidence: readonly Evidence[];
@@ -41,7 +41,7 @@ export interface Unfinished {
 }
 
 export interface Examination {
-  readonly model: ClusterModel;
+  readonly model: ClusterAtRest;
   /** It is undefined for a cluster that is running, since nothing is installed then. */
   readonly state: SavedState | undefined;
   readonly setup: Setup | null;
@@ -50,7 +50,7 @@ export interface Examination {
   readonly judged: readonly Workload[];
   /** The damage that needs no loss. */
   readonly standing: readonly Damage[];
-  readonly trials: readonly Trial[];
+  readonly trials: readonly LossTrial[];
   /** The names of the losses in which a pod had few nodes to choose from. */
   readonly scarce: ReadonlySet<string>;
   readonly runs: number;
@@ -62,7 +62,7 @@ export interface Examination {
   readonly notTriedInRollouts: readonly string[];
 }
 
-export interface ExaminationOptions extends RunOptions, ModelOptions {
+export interface ExaminationOptions extends LossRunOptions, ModelOptions {
   readonly selection: Selection;
   readonly pool: VirtualPool;
   readonly copyResults: CopyResults;
@@ -74,13 +74,13 @@ export interface ExaminationOptions extends RunOptions, ModelOptions {
 }
 
 /** @returns null if the signal ends the installation @throws CliError if the application does not start */
-export async function examine(subject: Subject, options: ExaminationOptions): Promise<Examination | null> {
+export async function examine(subject: SurveySubject, options: ExaminationOptions): Promise<Examination | null> {
   const installations = subject.contents === undefined ? await installationsOf(subject, options) : [];
   if (installations === null) return null;
   const [installed, ...further] = installations;
   const contents = must(subject.contents ?? installed?.contents, "it runs or is installed");
-  const model = await ClusterModel.create(subject, contents, options);
-  const others = await mapLimit(further, 1, (each) => ClusterModel.create(subject, each.contents, options));
+  const model = await ClusterAtRest.create(subject, contents, options);
+  const others = await mapLimit(further, 1, (each) => ClusterAtRest.create(subject, each.contents, options));
   const unstarted = installations.flatMap(({ damages }) => damages);
   const examiner = new Examiner(model, { state: installed?.state, others, unstarted }, options);
   const result = await examiner.tryAll();
@@ -106,15 +106,15 @@ export async function examine(subject: Subject, options: ExaminationOptions): Pr
 interface Installed {
   readonly state: SavedState | undefined;
   /** The other placements in which the installation can end. */
-  readonly others: readonly ClusterModel[];
+  readonly others: readonly ClusterAtRest[];
   readonly unstarted: readonly Damage[];
 }
 
 class Examiner {
   readonly runner: Runner;
-  readonly #model: ClusterModel;
-  readonly #others: readonly ClusterModel[];
-  readonly #subject: Subject;
+  readonly #model: ClusterAtRest;
+  readonly #others: readonly ClusterAtRest[];
+  readonly #subject: SurveySubject;
   readonly #state: SavedState | undefined;
   readonly #options: ExaminationOptions;
   readonly #placer: Placer;
@@ -129,7 +129,7 @@ class Examiner {
   readonly #remarks: Record<"notes" | "problems", string[]> = { notes: [], problems: [] };
   readonly #unfinished: Unfinished[] = [];
 
-  constructor(model: ClusterModel, { state, others, unstarted }: Installed, options: ExaminationOptions) {
+  constructor(model: ClusterAtRest, { state, others, unstarted }: Installed, options: ExaminationOptions) {
     const { subject } = model.scene;
     this.#model = model;
     this.#subject = subject;

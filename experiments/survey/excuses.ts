@@ -1,10 +1,9 @@
 /** The damage that is no finding, each kind with its reason and its bound. A report lists the excuses that it has used. */
 import type { Service } from "../../api/gen/types.ts";
 import { sortedJson } from "../../api/pods.ts";
-import { isMetricsPort, type Named, namedOfKind } from "./application.ts";
 import { applyTo, type ByDamage, type Damage } from "./damage.ts";
-import type { Subject } from "./input.ts";
-import { isOutage, losesControlPlane, lostControlPlanesOf } from "./losses.ts";
+import { isMetricsPort, type Named, namedOfKind } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
 import {
   declaredQuorumOf,
   hasPreStop,
@@ -14,14 +13,15 @@ import {
   majorityOf,
   podNameLabels,
   takesRequests,
-} from "./workloads.ts";
+} from "./input/workloads.ts";
+import { isOutage, losesControlPlane, lostControlPlanesOf } from "./losses.ts";
 
-interface Excuse extends ByDamage<Subject, boolean> {
+interface Excuse extends ByDamage<SurveySubject, boolean> {
   readonly text: string;
 }
 
 /** Whether another replica has a Service of its own too, to which the clients of this one can turn. */
-function isOneOfSeveral({ namespace, object }: Named<Service>, { application }: Subject): boolean {
+function isOneOfSeveral({ namespace, object }: Named<Service>, { application }: SurveySubject): boolean {
   const key = podNameLabels.find((each) => each in (object.spec?.selector ?? {}));
   if (key === undefined) return false;
   const replicaOf = ({ spec }: Service) => spec?.selector?.[key];
@@ -145,6 +145,6 @@ const excuses: readonly Excuse[] = [
   },
 ];
 
-export function excuseFor(damage: Damage, subject: Subject): string | undefined {
+export function excuseFor(damage: Damage, subject: SurveySubject): string | undefined {
   return excuses.find((each) => applyTo(each, damage, subject))?.text;
 }

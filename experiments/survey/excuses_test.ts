@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import { zoneAt } from "../../cluster/model/mod.ts";
-import { namedOfKind } from "./application.ts";
 import { type Damage, type DamageKind, damagesOf } from "./damage.ts";
-import type { Evidence, Failure } from "./evidence.ts";
+import type { Evidence, LossFailure } from "./evidence.ts";
 import { excuseFor } from "./excuses.ts";
-import type { Subject } from "./input.ts";
+import { namedOfKind } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
 import {
   allDown,
   app,
@@ -24,7 +24,7 @@ import {
 } from "./testing.ts";
 
 /** Returns a function that gives the excuse for a damage of the first workload, or "". */
-async function excusesIn(objects: Objects = [app(), service()], changes: Partial<Subject> = {}) {
+async function excusesIn(objects: Objects = [app(), service()], changes: Partial<SurveySubject> = {}) {
   const web = await fixture(objects, changes);
   return <K extends DamageKind>(kind: K, facts: Partial<Evidence> = {}, details: Partial<Damage<K>> = {}) =>
     excuseFor(web.damage(kind, facts, details), web.input) ?? "";
@@ -49,7 +49,7 @@ Deno.test("the requests of a workload that is down are excused, except those to 
 
 Deno.test("stale endpoints are excused only if the loss takes a control plane", async () => {
   const { cluster } = await inputOf([app()]);
-  const inZone = async (index: number, controlPlanes: number, failure: Failure, hasRealNodes = false) => {
+  const inZone = async (index: number, controlPlanes: number, failure: LossFailure, hasRealNodes = false) => {
     const request = { ...cluster.request, controlPlanes };
     const excuse = await excusesIn(undefined, { hasRealNodes, cluster: { ...cluster, request } });
     return excuse("failed requests", { loss: lossOf("zone", { place: zoneAt({ zones: 3 }, index) ?? "" }) }, {

@@ -1,14 +1,14 @@
 /** Writes the experiment that repeats a finding. */
 import { stringify } from "yaml";
-import { isCommonPath } from "../engine/common/placeholders.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
-import { nameOf } from "../engine/input/objects.ts";
-import type { Fields, Workload } from "./application.ts";
+import { isCommonPath } from "../input/placeholders.ts";
+import { nameOf } from "../objects/objects.ts";
 import { type Case, trafficOf } from "./findings.ts";
-import type { SurveyInput } from "./input.ts";
+import type { Fields, Workload } from "./input/application.ts";
+import type { SurveyInput } from "./input/input.ts";
+import { isBarePod } from "./input/workloads.ts";
 import { followsRecovery, installation, isOutage, lossSteps, nodeTarget, targetOf } from "./losses.ts";
 import { movingSteps } from "./runs/installation.ts";
-import { isBarePod } from "./workloads.ts";
 
 export interface ExperimentFile {
   readonly name: string;

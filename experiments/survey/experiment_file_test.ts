@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { parse } from "yaml";
 import { zonedNodes } from "../bench/test_cluster.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import { requireSound } from "../engine/pipeline.ts";
@@ -6,8 +7,9 @@ import { groupsOf } from "../engine/plan/runs.ts";
 import { unexplainedDiagnosis } from "./causes/unexplained.ts";
 import type { Damage } from "./damage.ts";
 import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
-import { casesOf, type Outage, sightingsOf } from "./findings.ts";
+import { casesOf, type FindingOutage, sightingsOf } from "./findings.ts";
 import { installation } from "./losses.ts";
+import { obstacleOfMessage } from "./obstacles.ts";
 import { outage } from "./report/testing.ts";
 import {
   allDown,
@@ -27,14 +29,12 @@ import {
   service,
   withDisk,
 } from "./testing.ts";
-import { parse } from "yaml";
-import { obstacleOfMessage } from "./obstacles.ts";
 
-function fileOf(web: Fixture, damage: Damage, outage: Outage | null = null): string {
+function fileOf(web: Fixture, damage: Damage, outage: FindingOutage | null = null): string {
   return experimentOf(web, damage, outage).text;
 }
 
-function experimentOf(web: Fixture, damage: Damage, outage: Outage | null = null): Omit<ExperimentFile, "name"> {
+function experimentOf(web: Fixture, damage: Damage, outage: FindingOutage | null = null): Omit<ExperimentFile, "name"> {
   const weakness = {
     ...unexplainedDiagnosis(damage),
     cause: "unexplained",

@@ -1,13 +1,13 @@
 /** Gives each damage its causes. What neither a cause nor an excuse claims is an error. */
-import { nameOf } from "../engine/input/objects.ts";
-import type { Named } from "./application.ts";
+import { nameOf } from "../objects/objects.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { unexplained, unexplainedDiagnosis } from "./causes/unexplained.ts";
 import { applyTo, type Damage } from "./damage.ts";
 import { excuseFor } from "./excuses.ts";
+import type { Named } from "./input/application.ts";
+import { isExpendable } from "./input/workloads.ts";
 import type { Scene } from "./scene.ts";
 import type { Cause, Weakness } from "./weakness.ts";
-import { isExpendable } from "./workloads.ts";
 
 export function explain(damage: Damage, scene: Scene, causes: readonly Cause[] = allCauses): Weakness[] {
   if (excuseFor(damage, scene.subject) !== undefined) return [];

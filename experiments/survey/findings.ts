@@ -3,14 +3,14 @@ import { must } from "../../base/assert.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { notJudged } from "./causes/not_judged.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
-import type { Examination, Trial, Unfinished } from "./examination.ts";
+import type { Examination, LossTrial, Unfinished } from "./examination.ts";
 import { doubtsOf, explain } from "./explain.ts";
 import { followsRecovery, installation, type Loss } from "./losses.ts";
-import { advice } from "./remedies.ts";
+import { advice } from "./remedies/remedies.ts";
 import type { Selection } from "./selection.ts";
 import type { Cause, Weakness } from "./weakness.ts";
 
-export interface Outage extends TrafficFigures {
+export interface FindingOutage extends TrafficFigures {
   readonly loss: string;
   readonly traffic: string;
   /** The causes in the input. Without any, an excuse covers the failures. */
@@ -33,7 +33,7 @@ export interface Impact extends Pick<Evidence, "before" | "lowest" | "after"> {
 
 /** The effect of one loss on a workload and on its Service. Either is null if it was not followed. */
 export interface Effect {
-  readonly outage: Outage | null;
+  readonly outage: FindingOutage | null;
   readonly impact: Impact | null;
 }
 
@@ -131,7 +131,7 @@ export class Effects {
   }
 
   /** Returns one row for each workload and Service. The full simulation's figures win over those of placement. */
-  rowsOf({ evidence }: Trial): { readonly impacts: Impact[]; readonly outages: Outage[] } {
+  rowsOf({ evidence }: LossTrial): { readonly impacts: Impact[]; readonly outages: FindingOutage[] } {
     const latest = [...new Map(evidence.map((each) => [each.workload, each])).values()];
     const byService = Map.groupBy(latest.flatMap((each) => this.#outagesOf(each)), ({ traffic }) => traffic);
     const outages = [...byService.values()].map((own) => ({
@@ -141,7 +141,7 @@ export class Effects {
     return { impacts: latest.map(impactOf), outages };
   }
 
-  #outagesOf(evidence: Evidence): Outage[] {
+  #outagesOf(evidence: Evidence): FindingOutage[] {
     const { loss, times, obstacle } = evidence;
     const weaknesses = this.#sightings.get(evidence)?.map(({ weakness }) => weakness) ?? [];
     return (times?.requests ?? []).map(({ service, figures }) => {

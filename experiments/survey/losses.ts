@@ -2,11 +2,11 @@
 import type { Deployment } from "../../api/gen/types.ts";
 import { zoneAt } from "../../cluster/model/mod.ts";
 import { simulatedSidecarStartupMs, simulatedStartMs, unlessInvalid } from "../../kubelet/portable.ts";
-import { nameOf } from "../engine/input/objects.ts";
-import type { Fields, Workload } from "./application.ts";
-import type { Subject } from "./input.ts";
-import { type SurveyNode, zonesOf } from "./nodes.ts";
-import { hasRollout } from "./workloads.ts";
+import { nameOf } from "../objects/objects.ts";
+import type { Fields, Workload } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
+import { type SurveyNode, zonesOf } from "./input/nodes.ts";
+import { hasRollout } from "./input/workloads.ts";
 
 export const lossKinds = [
   "installation",
@@ -54,7 +54,7 @@ const nodeUpgradeTime = "60s";
 export const scaleMax = 200;
 
 /** Returns the losses that do not depend on where the pods are. */
-export function singleLossesOf(subject: Subject, nodes: readonly SurveyNode[]): Loss[] {
+export function singleLossesOf(subject: SurveySubject, nodes: readonly SurveyNode[]): Loss[] {
   const { application, cluster, hasRealNodes, isRunning } = subject;
   const names = nodes.map(({ name }) => name);
   const zones = zonesOf(nodes);
@@ -169,12 +169,15 @@ function timeoutOf(workloads: readonly Workload[], podsMax: number): string {
 }
 
 /** Whether a loss takes a majority of the stand-in control planes, so that nothing reacts to it. */
-export function losesControlPlane(loss: Loss, subject: Subject): boolean {
+export function losesControlPlane(loss: Loss, subject: SurveySubject): boolean {
   return 2 * lostControlPlanesOf(loss, subject) >= subject.cluster.request.controlPlanes;
 }
 
 /** Returns how many stand-in control planes a loss takes. The zones of stand-in nodes hold them. */
-export function lostControlPlanesOf({ kind, place }: Loss, { cluster: { request }, hasRealNodes }: Subject): number {
+export function lostControlPlanesOf(
+  { kind, place }: Loss,
+  { cluster: { request }, hasRealNodes }: SurveySubject,
+): number {
   if (hasRealNodes) return 0;
   const { controlPlanes, zones = 0 } = request;
   const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);

@@ -1,10 +1,10 @@
 /** Says for each node of a real cluster whether it can be drained, and what goes down with it. */
+import { isNodeUnready } from "../model/contents.ts";
 import { damagesOf } from "./damage.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Examination } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
-import { isNodeUnready } from "../bench/capacity/contents.ts";
-import { isJob } from "./workloads.ts";
+import { isJob } from "./input/workloads.ts";
 
 export interface NodeRow {
   readonly name: string;

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { unreachable } from "../bench/capacity/hung_nodes.ts";
 import { node } from "../bench/test_cluster.ts";
+import { unreachable } from "../model/placement/hung_nodes.ts";
 import { nodeRowsOf } from "./node_table.ts";
 import { app, budget, examined } from "./testing.ts";
 

@@ -1,12 +1,15 @@
 /** The survey of files or of a cluster, in several threads. */
 import { relative, resolve } from "node:path";
 import { must } from "../../base/assert.ts";
+import { ownVersion } from "../../cluster/directory/mod.ts";
 import { CliError, exitCode, isStream, usageError } from "../../cluster/system/mod.ts";
-import type { QuestionOptions } from "../bench/input/options.ts";
-import { sentenceOf } from "../bench/capacity/remark.ts";
 import { experimentFormat } from "../engine/file/fields.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
+import { pauses } from "../engine/measurement/pauses.ts";
+import { requireSound } from "../engine/pipeline.ts";
+import { groupsOf } from "../engine/plan/runs.ts";
+import { createThreadPool } from "../engine/run/virtual_runs.ts";
 import {
   type ClusterSource,
   type ManifestOptions,
@@ -14,16 +17,13 @@ import {
   readObjects,
   requireChartForValues,
   standardInput,
-} from "../engine/input/mod.ts";
-import { requireSound } from "../engine/pipeline.ts";
-import { groupsOf } from "../engine/plan/runs.ts";
-import type { Fields } from "./application.ts";
-import { type SurveyInput, surveyInputOf } from "./input.ts";
+} from "../input/mod.ts";
+import type { QuestionOptions } from "../model/question_options.ts";
+import { sentenceOf } from "../model/remark.ts";
+import type { Fields } from "./input/application.ts";
+import { type SurveyInput, surveyInputOf } from "./input/input.ts";
 import { readForCluster } from "./release.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
-import { createThreadPool } from "../engine/driver/virtual_runs.ts";
-import { ownVersion } from "../../cluster/directory/mod.ts";
-import { pauses } from "../engine/common/pauses.ts";
 
 export interface SurveyOptions extends JudgeOptions, ManifestOptions, Pick<QuestionOptions, "resetValues"> {
   /** Files, directories, kustomizations and charts, or `-` for standard input. */

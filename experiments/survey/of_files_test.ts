@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { zonedNodes } from "../bench/test_cluster.ts";
-import { manifestText } from "../engine/input/testing.ts";
+import { manifestText } from "../input/testing.ts";
 import { survey, type SurveyOptions } from "./of_files.ts";
 import { app, service } from "./testing.ts";
 

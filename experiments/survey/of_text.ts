@@ -1,8 +1,8 @@
 /** The survey of pasted manifests. It needs neither files nor threads, and so runs in a browser. */
-import { VirtualPool } from "../engine/driver/virtual_pool.ts";
 import type { ClusterDescription } from "../engine/file/types.ts";
-import { objectsOfText } from "../engine/input/portable.ts";
-import { surveyInputOf } from "./input.ts";
+import { VirtualPool } from "../engine/run/virtual_pool.ts";
+import { objectsOfText } from "../input/portable.ts";
+import { surveyInputOf } from "./input/input.ts";
 import { surveyText } from "./report/text.ts";
 import { judge, type JudgeOptions } from "./survey.ts";
 

@@ -1,9 +1,9 @@
 /** Decides whether a workload's preferences for spreading have any effect on these nodes. */
 import type { PodAffinityTerm, TopologySpreadConstraint } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
-import type { Workload } from "./application.ts";
-import { factsOfLabel, type SurveyNode } from "./nodes.ts";
-import { podNameLabels } from "./workloads.ts";
+import type { Workload } from "./input/application.ts";
+import { factsOfLabel, type SurveyNode } from "./input/nodes.ts";
+import { podNameLabels } from "./input/workloads.ts";
 
 export type Domain = "node" | "zone";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../api/gen/types.ts";
 import { zoneLabel } from "../../cluster/model/mod.ts";
-import { hostLabel } from "../bench/input/shapes.ts";
+import { hostLabel } from "../objects/shapes.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
 import { app, fixture, threeNodes } from "./testing.ts";
 

@@ -1,21 +1,22 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
-import { type ClusterContents, contentsOf } from "../bench/capacity/contents.ts";
-import { installApplication, type Installation } from "../bench/capacity/installation.ts";
-import { readRelease } from "../bench/capacity/read_application.ts";
-import { otherReleasesOf, releaseIn } from "../bench/capacity/releases.ts";
-import { type Remark, remarkOn, sentenceOf } from "../bench/capacity/remark.ts";
-import { playScenario } from "../bench/capacity/scenario.ts";
-import type { QuestionOptions } from "../bench/input/options.ts";
-import { Owners, ownerText } from "../bench/input/owners.ts";
-import type { AcceptedInput } from "../engine/input/manifests.ts";
-import { assumption, groupOf, nameOf, podPartOf } from "../engine/input/objects.ts";
-import type { Input } from "../engine/input/types.ts";
-import { withKeptFields } from "../engine/input/updated_objects.ts";
-import type { ReadInput } from "./experiment_input.ts";
+import type { AcceptedInput } from "../input/manifests.ts";
+import type { Input } from "../input/types.ts";
+import { type ClusterContents, contentsOf } from "../model/contents.ts";
+import { otherReleasesOf, releaseIn } from "../model/helm/releases.ts";
+import { installApplication, type Installation } from "../model/installation/installation.ts";
+import { readRelease } from "../model/installation/read_application.ts";
+import { playScenario } from "../model/placement/scenario.ts";
+import type { QuestionOptions } from "../model/question_options.ts";
+import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { withKeptFields } from "../model/writes/updated_objects.ts";
+import { assumption } from "../objects/assumption.ts";
+import { groupOf, nameOf, podPartOf } from "../objects/objects.ts";
+import { Owners, ownerText } from "../objects/owners.ts";
+import type { ReadInput } from "./input/experiment_input.ts";
+import { routesOf } from "./input/routes.ts";
 import { obstacleOfMessage } from "./obstacles.ts";
 import { simulationDepsOf } from "./placement/model.ts";
-import { routesOf } from "./routes.ts";
 
 /** The old pods need objects of other kinds to be restored, and a remark says if the new pods would miss those. */
 const removableKinds =

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { objectsOf } from "../bench/capacity/remark.ts";
-import { manifestText } from "../engine/input/testing.ts";
+import { manifestText } from "../input/testing.ts";
+import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
 import { app, clusterOf } from "./testing.ts";
 

@@ -1,13 +1,13 @@
 /** A scene is what a cause may know besides its damage: the input, the nodes, and where the pods are before any loss. */
 import type { KubeObject } from "../../api/meta.ts";
-import { LabelIndex } from "../bench/input/label_index.ts";
-import { nameOf, namespaceOf, podPartOf } from "../engine/input/objects.ts";
-import type { Workload } from "./application.ts";
-import type { Subject } from "./input.ts";
-import { type SurveyNode, surveyNodesOf } from "./nodes.ts";
+import { LabelIndex } from "../objects/label_index.ts";
+import { nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
+import type { Workload } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
+import { type SurveyNode, surveyNodesOf } from "./input/nodes.ts";
 
 export interface Scene {
-  readonly subject: Subject;
+  readonly subject: SurveySubject;
   readonly nodes: readonly SurveyNode[];
   /** The pods, and the workloads by their templates, since those may have no pods now. */
   readonly podsAndTemplates: LabelIndex<KubeObject>;
@@ -18,7 +18,7 @@ export interface Scene {
 }
 
 /** @param pods those that the installation has made */
-export function sceneOf(subject: Subject, pods: readonly KubeObject[], hostsOf: Scene["hostsOf"]): Scene {
+export function sceneOf(subject: SurveySubject, pods: readonly KubeObject[], hostsOf: Scene["hostsOf"]): Scene {
   const objects = [...subject.given, ...subject.application.objects].map(({ object }) => object);
   // Once manifests are installed, the dump's pods and revisions are outdated, and so is what the manifests update.
   const latest = [...new Map(objects.map((each) => [nameOf(each), each])).values()]

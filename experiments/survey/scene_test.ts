@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { nameOf } from "../engine/input/objects.ts";
+import { nameOf } from "../objects/objects.ts";
 import { sceneOf } from "./scene.ts";
 import { app, inputOf } from "./testing.ts";
 

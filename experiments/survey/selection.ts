@@ -3,15 +3,15 @@ import type { Pod, PodDisruptionBudget, Service } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import { controllerOf } from "../../api/pods.ts";
 import { usageError } from "../../cluster/system/portable.ts";
-import { controlPlaneOf } from "../bench/capacity/control_plane.ts";
 import { parseObjectReference } from "../engine/file/references.ts";
-import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../engine/input/objects.ts";
-import { namedOfKind, type Workload } from "./application.ts";
+import { controlPlaneOf } from "../model/placement/control_plane.ts";
+import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../objects/objects.ts";
 import { causeNamed } from "./causes/mod.ts";
-import type { Subject } from "./input.ts";
+import { namedOfKind, type Workload } from "./input/application.ts";
+import type { SurveySubject } from "./input/input.ts";
+import { surveyNodesOf, zonesOf } from "./input/nodes.ts";
+import { workloadNameOf } from "./input/running_application.ts";
 import { type Loss, lossKinds, singleLossesOf } from "./losses.ts";
-import { surveyNodesOf, zonesOf } from "./nodes.ts";
-import { workloadNameOf } from "./running_application.ts";
 import type { Weakness } from "./weakness.ts";
 
 export interface Selection {
@@ -26,7 +26,7 @@ export interface Selection {
 }
 
 /** Words of one sort are alternatives, and each sort that has words must match. @throws CliError for an unknown word */
-export function selectionOf(words: readonly string[], subject: Subject, namespace?: string): Selection {
+export function selectionOf(words: readonly string[], subject: SurveySubject, namespace?: string): Selection {
   const nodes = surveyNodesOf(subject);
   const singles = singleLossesOf(subject, nodes);
   const knownPlaces = new Set([...zonesOf(nodes), ...singles.map(({ place }) => place)]);

@@ -1,14 +1,14 @@
 /** Finds the damage that an application has without any loss. */
 import type { Pod, Service, ServicePort } from "../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../api/pods.ts";
-import { belongsToNode, isNodeUnready } from "../bench/capacity/contents.ts";
-import { Owners } from "../bench/input/owners.ts";
-import { nameOf, ofKind } from "../engine/input/objects.ts";
-import { type Named, namedOfKind, selectorOfService, targetOfPort } from "./application.ts";
+import { belongsToNode, isNodeUnready } from "../model/contents.ts";
+import { nameOf, ofKind } from "../objects/objects.ts";
+import { Owners } from "../objects/owners.ts";
 import type { Damage } from "./damage.ts";
-import type { ClusterModel } from "./placement/model.ts";
-import { routesOf } from "./routes.ts";
-import { runningApplicationOf, workloadNameOf } from "./running_application.ts";
+import { type Named, namedOfKind, selectorOfService, targetOfPort } from "./input/application.ts";
+import { routesOf } from "./input/routes.ts";
+import { runningApplicationOf, workloadNameOf } from "./input/running_application.ts";
+import type { ClusterAtRest } from "./placement/model.ts";
 import type { Scene } from "./scene.ts";
 
 export function standingDamagesOf(scene: Scene): Damage[] {
@@ -27,7 +27,7 @@ export function standingDamagesOf(scene: Scene): Damage[] {
 }
 
 /** Finds the workloads of a real cluster that have fewer pods once manifests of a higher priority are installed. */
-export function displacedIn(model: ClusterModel): Damage[] {
+export function displacedIn(model: ClusterAtRest): Damage[] {
   const { isRunning, given, application } = model.scene.subject;
   if (isRunning) return preemptedAtRest(model);
   const objects = given.map(({ object }) => object);
@@ -51,7 +51,7 @@ export function displacedIn(model: ClusterModel): Damage[] {
 }
 
 /** A dump may have caught a pod just before its preemption, and a remedy's new pods may preempt too. */
-function preemptedAtRest(model: ClusterModel): Damage[] {
+function preemptedAtRest(model: ClusterAtRest): Damage[] {
   const { simulation } = model;
   const victims = new Set(simulation.victims.map(({ victim }) => victim));
   const lost = victims.values().filter((pod) => simulation.wasReady(pod.source) && !model.ready.has(pod));

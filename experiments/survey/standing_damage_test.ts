@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { unreachable } from "../bench/capacity/hung_nodes.ts";
 import { node } from "../bench/test_cluster.ts";
-import { applicationOf } from "./application.ts";
-import { ClusterModel } from "./placement/model.ts";
+import { unreachable } from "../model/placement/hung_nodes.ts";
+import { applicationOf } from "./input/application.ts";
+import { ClusterAtRest } from "./placement/model.ts";
 import { displacedIn, standingDamagesOf } from "./standing_damage.ts";
 import {
   app,
@@ -59,7 +59,7 @@ Deno.test("displacedIn() finds the pods of a cluster that manifests of a higher 
     const input = await inputOf([app({ on }), app({ name: "new", pod: { priority } })]);
     const application = applicationOf(input.given.filter(({ object }) => object.metadata?.name === "new"));
     const subject = { ...input, given, application, isRunning: false };
-    return displacedIn(await ClusterModel.create(subject, must(input.contents, "it runs"), { seed: 1 }));
+    return displacedIn(await ClusterAtRest.create(subject, must(input.contents, "it runs"), { seed: 1 }));
   };
   assert.partialDeepStrictEqual(await displaced(1, ["n0"]), [{ kind: "displaced", before: 2, after: 1 }]);
   assert.deepEqual(await displaced(1, ["n0", "n1"]), []);

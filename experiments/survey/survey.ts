@@ -3,15 +3,14 @@ import { stringify } from "yaml";
 import type { Service } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { usageError } from "../../cluster/system/portable.ts";
-import type { VirtualPool } from "../engine/driver/virtual_pool.ts";
-import type { Assumption } from "../engine/input/mod.ts";
-import { nameOf } from "../engine/input/portable.ts";
 import type { Setup } from "../engine/recording/rows.ts";
+import type { VirtualPool } from "../engine/run/virtual_pool.ts";
+import type { Assumption } from "../input/mod.ts";
+import { nameOf } from "../input/portable.ts";
 import { type Accepted, accepts } from "./accepted.ts";
-import { namedOfKind } from "./application.ts";
 import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
-import { type Check, checksOf, type Coverage, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
+import { checksOf, type Coverage, type CoverageCheck, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
 import type { DamageKind } from "./damage.ts";
 import { type Examination, examine } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
@@ -21,24 +20,25 @@ import {
   casesOf,
   type Effect,
   Effects,
+  type FindingOutage,
   isUncertain,
-  type Outage,
   sightingsOf,
   trafficOf,
   worseFirst,
 } from "./findings.ts";
-import type { SurveyInput } from "./input.ts";
+import { namedOfKind } from "./input/application.ts";
+import type { SurveyInput } from "./input/input.ts";
+import { missingWorkloadsOf } from "./input/missing_workloads.ts";
 import { installation } from "./losses.ts";
-import { missingWorkloadsOf } from "./missing_workloads.ts";
 import { type NodeRow, nodeRowsOf } from "./node_table.ts";
 import type { ModelOptions } from "./placement/model.ts";
-import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
+import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
 import { markedImpact, markedImpacts, type ReportedImpact, type TriedLoss, triedLossOf } from "./report/rows.ts";
-import type { RunOptions } from "./runs/runner.ts";
+import type { LossRunOptions } from "./runs/runner.ts";
 import { selectionOf } from "./selection.ts";
 import type { Severity } from "./weakness.ts";
 
-export interface JudgeOptions extends RunOptions, ModelOptions {
+export interface JudgeOptions extends LossRunOptions, ModelOptions {
   /** The losses, places, objects and causes to look at. By default all are. */
   readonly only?: readonly string[] | undefined;
   /** The namespace that decides between workloads of `only` with the same name. */
@@ -129,7 +129,7 @@ export interface SurveyReport {
   readonly green: boolean;
   readonly findings: readonly Finding[];
   /** Every weakness that the survey looks for, whether or not it found it. */
-  readonly checks: readonly Check[];
+  readonly checks: readonly CoverageCheck[];
   readonly coverage: Coverage;
   /** The words of `--only`. */
   readonly only: readonly string[];
@@ -140,7 +140,7 @@ export interface SurveyReport {
   /** How the traffic treated the Services, and the entries of `--accept` that match no finding. */
   readonly notes: readonly string[];
   /** Every loss in which a request failed, for each Service, with the worst first. */
-  readonly outages: readonly Outage[];
+  readonly outages: readonly FindingOutage[];
   /** Every loss that took a ready pod, for each workload, with the worst first. */
   readonly impacts: readonly ReportedImpact[];
   /** The workloads and Services that got no requests. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { VirtualPool } from "../engine/driver/virtual_pool.ts";
+import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { parseAccepted } from "./accepted.ts";
-import type { SurveyInput } from "./input.ts";
+import type { SurveyInput } from "./input/input.ts";
 import { Runner } from "./runs/runner.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { app, budget, inputOf, manifestInputOf, objectOf, service } from "./testing.ts";

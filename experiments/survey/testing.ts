@@ -4,20 +4,20 @@ import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
 import { podsOf, requesting, workload as workloadObject, zonedNodes } from "../bench/test_cluster.ts";
-import { VirtualPool } from "../engine/driver/virtual_pool.ts";
-import { type Input, readCluster } from "../engine/input/mod.ts";
-import { objectsOfText } from "../engine/input/portable.ts";
-import { manifestText, objectOf } from "../engine/input/testing.ts";
-import type { Workload } from "./application.ts";
+import { VirtualPool } from "../engine/run/virtual_pool.ts";
+import { type Input, readCluster } from "../input/mod.ts";
+import { objectsOfText } from "../input/portable.ts";
+import { manifestText, objectOf } from "../input/testing.ts";
 import { applyTo, type Damage, type DamageKind } from "./damage.ts";
 import type { Evidence, RefusedEviction } from "./evidence.ts";
 import { type Examination, type ExaminationOptions, examine } from "./examination.ts";
-import type { ReadInput } from "./experiment_input.ts";
-import { type Subject, type SurveyInput, surveyInputOf } from "./input.ts";
+import type { Workload } from "./input/application.ts";
+import type { ReadInput } from "./input/experiment_input.ts";
+import { type SurveyInput, surveyInputOf, type SurveySubject } from "./input/input.ts";
 import type { Loss } from "./losses.ts";
 import type { Obstacle } from "./obstacles.ts";
 import { plainCluster } from "./of_files.ts";
-import { ClusterModel } from "./placement/model.ts";
+import { ClusterAtRest } from "./placement/model.ts";
 import { Placer } from "./placement/placer.ts";
 import type { Scene } from "./scene.ts";
 import { selectionOf } from "./selection.ts";
@@ -50,7 +50,7 @@ export const withDisk: AppShape = {
 };
 export const metricsOnly: ServiceSpec = { ports: [{ name: "metrics", port: 80 }] };
 /** These make a fixture count as manifests on stand-in nodes. */
-export const asManifests: Partial<Subject> = { isRunning: false, hasRealNodes: false };
+export const asManifests: Partial<SurveySubject> = { isRunning: false, hasRealNodes: false };
 export const podNameLabel = "statefulset.kubernetes.io/pod-name";
 
 /** Returns a workload and its pods: by default the Deployment `web`, on n0 and n1. */
@@ -207,20 +207,20 @@ export async function manifestInputOf(objects: Objects): Promise<SurveyInput> {
 }
 
 /** @param changes what the scene says about its subject instead of the truth */
-export async function fixture(objects: Objects = [app()], changes: Partial<Subject> = {}): Promise<Fixture> {
+export async function fixture(objects: Objects = [app()], changes: Partial<SurveySubject> = {}): Promise<Fixture> {
   const input = await inputOf(objects);
-  const model = await ClusterModel.create(input, must(input.contents, "the dump has pods"), { seed: 1 });
+  const model = await ClusterAtRest.create(input, must(input.contents, "the dump has pods"), { seed: 1 });
   return new Fixture({ ...input, ...changes }, model);
 }
 
 /** A cluster at rest. Its methods are about its first workload. */
 export class Fixture {
   readonly input: SurveyInput;
-  readonly model: ClusterModel;
+  readonly model: ClusterAtRest;
   readonly scene: Scene;
   readonly workload: Workload;
 
-  constructor(input: SurveyInput, model: ClusterModel) {
+  constructor(input: SurveyInput, model: ClusterAtRest) {
     this.input = input;
     this.model = model;
     this.scene = { ...model.scene, subject: input };

@@ -1,7 +1,7 @@
 /** The form of a cause, and of the weakness that it reports. */
 import type { KubeObject } from "../../api/meta.ts";
-import type { Named, Workload } from "./application.ts";
 import type { ByDamage, Damage } from "./damage.ts";
+import type { Named, Workload } from "./input/application.ts";
 import type { Loss } from "./losses.ts";
 import type { Scene } from "./scene.ts";
 

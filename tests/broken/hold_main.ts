@@ -1,9 +1,9 @@
 /** Holds one fault, and heals it. Arguments: its name, the minutes, a directory for the results, a prefix for names. */
 import { must } from "../../base/assert.ts";
 import { onSignals } from "../../cluster/system/processes.ts";
-import { Network, runShell } from "../../experiments/engine/subjects/machines.ts";
-import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { MachineNetwork, runShell } from "../../experiments/engine/subjects/machines.ts";
 import { poll } from "../../platform/async/mod.ts";
+import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { faults } from "./faults.ts";
 import { type FaultResult, ratesOf } from "./report.ts";
 import { type Sample, sampleAll } from "./samples.ts";
@@ -35,7 +35,7 @@ async function msUntil(startedAt: number, check: () => Promise<unknown>, interva
 async function hold(): Promise<FaultResult> {
   const homes = `${directory}/homes`;
   await using cleanUp = new AsyncDisposableStack();
-  const network = cleanUp.use(await Network.make(homes, signal));
+  const network = cleanUp.use(await MachineNetwork.make(homes, signal));
   const copyLogs = 'for each in */clusters/*/logs; do cp -r "$each" "../logs-$(basename "${each%/logs}")"; done';
   cleanUp.defer(async () => void await runShell(`cd '${homes}'; ${copyLogs}`).catch(() => {}));
   const broken = await must(faults[fault], "main.ts checks the name")({ network, homes, prefix, signal, cleanUp });

@@ -1,6 +1,6 @@
 /** Turns samples into rates, judges them, and prints the table. */
 import { table } from "../../cli/output.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import type { Sample } from "./samples.ts";
 
 /** The limits that tests/README.md states. */

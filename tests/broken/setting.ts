@@ -3,10 +3,10 @@ import assert from "node:assert/strict";
 import type { ConfigMap } from "../../api/gen/types.ts";
 import { configMaps } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
-import { apiPort, Machine, type Network } from "../../experiments/engine/subjects/machines.ts";
+import { apiPort, Machine, type MachineNetwork } from "../../experiments/engine/subjects/machines.ts";
 
 export interface Setting {
-  readonly network: Network;
+  readonly network: MachineNetwork;
   /** The directory of the machines' homes. */
   readonly homes: string;
   readonly prefix: string;

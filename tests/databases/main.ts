@@ -5,7 +5,7 @@ import { parse, stringify } from "yaml";
 import { exitCode, readTextIfPresent, writeDurableFile } from "../../cluster/system/mod.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { type Ran, root, run, succeeded, TestHome } from "../e2e/harness.ts";
 import { type Example, examples, type LatencyShift } from "./examples.ts";
 import { standInArchive, standInName } from "./image.ts";

@@ -3,7 +3,7 @@ import { podPorts } from "../../addons/ingress/limits.ts";
 import { startIngress } from "../../addons/ingress/mod.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as kinds from "../../api/resources.ts";
-import { Program } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { KubernetesProgram } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { createDenoPlatform, loadTlsStreams, selfSigned } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import type { Upstream } from "../long/upstream.ts";
@@ -93,7 +93,7 @@ async function askAll(ports: ProxyPorts, sets: readonly IngressSet[]): Promise<A
 }
 
 async function askNginx(upstream: Upstream, nginx: string, sets: readonly IngressSet[]): Promise<Answer[]> {
-  await using program = new Program("env", [
+  await using program = new KubernetesProgram("env", [
     ...["POD_NAME=nginx", `POD_NAMESPACE=${namespace}`, nginx, `--kubeconfig=${upstream.kubeconfig}`],
     ...[`--controller-class=${controller}`, `--configmap=${namespace}/nginx`, "--healthz-port=10255"],
     ...["--update-status=false", "--disable-leader-election", "--profiling=false", "--sync-rate-limit=2"],

@@ -6,14 +6,14 @@ import { loadavg } from "node:os";
 import { prng } from "../../base/prng.ts";
 import { alignColumns } from "../../base/text_table.ts";
 import { CliError, exitCode, usageError } from "../../cluster/system/mod.ts";
-import { type FinishedRun, finishedRun } from "../../experiments/bench/analysis/run_result.ts";
+import { type FinishedBenchRun, finishedRun } from "../../experiments/bench/analysis/run_result.ts";
 import { summarize } from "../../experiments/bench/analysis/summary.ts";
 import { readInput } from "../../experiments/bench/input/mod.ts";
-import type { Workload } from "../../experiments/bench/input/workload.ts";
+import type { BenchWorkload } from "../../experiments/bench/input/workload.ts";
 import { durationText } from "../../experiments/bench/report/tables.ts";
 import { readSchedulerFile } from "../../experiments/bench/scheduler_file/read.ts";
 import type { SchedulerFile } from "../../experiments/bench/scheduler_file/types.ts";
-import { mean } from "../../experiments/engine/common/statistics.ts";
+import { mean } from "../../experiments/report/statistics.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { onKubernetes, onSauropod, underFcfs } from "./runs.ts";
@@ -25,7 +25,7 @@ function exampleFile(name: string): Promise<SchedulerFile> {
 }
 
 /** Each pod fills a node, so placement cannot matter. Kueue orders by timestamps of whole seconds, so arrivals are further apart. */
-async function generatedWorkload(seed: number): Promise<Workload> {
+async function generatedWorkload(seed: number): Promise<BenchWorkload> {
   const random = prng(seed);
   const rows = Array.from({ length: 12 }, (_, i) => {
     const size = 1 + random.int(6);
@@ -44,7 +44,7 @@ async function generatedWorkload(seed: number): Promise<Workload> {
 
 const runners = { kubernetes: onKubernetes, sauropod: onSauropod, fcfs: underFcfs };
 
-async function run(scheduler: keyof typeof runners, file: SchedulerFile, seed: number): Promise<FinishedRun> {
+async function run(scheduler: keyof typeof runners, file: SchedulerFile, seed: number): Promise<FinishedBenchRun> {
   const workload = await generatedWorkload(seed);
   const recording = await runners[scheduler](workload, seed, file);
   const finished = finishedRun({ run: seed, workload: file.name, scheduler, seed }, recording, { mayLeavePods: false });
@@ -60,7 +60,7 @@ async function run(scheduler: keyof typeof runners, file: SchedulerFile, seed: n
 /** Passes if the interval of each difference between the two control planes includes 0. */
 async function agreesWithKubernetes(file: SchedulerFile): Promise<boolean> {
   const planes = ["kubernetes", "sauropod"] as const;
-  const runs: FinishedRun[] = [];
+  const runs: FinishedBenchRun[] = [];
   for (const seed of seeds) {
     for (const plane of seed % 2 === 0 ? planes.toReversed() : planes) runs.push(await run(plane, file, seed));
   }
@@ -76,7 +76,7 @@ async function agreesWithKubernetes(file: SchedulerFile): Promise<boolean> {
 }
 
 /** Returns the time of each job's admission, which its first pod shows. */
-function admissionsMsOf({ jobs, stagesMs }: FinishedRun): number[] {
+function admissionsMsOf({ jobs, stagesMs }: FinishedBenchRun): number[] {
   let row = 0;
   return Array.from(jobs?.pods ?? [], (pods, job) => {
     const atMs = Number(jobs?.arrivedMs[job]) + Number(stagesMs.get("admission")?.[row]);

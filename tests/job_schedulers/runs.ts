@@ -2,13 +2,13 @@
 import { defaultFeatures } from "../../api/versions/mod.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import type { Workload } from "../../experiments/bench/input/workload.ts";
+import type { BenchWorkload } from "../../experiments/bench/input/workload.ts";
 import { concurrency } from "../../experiments/bench/limits.ts";
+import { startFileScheduler } from "../../experiments/bench/live/file_scheduler.ts";
 import { measureWorkload } from "../../experiments/bench/live/measure.ts";
 import { runLive } from "../../experiments/bench/live/run.ts";
-import type { RunRecording } from "../../experiments/bench/pod_log.ts";
+import type { BenchRecording } from "../../experiments/bench/pod_log.ts";
 import type { SchedulerFile } from "../../experiments/bench/scheduler_file/types.ts";
-import { startFileScheduler } from "../../experiments/bench/live/file_scheduler.ts";
 import { runVirtually } from "../../experiments/bench/virtual/run.ts";
 import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
@@ -16,13 +16,17 @@ import { defaultUpstreamVersion, startUpstream } from "../long/upstream.ts";
 
 const { signal } = new AbortController();
 
-export function onSauropod(workload: Workload, seed: number, definition: SchedulerFile): Promise<RunRecording> {
+export function onSauropod(workload: BenchWorkload, seed: number, definition: SchedulerFile): Promise<BenchRecording> {
   const { name, schedulerName } = definition;
   const options = { kubernetesVersion: defaultUpstreamVersion, followsJobs: true, signal, onStatus: () => {} };
   return runLive(workload, { name, schedulerName, definition }, seed, options);
 }
 
-export async function onKubernetes(workload: Workload, seed: number, file: SchedulerFile): Promise<RunRecording> {
+export async function onKubernetes(
+  workload: BenchWorkload,
+  seed: number,
+  file: SchedulerFile,
+): Promise<BenchRecording> {
   await using upstream = await startUpstream({ apiServerFlags: ["--disable-admission-plugins=TaintNodesByCondition"] });
   // The nodes send no heartbeats.
   upstream.startControllerManager(["--controllers=*,-nodelifecycle"]);
@@ -39,7 +43,7 @@ export async function onKubernetes(workload: Workload, seed: number, file: Sched
   };
 }
 
-export function underFcfs(workload: Workload, seed: number): Promise<RunRecording> {
+export function underFcfs(workload: BenchWorkload, seed: number): Promise<BenchRecording> {
   const deps = {
     features: defaultFeatures,
     modules: createUserModules(),

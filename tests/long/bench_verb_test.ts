@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { BenchReport } from "../../experiments/bench/mod.ts";
+import type { BenchReport } from "../../experiments/bench/api.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { type Ran, succeeded, TestHome } from "../e2e/harness.ts";
 

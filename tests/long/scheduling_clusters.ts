@@ -9,7 +9,7 @@ import { createApiServer } from "../../apiserver/mod.ts";
 import { must } from "../../base/assert.ts";
 import { createInformer, createRestClient, type Informer, type RestClient, type Transport } from "../../client/mod.ts";
 import { createSigningKey } from "../../cluster/host/authority/mod.ts";
-import { copiesOf, type Operation, resourceOfKind } from "../../experiments/bench/input/workload.ts";
+import { copiesOf, resourceOfKind, type WorkloadOperation } from "../../experiments/bench/input/workload.ts";
 import { runVirtually } from "../../experiments/bench/virtual/run.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
@@ -171,7 +171,11 @@ export async function decideVirtually(
   features: Features,
 ): Promise<Outcome[]> {
   const nodes = objects.filter((object): object is Node => object.kind === "Node");
-  const operations: Operation[] = [{ opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} }];
+  const operations: WorkloadOperation[] = [{
+    opcode: "createNodes",
+    count: nodes.length,
+    template: (i) => nodes[i] ?? {},
+  }];
   for (const { pod, isWithdrawn } of steps) {
     const { name = "", namespace = "" } = pod.metadata ?? {};
     operations.push({ opcode: "createPods", namespace, pods: copiesOf(pod, 1), skipWaitToCompletion: true });

@@ -6,7 +6,7 @@ import { cliPlatform } from "../../cluster/mod.ts";
 import {
   apiServerFlags,
   isApiServerReady,
-  Program,
+  KubernetesProgram,
   writeIdentities,
 } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
@@ -68,7 +68,7 @@ export async function startUpstream(options: UpstreamOptions = {}): Promise<Upst
   const kubeconfig = await writeIdentities(directory, port);
   const gates = options.featureGates?.map((name) => `--feature-gates=${name}=true`) ?? [];
   const spawn = (program: string, args: string[]) =>
-    new Program(upstreamProgram(program, options.kubernetesVersion), [...args, ...gates], directory);
+    new KubernetesProgram(upstreamProgram(program, options.kubernetesVersion), [...args, ...gates], directory);
   const apiServer = spawn("kube-apiserver", [
     ...apiServerFlags(port, etcd.endpoints.map((each) => each.replace("tcp:", "http://"))),
     ...options.apiServerFlags ?? [],

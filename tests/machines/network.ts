@@ -4,8 +4,8 @@ import type { ConfigMap, Node } from "../../api/gen/types.ts";
 import { configMaps, nodes } from "../../api/resources.ts";
 import type { RestClient } from "../../client/types.ts";
 import { isReady } from "../../cluster/model/ready.ts";
-import { percentile } from "../../experiments/engine/common/statistics.ts";
-import { Network } from "../../experiments/engine/subjects/machines.ts";
+import { MachineNetwork } from "../../experiments/engine/subjects/machines.ts";
+import { percentile } from "../../experiments/report/statistics.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 
 export const sleep = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
@@ -33,8 +33,8 @@ export function figure(what: string, seconds: readonly number[]): void {
   );
 }
 
-export async function makeNetwork(): Promise<Network> {
-  return await Network.make(await Deno.makeTempDir({ prefix: "sauropod-machines-" }));
+export async function makeNetwork(): Promise<MachineNetwork> {
+  return await MachineNetwork.make(await Deno.makeTempDir({ prefix: "sauropod-machines-" }));
 }
 
 /** Creates ConfigMaps, one after the other, until it is stopped. */

@@ -48,10 +48,10 @@ export const promises: Readonly<Record<string, string>> = {
     make the expectations of the application's traffic inconclusive => tests/long/sim/experiment_reports_test.ts => misses the application is inconclusive
   `,
   "input.md": `
-    never change what is rendered => experiments/engine/input/sources_test.ts => none of the user's settings
-    nothing is written, and no symbolic link is followed => experiments/engine/input/dumps/archive_test.ts => write no file
-    Each says what is missing => experiments/engine/input/dumps/layouts_test.ts => may be missing never fits
-    never ask for Secrets or ConfigMaps => experiments/engine/input/cluster_test.ts => asks for no Secret
+    never change what is rendered => experiments/input/sources_test.ts => none of the user's settings
+    nothing is written, and no symbolic link is followed => experiments/input/dumps/archive_test.ts => write no file
+    Each says what is missing => experiments/input/dumps/layouts_test.ts => may be missing never fits
+    never ask for Secrets or ConfigMaps => experiments/input/cluster_test.ts => asks for no Secret
     So the following are removed from them => tests/long/redaction_test.ts => holds a password of the input
     a redacted dump gives the same answers => tests/long/redaction_test.ts => give the same answers
     A remedy never copies a removed value => tests/long/redaction_test.ts => with its patches and experiments

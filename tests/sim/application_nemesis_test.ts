@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
-import { deployment, manifestText } from "../../experiments/engine/input/testing.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
+import { deployment, manifestText } from "../../experiments/input/testing.ts";
 import { run as runWithClient, steady } from "./scripted_client.ts";
 import { runWith, withManifest } from "./virtual_experiment.ts";
 

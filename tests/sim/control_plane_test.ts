@@ -7,13 +7,13 @@ import { reportOf } from "../../experiments/engine/analysis/report.ts";
 import { resultOf, type RunResult } from "../../experiments/engine/analysis/run_result.ts";
 import { recordingOf } from "../../experiments/engine/analysis/testing.ts";
 import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
-import { driveRun } from "../../experiments/engine/driver/run.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { requireSound, runPipeline } from "../../experiments/engine/pipeline.ts";
 import { canRun, groupsOf } from "../../experiments/engine/plan/runs.ts";
 import { experimentHtml } from "../../experiments/engine/report/html.ts";
 import { experimentText } from "../../experiments/engine/report/text.ts";
+import { driveRun } from "../../experiments/engine/run/run.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 import { run } from "./virtual_experiment.ts";
 

@@ -2,8 +2,8 @@
 import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import { defineResource, pods } from "../../api/resources.ts";
-import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
+import { deployment, objectOf } from "../../experiments/input/testing.ts";
 import { widget, widgets } from "../fuzz/definition.ts";
 import { dial, run, steady } from "./scripted_client.ts";
 import { runWith, withManifest } from "./virtual_experiment.ts";

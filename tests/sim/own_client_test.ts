@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
-import { deployment } from "../../experiments/engine/input/testing.ts";
 import { experimentHtml } from "../../experiments/engine/report/html.ts";
+import { deployment } from "../../experiments/input/testing.ts";
 import { dial, found, run, steady, trafficOf } from "./scripted_client.ts";
 
 Deno.test("a client's ok line with too many words counts, a lost ID has one row, and Go's units are no servers", async () => {

@@ -4,14 +4,14 @@ import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf } from "../../api/pods.ts";
 import { must } from "../../base/assert.ts";
-import { driveRun } from "../../experiments/engine/driver/run.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import type { ClusterDescription } from "../../experiments/engine/file/types.ts";
-import { listCluster, nameOf } from "../../experiments/engine/input/portable.ts";
-import { restoredCluster } from "../../experiments/engine/input/restored_cluster.ts";
-import { deployment, inputOf } from "../../experiments/engine/input/testing.ts";
+import { driveRun } from "../../experiments/engine/run/run.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
+import { restoredCluster } from "../../experiments/input/completion/restored_cluster.ts";
+import { listCluster, nameOf } from "../../experiments/input/portable.ts";
+import { deployment, inputOf } from "../../experiments/input/testing.ts";
 import { runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 2 };

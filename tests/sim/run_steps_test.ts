@@ -1,8 +1,8 @@
 /** Steps and ends of virtual runs that depend on what the earlier steps have left. */
 import assert from "node:assert/strict";
 import { asRecord } from "../../api/json_value.ts";
-import { deployment } from "../../experiments/engine/input/testing.ts";
 import { timelineTable } from "../../experiments/engine/report/tables.ts";
+import { deployment } from "../../experiments/input/testing.ts";
 import { run, runWith } from "./virtual_experiment.ts";
 
 Deno.test("a step that writes goes to another apiserver if its own has just been killed", async () => {

@@ -5,13 +5,13 @@ import { must } from "../../base/assert.ts";
 import type { RestClient, Transport } from "../../client/mod.ts";
 import { type ExperimentReport, reportOf } from "../../experiments/engine/analysis/report.ts";
 import { resultOf } from "../../experiments/engine/analysis/run_result.ts";
-import { driveRun } from "../../experiments/engine/driver/run.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { prepareVariant } from "../../experiments/engine/plan/prepare.ts";
 import { groupsOf } from "../../experiments/engine/plan/runs.ts";
 import type { RunRecording } from "../../experiments/engine/recording/rows.ts";
 import { experimentText } from "../../experiments/engine/report/text.ts";
+import { driveRun } from "../../experiments/engine/run/run.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 

@@ -3,9 +3,9 @@ import assert from "node:assert/strict";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
-import { customKindsOf } from "../../experiments/engine/driver/conditions.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { customKindsOf } from "../../experiments/engine/setup/conditions.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 
 Deno.test("the abridged simulation lists a CRD with its schema after the controllers have seen it", async () => {

@@ -3,11 +3,11 @@ import type { CoreV1Event, Pod } from "../../api/gen/types.ts";
 import { events, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { timersOf } from "../../cluster/model/mod.ts";
-import { ClusterView } from "../../experiments/engine/driver/cluster_view.ts";
-import { awaitStart } from "../../experiments/engine/driver/start.ts";
-import { StepRunner } from "../../experiments/engine/driver/steps.ts";
-import { Timeline } from "../../experiments/engine/driver/timeline.ts";
 import { defaultCluster } from "../../experiments/engine/file/read.ts";
+import { ClusterView } from "../../experiments/engine/observers/cluster_view.ts";
+import { Timeline } from "../../experiments/engine/observers/timeline.ts";
+import { awaitStart } from "../../experiments/engine/run/start.ts";
+import { StepRunner } from "../../experiments/engine/steps/steps.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 
 Deno.test("a run with real containers waits for a missing Secret and says so, but gives up at once without FUSE", async () => {

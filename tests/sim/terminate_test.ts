@@ -1,10 +1,10 @@
 /** Machines that a cloud terminates and adds, in virtual time. */
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { deployment } from "../../experiments/engine/input/testing.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { expectedCluster, problemsOf } from "../../experiments/engine/plan/check.ts";
+import { deployment } from "../../experiments/input/testing.ts";
 import { run, runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 2, timers: "upstream" };

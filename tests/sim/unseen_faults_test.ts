@@ -3,8 +3,8 @@ import type { Pod } from "../../api/gen/types.ts";
 import { pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
-import { deployment, objectOf } from "../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
+import { deployment, objectOf } from "../../experiments/input/testing.ts";
 import { run, type Script, steady } from "./scripted_client.ts";
 import { withManifest } from "./virtual_experiment.ts";
 

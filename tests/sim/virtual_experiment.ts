@@ -2,8 +2,8 @@ import { stringify } from "yaml";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
-import { manifestText } from "../../experiments/engine/input/testing.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
+import { manifestText } from "../../experiments/input/testing.ts";
 
 export const examples = new URL("../../examples/", import.meta.url).pathname;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { existsSync } from "node:fs";
 import { prng } from "../../base/prng.ts";
-import type { BenchReport } from "../../experiments/bench/mod.ts";
+import type { BenchReport } from "../../experiments/bench/api.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { FailoverResult } from "../../bench/failover.ts";
-import type { LatencySummary } from "../../experiments/engine/common/histogram.ts";
-import { escapeHtml } from "../../experiments/engine/common/page.ts";
-import type { SchedulingResult } from "../../bench/scheduling/basic.ts";
 import type { CostBreakdownResult } from "../../bench/account/run.ts";
+import type { FailoverResult } from "../../bench/failover.ts";
+import type { SchedulingResult } from "../../bench/scheduling/basic.ts";
 import type { SweepResult } from "../../bench/scheduling/sweep.ts";
+import type { LatencySummary } from "../../experiments/report/histogram.ts";
+import { escapeHtml } from "../../experiments/report/page.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { processesUnder, run } from "../e2e/harness.ts";
 import { upstreamPrograms } from "../long/upstream.ts";

@@ -7,7 +7,7 @@ import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
 import { keyOf, splitKey } from "../../client/mod.ts";
 import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
-import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
+import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import * as generated from "../long/capacity/random_cluster.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";

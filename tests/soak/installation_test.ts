@@ -6,8 +6,8 @@ import { resources } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { nullIfNotFound } from "../../client/mod.ts";
 import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
-import type { CapacityAnswer } from "../../experiments/bench/report/capacity_types.ts";
-import { dumpText, nameOf } from "../../experiments/engine/input/mod.ts";
+import { dumpText, nameOf } from "../../experiments/input/mod.ts";
+import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import {
   type Installation,

@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { VirtualPool } from "../../experiments/engine/driver/virtual_pool.ts";
-import { objectsOfText } from "../../experiments/engine/input/portable.ts";
-import { manifestText } from "../../experiments/engine/input/testing.ts";
+import { VirtualPool } from "../../experiments/engine/run/virtual_pool.ts";
+import { objectsOfText } from "../../experiments/input/portable.ts";
+import { manifestText } from "../../experiments/input/testing.ts";
 import { causes } from "../../experiments/survey/causes/mod.ts";
 import { examine } from "../../experiments/survey/examination.ts";
 import { casesOf, sightingsOf } from "../../experiments/survey/findings.ts";
-import { type SurveyInput, surveyInputOf } from "../../experiments/survey/input.ts";
+import { type SurveyInput, surveyInputOf } from "../../experiments/survey/input/input.ts";
 import { plainCluster } from "../../experiments/survey/of_files.ts";
 import { selectionOf } from "../../experiments/survey/selection.ts";
 import type { Finding } from "../../experiments/survey/survey.ts";

@@ -4,10 +4,14 @@
  */
 import { globSync } from "node:fs";
 import { gzipSync } from "node:zlib";
-import { addOnDefinitions } from "../../cluster/host/addons/addon_list.ts";
 import { manualPage } from "../../cli/man.ts";
 import { manualText } from "../../cli/man_words.ts";
 import { verbs } from "../../cli/verbs/mod.ts";
+import { envtestEntries } from "../../cluster/directory/bundle.ts";
+import { bundleAddOn, bundleComponents, bundleEntries, minify } from "../../cluster/directory/bundler.ts";
+import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
+import { sourceVersion } from "../../cluster/directory/sources.ts";
+import { addOnDefinitions } from "../../cluster/host/addons/addon_list.ts";
 import {
   buildPage,
   buildSite,
@@ -15,13 +19,9 @@ import {
   builtSiteDirectory,
   pageDirectory,
 } from "../../cluster/host/addons/dashboard_page.ts";
-import { envtestEntries } from "../../cluster/directory/bundle.ts";
-import { bundleAddOn, bundleComponents, bundleEntries, minify } from "../../cluster/directory/bundler.ts";
-import { packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
-import { buildIdFile, ownProgram } from "../../cluster/directory/program.ts";
-import { sourceVersion } from "../../cluster/directory/sources.ts";
 import { exists, readTextIfPresent } from "../../cluster/system/mod.ts";
-import * as uplotFiles from "../../experiments/engine/common/uplot_files.ts";
+import * as uplotFiles from "../../experiments/report/uplot_files.ts";
+import { packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
 import { repositoryRoot, sourceFiles } from "../files.ts";
 import { edgesOf, readGraph } from "../layers.ts";
 import { filesOf, rewriteImportsToJs, stripTypes } from "./compile.ts";
@@ -73,7 +73,7 @@ async function build(root: string): Promise<string> {
   await writeApiModelTypings(write);
   // Reports embed uPlot as text and never run it, so the package holds that text instead of a bundle of the library.
   await write(
-    "experiments/engine/common/uplot_files.js",
+    "experiments/report/uplot_files.js",
     Object.entries(uplotFiles).map(([name, text]) => `export const ${name} = ${JSON.stringify(text)};\n`).join(""),
   );
   const imports = runtimeImports(settings, from(files));

@@ -59,7 +59,7 @@ const cpuBound: readonly string[] = [
 ];
 
 /** These parts of experiments/ are jobs of their own, so that no job is much longer than the others. */
-const experimentsJobs: readonly string[] = ["experiments/bench/capacity/", "experiments/survey/"];
+const experimentsJobs: readonly string[] = ["experiments/model/", "experiments/survey/"];
 
 /**
  * Packages whose test files are loaded into one isolate. That halves their CPU time, since each module is compiled and

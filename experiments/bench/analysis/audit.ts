@@ -6,7 +6,7 @@ import { createHash } from "node:crypto";
 import type { JobLog } from "../job_log.ts";
 import type { JobProgress } from "../job_table.ts";
 import * as limits from "../limits.ts";
-import type { PodLog, RunRecording } from "../pod_log.ts";
+import type { BenchRecording, PodLog } from "../pod_log.ts";
 import type { RunAudit, WorkAccount } from "../report/job_types.ts";
 import { bindingsToUnknownNodes, forbiddenBindings } from "./forbidden_nodes.ts";
 import { overfullNodes } from "./overfull_nodes.ts";
@@ -16,7 +16,7 @@ const toleranceMs = 0.01;
 const shownViolations = 3;
 
 export function auditRun(
-  { log, jobs, answer, isExternal }: RunRecording,
+  { log, jobs, answer, isExternal }: BenchRecording,
 ): { audit: RunAudit; progress: JobProgress | null } {
   // A question starts from a cluster as it is, whose nodes may be overfull already.
   const overfull = answer === undefined && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];

@@ -1,8 +1,8 @@
 /** Says what the audits of a benchmark's runs mean for its figures. */
-import { counted } from "../../engine/report/tables.ts";
+import { counted } from "../../report/text.ts";
 import type { Contender } from "../contenders.ts";
-import type { BenchRun } from "../report/types.ts";
 import { haveSameWork } from "../report/same_work.ts";
+import type { BenchRun } from "../report/types.ts";
 
 const shownGangs = 5;
 

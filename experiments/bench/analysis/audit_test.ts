@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { prng } from "../../../base/prng.ts";
-import { nodeWith, podWith } from "../input/shapes.ts";
+import { nodeWith, podWith } from "../../objects/shapes.ts";
 import { JobLog } from "../job_log.ts";
 import { PodLog } from "../pod_log.ts";
 import { conclusionsOf } from "../report/conclusion.ts";

@@ -1,5 +1,5 @@
 /** Tells whether the pods of a run piled up, and where. */
-import { mean } from "../../engine/common/statistics.ts";
+import { mean } from "../../report/statistics.ts";
 import * as limits from "../limits.ts";
 import type { PodLog } from "../pod_log.ts";
 import { type Bottleneck, type CpuUse, type Overload, pathParts } from "../report/latency_types.ts";

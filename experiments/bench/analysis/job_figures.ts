@@ -1,5 +1,5 @@
 /** Computes the figures of scheduling research for all jobs, and for each user, size and priority. */
-import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
+import { mean, pairedDifference, percentiles, supportedOnly } from "../../report/statistics.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { Distribution, JobFigures, JobGroup, JobSummary, JobTimes } from "../report/job_types.ts";
 

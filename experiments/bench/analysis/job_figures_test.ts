@@ -1,5 +1,5 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
-import { nodeWith, podWith } from "../input/shapes.ts";
+import { nodeWith, podWith } from "../../objects/shapes.ts";
 import { JobLog } from "../job_log.ts";
 import { type JobTable, jobTableOf } from "../job_table.ts";
 import { PodLog } from "../pod_log.ts";

@@ -1,6 +1,6 @@
 /** Divides each pod's latency into the five parts of its path, by the times that the apiservers have noted. */
 import type { TimedClient } from "../../../api/pod_timing.ts";
-import { mean, quantile } from "../../engine/common/statistics.ts";
+import { mean, quantile } from "../../report/statistics.ts";
 import type { PodLog } from "../pod_log.ts";
 import {
   type DecideMeans,

@@ -1,9 +1,9 @@
 /** Derives the figures of one run from its recording. */
-import { mean, percentiles, quantile, supportedOnly } from "../../engine/common/statistics.ts";
-import type { Workload } from "../input/workload.ts";
+import { mean, percentiles, quantile, supportedOnly } from "../../report/statistics.ts";
+import type { BenchWorkload } from "../input/workload.ts";
 import { type JobTable, jobTableOf } from "../job_table.ts";
 import * as limits from "../limits.ts";
-import type { PodLog, RunRecording } from "../pod_log.ts";
+import type { BenchRecording, PodLog } from "../pod_log.ts";
 import { verdictText } from "../report/capacity_tables.ts";
 import { type PathPart, pathParts } from "../report/latency_types.ts";
 import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
@@ -13,7 +13,7 @@ import { distributionOf, jobFiguresOf, jobSamplesOf } from "./job_figures.ts";
 import { builtInStepsOf, decideMeansOf, partTimesOf, pathTimesOf } from "./pod_paths.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
-export interface FinishedRun {
+export interface FinishedBenchRun {
   readonly result: BenchRun;
   readonly isUnanswered: boolean;
   readonly warnings: readonly string[];
@@ -32,12 +32,12 @@ const uncertainBacklogWarning =
   "It may not have kept up: its backlog rose, though no more than random arrivals can explain. Steady --arrivals or more --pods would tell.";
 
 /** A closure inside `finishedRun` would keep the run's whole log of pods alive. */
-function samplerOf(jobs: JobTable | null): FinishedRun["jobSamples"] {
+function samplerOf(jobs: JobTable | null): FinishedBenchRun["jobSamples"] {
   return () => jobs && jobSamplesOf(jobs);
 }
 
 /** A job that could not run on the empty cluster says nothing about the scheduler, unless this scheduler did place it. */
-function rowsThatCanRun(rows: readonly number[], { log, jobs }: RunRecording): readonly number[] {
+function rowsThatCanRun(rows: readonly number[], { log, jobs }: BenchRecording): readonly number[] {
   if (jobs === undefined) return rows;
   const placed = new Set(rows.filter((row) => log.nodes[row] !== "").map((row) => jobs.jobOf(row)));
   const canRun = (job: number) => placed.has(job) || !jobs.tooLarge.has(job) && !jobs.unplaceable.has(job);
@@ -46,14 +46,14 @@ function rowsThatCanRun(rows: readonly number[], { log, jobs }: RunRecording): r
 
 export function finishedRun(
   identity: RunIdentity,
-  recording: RunRecording,
+  recording: BenchRecording,
   { mayLeavePods = false, resultName = identity.workload, speed = 1, rate, operations }: Partial<
     Pick<
-      Workload,
+      BenchWorkload,
       "mayLeavePods" | "resultName" | "speed" | "rate" | "operations"
     >
   >,
-): FinishedRun {
+): FinishedBenchRun {
   const { log, jobs: jobLog, problems: reported, live, answer } = recording;
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
   const unbound = rows.filter((row) => log.nodes[row] === "");

@@ -1,6 +1,6 @@
 /** Attributes each slow pod of a live run to a pause of one process. */
 import type { Pause, PauseKind } from "../../../platform/pauses.ts";
-import { quantile } from "../../engine/common/statistics.ts";
+import { quantile } from "../../report/statistics.ts";
 import * as limits from "../limits.ts";
 import type { PodLog } from "../pod_log.ts";
 import type { SlowCause, SlowPod, SlowPodCount } from "../report/types.ts";

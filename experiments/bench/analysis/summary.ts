@@ -1,5 +1,5 @@
 /** Pools the runs of each scheduler, and compares the schedulers. */
-import { mean, pairedDifference, percentiles, supportedOnly } from "../../engine/common/statistics.ts";
+import { mean, pairedDifference, percentiles, supportedOnly } from "../../report/statistics.ts";
 import type { JobFigures } from "../report/job_types.ts";
 import type { DecideMeans } from "../report/latency_types.ts";
 import { haveSameWork } from "../report/same_work.ts";
@@ -14,7 +14,7 @@ import {
 } from "../report/types.ts";
 import { distributionOf, jobSummaryOf } from "./job_figures.ts";
 import { partTimesOf, pathTimesOf } from "./pod_paths.ts";
-import type { FinishedRun } from "./run_result.ts";
+import type { FinishedBenchRun } from "./run_result.ts";
 import { countSlowPods } from "./slow_pods.ts";
 
 interface Figure {
@@ -113,7 +113,7 @@ function figuresOf(runs: readonly BenchRun[], paired = runs): { shown: Figure[];
 }
 
 /** Returns the means of the stages of a job's pods, which unlike their percentiles add up. */
-function stageFigures(runs: readonly FinishedRun[]): Figure[] {
+function stageFigures(runs: readonly FinishedBenchRun[]): Figure[] {
   const words = { admission: "admission", podCreation: "pod creation", binding: "binding" };
   const stages = (["admission", "podCreation", "binding"] as const).filter((stage) =>
     runs.some(({ stagesMs }) => stagesMs.has(stage))
@@ -134,7 +134,7 @@ function pooled(parts: readonly Float64Array[]): Float64Array {
   return all;
 }
 
-function latencyFiguresOf(runs: readonly FinishedRun[]): LatencyFigures {
+function latencyFiguresOf(runs: readonly FinishedBenchRun[]): LatencyFigures {
   const results = runs.map(({ result }) => result);
   if (results.some(({ latencyMs }) => latencyMs === null)) return { latencyMs: null, pathMs: null, decideMs: null };
   const pods = results.reduce((sum, run) => sum + run.pods, 0);
@@ -155,7 +155,7 @@ function latencyFiguresOf(runs: readonly FinishedRun[]): LatencyFigures {
 
 /** @param schedulers the first is the baseline */
 export function summarize(
-  finished: readonly FinishedRun[],
+  finished: readonly FinishedBenchRun[],
   schedulers: readonly string[],
 ): { summaries: BenchSummary[]; comparisons: BenchComparison[] } {
   const summaries: BenchSummary[] = [];

@@ -2,36 +2,36 @@
 import type { Node, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { missingPodsOf } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
-import { counted } from "../../engine/report/tables.ts";
-import { poolOf, zoneOf } from "../input/nodes.ts";
-import { ownerText } from "../input/owners.ts";
-import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
-import { budgetResultsOf } from "./budgets.ts";
-import { judgeControlPlane } from "./control_plane.ts";
-import type { FewestNodesResult } from "./fewest_nodes.ts";
-import { type Remark, remarkOn, sentenceOf } from "./remark.ts";
-import type { Scenario, ScenarioResult } from "./scenario.ts";
-import type { PodState } from "./simulation.ts";
-import { unreadKindsOf } from "./unread_kinds.ts";
+import { missingPodsOf } from "../../input/mod.ts";
+import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
 import {
   type CapacityAnswer,
   type NodeResult,
-  type Outcome,
   type OutcomeCounts,
   outcomes,
+  type PodOutcome,
   type PoolResult,
   type WorkloadResult,
-} from "../report/capacity_types.ts";
+} from "../../model/answer_types.ts";
+import { unreadKindsOf } from "../../model/installation/unread_kinds.ts";
+import { budgetResultsOf } from "../../model/placement/budgets.ts";
+import { judgeControlPlane } from "../../model/placement/control_plane.ts";
+import type { CapacityScenario, ScenarioResult } from "../../model/placement/scenario.ts";
+import type { PodState } from "../../model/placement/simulation.ts";
+import { type Remark, remarkOn, sentenceOf } from "../../model/remark.ts";
+import { poolOf, zoneOf } from "../../objects/nodes.ts";
+import { ofKind } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
+import { counted } from "../../report/text.ts";
+import type { FewestNodesResult } from "./fewest_nodes.ts";
 
 type Result = ScenarioResult & Partial<FewestNodesResult>;
 
 interface JudgedPod extends PodState {
-  readonly outcome: Outcome;
+  readonly outcome: PodOutcome;
 }
 
-function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, nodeBefore }: Result): Outcome {
+function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, nodeBefore }: Result): PodOutcome {
   if (state === "gone" || state === "lost") return state;
   if (state !== "bound") return excused.has(source) ? "pending" : state === "unchecked" ? "unchecked" : "unfit";
   const from = nodeBefore(source);
@@ -40,12 +40,12 @@ function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, node
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
   // The cast is safe, because every outcome is mapped.
-  const counts = Object.fromEntries(outcomes.map((outcome) => [outcome, 0])) as Record<Outcome, number>;
+  const counts = Object.fromEntries(outcomes.map((outcome) => [outcome, 0])) as Record<PodOutcome, number>;
   for (const { outcome } of pods) counts[outcome]++;
   return counts;
 }
 
-export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
+export function answerOf(scenario: CapacityScenario, result: Result): CapacityAnswer {
   const { contents } = scenario;
   const { simulation, nodeBefore, fewestNodes = null } = result;
   const pods = simulation.pods.map((each) => ({
@@ -128,7 +128,7 @@ export function answerOf(scenario: Scenario, result: Result): CapacityAnswer {
   };
 }
 
-function controlPlaneRemarks({ contents, removedNodes }: Scenario): Remark[] {
+function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {
   const remark = judgeControlPlane(contents, removedNodes, "removed");
   if (remark === null) return [];
   if (remark.verdict === "fits") return [remark];
@@ -144,7 +144,7 @@ function orderTextsOf({ orders }: Result): string[] {
 }
 
 function workloadResultsOf(
-  { contents }: Scenario,
+  { contents }: CapacityScenario,
   { nodeBefore }: Result,
   pods: readonly JudgedPod[],
 ): WorkloadResult[] {
@@ -168,7 +168,7 @@ function workloadResultsOf(
   return results.sort((a, b) => `${a.namespace}/${a.name}` < `${b.namespace}/${b.name}` ? -1 : 1);
 }
 
-function nodeResultsOf({ contents }: Scenario, { simulation, nodeBefore, poolsByNode }: Result): NodeResult[] {
+function nodeResultsOf({ contents }: CapacityScenario, { simulation, nodeBefore, poolsByNode }: Result): NodeResult[] {
   const before = Map.groupBy([...contents.pods, ...contents.replaced], nodeBefore);
   const after = Map.groupBy(simulation.pods, ({ node, hasFinished }) => hasFinished ? null : node);
   const { compare } = new Intl.Collator("en", { numeric: true });
@@ -200,7 +200,7 @@ function poolResultsOf(given: readonly Node[], nodes: readonly NodeResult[], { b
 }
 
 /** Says which pods keep the verdict from being `fits`. */
-function reasonsOf({ hasQuestion }: Scenario, { unfit, lost, unchecked }: OutcomeCounts): string[] {
+function reasonsOf({ hasQuestion }: CapacityScenario, { unfit, lost, unchecked }: OutcomeCounts): string[] {
   return [
     hasQuestion && unfit > 0 && `${counted(unfit, "pod")} ${unfit === 1 ? "does" : "do"} not fit.`,
     lost > 0 && `${counted(lost, "pod")} without a controller ${lost === 1 ? "is" : "are"} lost.`,
@@ -210,7 +210,7 @@ function reasonsOf({ hasQuestion }: Scenario, { unfit, lost, unchecked }: Outcom
 
 /** Says what was done and what came of it. */
 function summaryOf(
-  { added, removedNodes, hasQuestion }: Scenario,
+  { added, removedNodes, hasQuestion }: CapacityScenario,
   pods: readonly JudgedPod[],
   { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary">,
 ): string {
@@ -242,7 +242,11 @@ function preemptedText(count: number): string {
 }
 
 /** Says what may keep pods from running although the scheduler has given them nodes. */
-function warningsOf({ contents }: Scenario, { waitingForDeletion = [] }: Result, pods: readonly JudgedPod[]): string[] {
+function warningsOf(
+  { contents }: CapacityScenario,
+  { waitingForDeletion = [] }: Result,
+  pods: readonly JudgedPod[],
+): string[] {
   const users = new Map<string, JudgedPod[]>();
   const running = pods.filter(({ hasFinished }) => !hasFinished);
   for (const each of running) for (const key of claimKeysOf(each.source.pod)) users.getOrInsert(key, []).push(each);

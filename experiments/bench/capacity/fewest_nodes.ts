@@ -6,19 +6,19 @@ import { getPath } from "../../../api/json_value.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { zoneOf } from "../input/nodes.ts";
-import type { Amounts } from "../input/shapes.ts";
+import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
+import type { FewestNodes, LowerBound, ResourceAmounts } from "../../model/answer_types.ts";
+import { belongsToNode, type ClusterPod } from "../../model/contents.ts";
+import { ephemeralClaimsOf } from "../../model/new_pods.ts";
+import { shuffled } from "../../model/placement/orders.ts";
+import { type CapacityScenario, pendingTestOf, type ScenarioResult } from "../../model/placement/scenario.ts";
+import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "../../model/placement/simulation.ts";
+import { createClaims } from "../../model/volumes.ts";
+import { zoneOf } from "../../objects/nodes.ts";
+import type { Amounts } from "../../objects/shapes.ts";
 import * as limits from "../limits.ts";
-import { requestsOf, resourcesOf, sumOf } from "./amounts.ts";
-import { belongsToNode, type ClusterPod } from "./contents.ts";
 import { lowerBoundOf } from "./lower_bound.ts";
-import { ephemeralClaimsOf } from "./new_pods.ts";
-import { type Member, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
-import { pendingTestOf, type Scenario, type ScenarioResult } from "./scenario.ts";
-import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "./simulation.ts";
-import type { FewestNodes, LowerBound, ResourceAmounts } from "../report/capacity_types.ts";
-import { shuffled } from "./orders.ts";
-import { createClaims } from "./volumes.ts";
+import { type GroupNode, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
 
 export interface FewestNodesResult extends ScenarioResult {
   readonly fewestNodes: FewestNodes;
@@ -39,7 +39,7 @@ const maxTieBreaks = 20;
 const minRandomOrders = 2;
 
 export async function findFewestNodes(
-  scenario: Scenario,
+  scenario: CapacityScenario,
   shape: Partial<Amounts> | undefined,
   deps: SimulationDeps,
 ): Promise<FewestNodesResult> {
@@ -96,7 +96,7 @@ export async function findFewestNodes(
   };
 }
 
-function membersOf(groups: Iterable<NodeGroup>, counts: Counts): Member[] {
+function membersOf(groups: Iterable<NodeGroup>, counts: Counts): GroupNode[] {
   return [...groups].flatMap((group) => group.take(counts.get(group) ?? 0));
 }
 
@@ -315,7 +315,7 @@ class Search {
 }
 
 /** The residents are there before any other pod. One that the node is too small for is reported as having no node. */
-function addMember(simulation: Simulation, { node, model, residents }: Member): void {
+function addMember(simulation: Simulation, { node, model, residents }: GroupNode): void {
   simulation.addNode(node, model);
   const left: Record<string, number> = { ...resourcesOf(node) };
   for (const resident of residents) {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { hostLabel, zoneLabel } from "../input/shapes.ts";
+import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import type { BenchOptions } from "../pipeline.ts";
 import {
   answerIn,

@@ -4,28 +4,28 @@ import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
-import type { Assumption, Input } from "../../engine/input/mod.ts";
+import type { Assumption, Input } from "../../input/mod.ts";
+import { contentsOf } from "../../model/contents.ts";
+import { install, type QuestionSetup } from "../../model/installation/installation.ts";
+import { type CapacityScenario, playScenario } from "../../model/placement/scenario.ts";
+import type { Simulation, SimulationDeps } from "../../model/placement/simulation.ts";
+import type { QuestionOptions } from "../../model/question_options.ts";
+import { withPodsOfTemplates } from "../../model/writes/application.ts";
 import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
-import type { QuestionOptions } from "../input/options.ts";
-import type { Workload } from "../input/workload.ts";
+import type { BenchWorkload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
-import { PodLog, type RunRecording } from "../pod_log.ts";
+import { type BenchRecording, PodLog } from "../pod_log.ts";
 import type { VirtualDeps } from "../virtual/run.ts";
 import { answerOf } from "./answer.ts";
-import { withPodsOfTemplates } from "./application.ts";
-import { contentsOf } from "./contents.ts";
 import { findFewestNodes } from "./fewest_nodes.ts";
-import { install, type QuestionSetup } from "./installation.ts";
 import { selectNodes } from "./node_selection.ts";
-import { playScenario, type Scenario } from "./scenario.ts";
-import type { Simulation, SimulationDeps } from "./simulation.ts";
 
 export interface Question {
   readonly assumptions: readonly Assumption[];
   /** The cluster's pods, as the code that all runs share looks at them. */
-  readonly workload: Workload;
+  readonly workload: BenchWorkload;
   /** @returns null if the run is interrupted @throws RangeError if a plug-in does not load */
-  answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<RunRecording | null>;
+  answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<BenchRecording | null>;
 }
 
 /** @throws CliError for bad input */
@@ -61,7 +61,11 @@ export async function readQuestion(
   };
   if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
   const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
-  const workload: Workload = { name, mayLeavePods: true, operations: [{ opcode: "createPods", namespace: "", pods }] };
+  const workload: BenchWorkload = {
+    name,
+    mayLeavePods: true,
+    operations: [{ opcode: "createPods", namespace: "", pods }],
+  };
   return {
     assumptions: contents.assumptions,
     workload,
@@ -70,11 +74,11 @@ export async function readQuestion(
 }
 
 async function answerQuestion(
-  { scenario, options, workload }: { scenario: Scenario; options: QuestionOptions; workload: Workload },
+  { scenario, options, workload }: { scenario: CapacityScenario; options: QuestionOptions; workload: BenchWorkload },
   contender: Contender,
   seed: number,
   deps: VirtualDeps,
-): Promise<RunRecording | null> {
+): Promise<BenchRecording | null> {
   const problems = new Set<string>();
   const onFailure = (message: string) =>
     void problems.add(message.replace(" is off until its file is saved again", " failed"));
@@ -105,7 +109,7 @@ async function answerQuestion(
 }
 
 /** Returns the rows of pods.csv. All happens in one instant, and a victim has a row before that of its replacement. */
-function logOf(simulation: Simulation, workload: Workload): PodLog {
+function logOf(simulation: Simulation, workload: BenchWorkload): PodLog {
   const log = new PodLog(workload);
   for (const node of simulation.nodes.values()) log.addNode(node);
   for (const { victim: { source: { pod } }, node } of simulation.victims) {

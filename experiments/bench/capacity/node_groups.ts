@@ -6,15 +6,23 @@ import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { eligibilityOf, nodeConstraintsOf, targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { labelOf } from "../../../scheduler/core/node_info.ts";
-import { ofKind } from "../../engine/input/objects.ts";
-import { pinnedTo } from "../input/node_pods.ts";
-import { copyOfNode, isControlPlane, lastingTaintsOf, numberedName, poolOf, sizeOf, zoneOf } from "../input/nodes.ts";
-import { type Amounts, gpuMilliResource, gpuResource, hostLabel } from "../input/shapes.ts";
-import { remainderOf, requestsOf, resourcesOf, sumOf } from "./amounts.ts";
-import { belongsToNode, type ClusterPod } from "./contents.ts";
-import type { ResourceAmounts } from "../report/capacity_types.ts";
+import { remainderOf, requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
+import type { ResourceAmounts } from "../../model/answer_types.ts";
+import { belongsToNode, type ClusterPod } from "../../model/contents.ts";
+import { pinnedTo } from "../../objects/node_pods.ts";
+import {
+  copyOfNode,
+  isControlPlane,
+  lastingTaintsOf,
+  numberedName,
+  poolOf,
+  sizeOf,
+  zoneOf,
+} from "../../objects/nodes.ts";
+import { ofKind } from "../../objects/objects.ts";
+import { type Amounts, gpuMilliResource, gpuResource, hostLabel } from "../../objects/shapes.ts";
 
-export interface Member {
+export interface GroupNode {
   readonly node: Readonly<Node>;
   /** The name of the node that this one is a copy of. */
   readonly model: string | undefined;
@@ -36,10 +44,10 @@ export class NodeGroup {
   readonly isOpen: boolean;
   /** A key that is equal for groups which keep out the same pods. */
   readonly taints: string;
-  readonly #members: Member[];
+  readonly #members: GroupNode[];
   readonly #nameOfCopy: () => string;
 
-  constructor(members: readonly Member[], minimum: number, pool: string, nameOfCopy: () => string) {
+  constructor(members: readonly GroupNode[], minimum: number, pool: string, nameOfCopy: () => string) {
     const { node } = must(members[0], "a group has a node");
     this.pool = pool;
     this.zone = zoneOf(node);
@@ -54,12 +62,12 @@ export class NodeGroup {
   }
 
   /** Returns the first `count` nodes, of which those beyond the input's are copies. */
-  take(count: number): Member[] {
+  take(count: number): GroupNode[] {
     while (this.#members.length < count) this.#members.push(this.#copy());
     return this.#members.slice(0, count);
   }
 
-  #copy(): Member {
+  #copy(): GroupNode {
     const original = must(this.#members[this.present - 1], "a group has a node");
     const name = this.#nameOfCopy();
     const node = copyOfNode(original.node, name);
@@ -79,7 +87,7 @@ export class NodeGroup {
   }
 }
 
-function memberOf(node: Readonly<Node>, residents: readonly ClusterPod[], model?: string): Member {
+function memberOf(node: Readonly<Node>, residents: readonly ClusterPod[], model?: string): GroupNode {
   const room = remainderOf(resourcesOf(node), sumOf(residents.map(({ pod }) => requestsOf(pod))));
   return { node, model, residents, room };
 }

@@ -2,8 +2,8 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
+import { demandOf } from "../../objects/shapes.ts";
 import * as limits from "../limits.ts";
-import { demandOf } from "./shapes.ts";
 import type { PodList, TraceRow } from "./workload.ts";
 
 /** The range from which lifetimes are drawn evenly, or the mean of their exponential distribution. */

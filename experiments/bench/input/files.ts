@@ -8,11 +8,11 @@ import {
   readUserBytes,
   usageError,
 } from "../../../cluster/system/mod.ts";
-import { isArchive } from "../../engine/input/dumps/archive.ts";
-import { textWithLogs } from "../../engine/input/dumps/logs.ts";
-import { kubeconfigNameOf } from "../../engine/input/kubeconfig_source.ts";
-import type { ClusterSource, Input, ManifestOptions } from "../../engine/input/mod.ts";
-import { maxInputBytes } from "../../engine/limits.ts";
+import { isArchive } from "../../input/dumps/archive.ts";
+import { textWithLogs } from "../../input/dumps/logs.ts";
+import { kubeconfigNameOf } from "../../input/kubeconfig_source.ts";
+import { maxInputBytes } from "../../input/limits.ts";
+import type { ClusterSource, Input, ManifestOptions } from "../../input/mod.ts";
 import * as limits from "../limits.ts";
 import {
   otherBenchmarkOf,
@@ -29,7 +29,7 @@ export type InputFile =
 
 async function readManifests(file: string, source: ClusterSource, options: ManifestOptions = {}): Promise<InputFile> {
   // The import is lazy, because the replay of a trace should not wait for the API's rules.
-  const { readCluster } = await import("../../engine/input/mod.ts");
+  const { readCluster } = await import("../../input/mod.ts");
   return { format: "manifests", file, cluster: await readCluster(source, options) };
 }
 

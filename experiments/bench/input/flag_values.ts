@@ -2,9 +2,9 @@
 import { tryParseQuantity } from "../../../api/quantity.ts";
 import type { Mutable } from "../../../base/objects.ts";
 import { parseDurationMs, ValueError } from "../../../base/values/mod.ts";
+import type { Amounts } from "../../objects/shapes.ts";
 import type { Lifetime } from "./arrivals.ts";
 import { parseAmount } from "./cells.ts";
-import type { Amounts } from "./shapes.ts";
 
 /** Parses `cpu=2,memory=4Gi,gpu=0.5,example.com/fpga=1`. A node may also have `pods`. */
 export function parseAmounts(text: string, of: "pod" | "node"): Partial<Amounts> {

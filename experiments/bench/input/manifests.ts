@@ -1,24 +1,24 @@
 /** Takes the pods and nodes of a benchmark from ordinary manifests. */
-import type { Container, Job, Node, Pod, PodSpec, PriorityClass, Service } from "../../../api/gen/types.ts";
+import type { Container, Node, Pod, PodSpec, PriorityClass, Service } from "../../../api/gen/types.ts";
 import { asRecord, clone, getPath, items } from "../../../api/json_value.ts";
 import { SelectorError } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { betaPlatformLabels } from "../../../api/node_selector.ts";
-import { controllerOf, isMirrorPod, isPodActive, mirrorAnnotation } from "../../../api/pods.ts";
+import { controllerOf, isMirrorPod, mirrorAnnotation } from "../../../api/pods.ts";
 import { QuantityError } from "../../../api/quantity.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
-import { assumption, isSuspended, ofKind } from "../../engine/input/objects.ts";
-import type { Assumption } from "../../engine/input/types.ts";
+import { ofKind } from "../../objects/objects.ts";
+import { Owners, selectorHolder, selectorOf } from "../../objects/owners.ts";
+import { classesOfPods, systemPriorities } from "../../objects/priority_classes.ts";
+import { defaultNode, gpuMilliIn, gpuMilliResource, hostLabel } from "../../objects/shapes.ts";
+import { replicasOf } from "../../objects/workloads.ts";
 import { gangSystemOf } from "../record_gangs.ts";
-import { Owners, selectorHolder, selectorOf } from "./owners.ts";
-import { gpuMilliIn, gpuMilliResource, hostLabel } from "./shapes.ts";
 import { tasksOf } from "./task_jobs.ts";
 import { type DrawnGang, type GangMember, kueueJobNameOf, TemplateGangs, withGangs } from "./template_gangs.ts";
-import { defaultNode } from "./workload.ts";
 
 /** YAML reads `cpu: 2` as a number, and the scheduler expects the API's strings. */
 function quantities(value: unknown): Record<string, string> {
@@ -106,11 +106,6 @@ export interface ManifestParts {
   readonly gangNotes: readonly string[];
 }
 
-/** The API's field is an int32. */
-const maxReplicas = 2 ** 31 - 1;
-/** The classes that every cluster has are above what a class of ours may have, so they get the highest that it may. */
-const systemPriorities = { "system-cluster-critical": 1e9 - 1, "system-node-critical": 1e9 };
-
 /** Returns a template's priority and preemption policy, as admission sets them. @throws ValueError */
 function priorityOf(
   { priorityClassName: name, priority, preemptionPolicy }: PodSpec,
@@ -127,37 +122,6 @@ function templateOf(object: KubeObject): Pod | undefined {
   const workload = getPath(object, "spec", "jobTemplate") ?? object;
   const template = (object.kind === "Pod" ? object : getPath(workload, "spec", "template")) as Pod | undefined;
   return template?.spec === undefined ? undefined : template;
-}
-
-/** A Job's manifest is suspended so that a queue such as Kueue can start it, whereas one in a cluster has no pods now. */
-function isQueued(object: KubeObject): boolean {
-  return object.kind === "Job" && object.metadata?.uid === undefined &&
-    Object.keys(asRecord(getPath(object, "status"))).length === 0;
-}
-
-/** Says of each suspended Job and CronJob whether it counts. */
-export function suspensionsOf(objects: readonly KubeObject[]): Assumption[] {
-  return objects.filter(isSuspended).map((each) => {
-    const outcome = isQueued(each) ? "and counts as if its queue had started it" : "so its pods are not counted";
-    return assumption(each, "spec.suspend", `It is suspended, ${outcome}.`);
-  });
-}
-
-/** Returns how many pods a workload other than a DaemonSet runs at a time. @throws ValueError */
-export function replicasOf(object: KubeObject): number {
-  if (object.kind === "Pod") return isPodActive(object as Pod) ? 1 : 0;
-  const workload = getPath(object, "spec", "jobTemplate") ?? object;
-  const given = getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ?? 1;
-  const replicas = Number(given);
-  if (!Number.isInteger(replicas) || replicas < 0 || replicas > maxReplicas) {
-    throw new ValueError(`${object.kind} ${object.metadata?.name} has an invalid number of replicas`);
-  }
-  const isOver = object.kind === "Job" &&
-    (object as Job).status?.conditions?.some(({ type, status }) =>
-      /^(Complete|Failed)$/.test(type) && status === "True"
-    );
-  if (isOver || getPath(object, "spec", "suspend") === true && !isQueued(object)) return 0;
-  return Math.min(replicas, Number(getPath(workload, "spec", "completions") ?? Infinity));
 }
 
 /**
@@ -287,21 +251,4 @@ export function partsOf(objects: readonly KubeObject[]): ManifestParts {
   const { templates, gangNotes } = withGangs(members);
   const context = contextOf(objects, templates.map(({ pod }) => pod), owners);
   return { templates, daemons, podsByNode, context, nodes, ignoredKinds: [...ignored], withoutClaims, gangNotes };
-}
-
-/** Returns the PriorityClasses that a dump's pods show, for a dump that lacks them. */
-export function classesOfPods(objects: readonly KubeObject[]): PriorityClass[] {
-  const classes = new Map<string, PriorityClass>();
-  for (const { kind, spec } of objects as readonly Pod[]) {
-    const { priorityClassName: name, priority: value, preemptionPolicy = "PreemptLowerPriority" } = spec ?? {};
-    if (kind !== "Pod" || !name || value === undefined || name in systemPriorities) continue;
-    classes.set(name, {
-      apiVersion: "scheduling.k8s.io/v1",
-      kind: "PriorityClass",
-      metadata: { name },
-      value,
-      preemptionPolicy,
-    });
-  }
-  return [...classes.values()];
 }

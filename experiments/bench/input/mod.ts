@@ -2,31 +2,32 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { kebabCase, ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
-import { kubeconfigFlagOf } from "../../engine/input/kubeconfig_source.ts";
-import type { Assumption, Input, ManifestOptions } from "../../engine/input/mod.ts";
+import { kubeconfigFlagOf } from "../../input/kubeconfig_source.ts";
+import type { Assumption, Input, ManifestOptions } from "../../input/mod.ts";
+import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "../../objects/nodes.ts";
+import { hostLabel, podWith } from "../../objects/shapes.ts";
+import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ReplayLoad, TableReading } from "../report/reading_types.ts";
 import { filtered, inflated, inOrderOfArrival, paced, podRateOf } from "./arrivals.ts";
 import { forSchedulerUnderTest, repeating } from "./drawing.ts";
 import { type InputFile, readInputFile, readKubeconfigCluster } from "./files.ts";
-import { type ManifestParts, partsOf, suspensionsOf } from "./manifests.ts";
+import { type ManifestParts, partsOf } from "./manifests.ts";
 import { nodePodList } from "./node_pods.ts";
-import { incompleteGangNotes, podGroupsOf } from "./pod_groups.ts";
 import { readNodeTable } from "./node_table.ts";
-import { defaultNodeCount, generatedNodes, type TakenNode, takeNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
+import { incompleteGangNotes, podGroupsOf } from "./pod_groups.ts";
 import { clusterOf, isReplay, questionFlagOf } from "./question.ts";
 import { notesOfReading } from "./reading_notes.ts";
 import { replayLoadOf } from "./replay_load.ts";
-import { hostLabel, podWith } from "./shapes.ts";
 import { openTrace } from "./trace.ts";
 import { podLimitFor, podsOfFirstJobs, withNodesFor } from "./trace_nodes.ts";
 import { capacityOf } from "./trace_totals.ts";
 import { choiceFor } from "./unread_columns.ts";
-import type { Operation, PodList, Workload } from "./workload.ts";
+import type { BenchWorkload, PodList, WorkloadOperation } from "./workload.ts";
 
 export interface BenchCase {
   readonly name: string;
-  workloadFor(seed: number): Workload;
+  workloadFor(seed: number): BenchWorkload;
 }
 
 export interface BenchInput {
@@ -184,12 +185,12 @@ export async function casesOf(input: InputFile | null, given: InputOptions): Pro
   const listedGroups = podGroupsOf(list, namespace);
   notes.push(...incompleteGangNotes(list, namespace));
   const creation = { opcode: "createPods", namespace, keepsNamespaces: true } as const;
-  const workloadFor = (name: string, loadFactor: number, seed: number): Workload => {
+  const workloadFor = (name: string, loadFactor: number, seed: number): BenchWorkload => {
     const chosen = options.inflate === undefined
       ? list
       : inflated(list, options.inflate, capacityOf(nodes).total, seed);
     const groups = chosen === list ? listedGroups : podGroupsOf(chosen, namespace);
-    const operations: Operation[] = [
+    const operations: WorkloadOperation[] = [
       { opcode: "createNodes", count: nodes.length, template: (i) => nodes[i] ?? {} },
       ...[...Map.groupBy(groups, ({ metadata }) => metadata?.namespace ?? namespace)].map(([namespace, own]) => (
         { opcode: "createAny", count: own.length, namespace, template: (i: number) => own[i] ?? {} } as const
@@ -247,7 +248,7 @@ function refuseUnreadArrivals({ file, lookalikes }: TableReading): void {
 async function manifestOptionsOfInput(options: InputOptions): Promise<ManifestOptions> {
   const { add = [], input, values, set, setString, releaseName, resetValues, recursive } = options;
   if ((values ?? set ?? setString ?? releaseName) !== undefined || resetValues) {
-    const { requireChartForValues } = await import("../../engine/input/mod.ts");
+    const { requireChartForValues } = await import("../../input/mod.ts");
     await requireChartForValues(add.length > 0 || input === undefined ? add : [input], options);
   }
   return add.length > 0 ? { recursive, isForInstallation: true } : options;

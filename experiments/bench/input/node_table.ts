@@ -1,12 +1,12 @@
 /** Reads a table of nodes. */
 import type { Node } from "../../../api/gen/types.ts";
 import { ValueError } from "../../../base/values/mod.ts";
+import { gpuModelLabel, nodeWith, zoneLabel } from "../../objects/shapes.ts";
 import * as limits from "../limits.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { nodeFields } from "./columns.ts";
 import { nodeFormats } from "./formats/mod.ts";
 import { isColumnNumber } from "./header.ts";
-import { gpuModelLabel, nodeWith, zoneLabel } from "./shapes.ts";
 import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
 import { FatalRowError, openTable, type TableOptions } from "./table.ts";
 import { parseTaints } from "./taint_cells.ts";

@@ -1,21 +1,8 @@
 import { kebabCase } from "../../../base/values/mod.ts";
-import type { ManifestOptions } from "../../engine/input/mod.ts";
+import type { QuestionOptions } from "../../model/question_options.ts";
+import type { Amounts } from "../../objects/shapes.ts";
 import type { Pacing } from "./arrivals.ts";
 import type { ColumnMapping } from "./columns.ts";
-import type { Amounts } from "./shapes.ts";
-
-/** The options for manifests are those of `add`, or without it those of the input. */
-export interface QuestionOptions extends ManifestOptions {
-  /** Files, directories, kustomizations or charts, or `-`. */
-  readonly add?: readonly string[] | undefined;
-  /** Whether an upgrade without values has the chart's defaults, and not the values of the release. */
-  readonly resetValues?: boolean | undefined;
-  /** Label selectors, or lists of names. */
-  readonly withoutNodes?: readonly string[] | undefined;
-  readonly fewestNodes?: boolean | undefined;
-  /** The resources of a generated node, or of each worker in the search for the fewest nodes. */
-  readonly nodeShape?: Partial<Amounts> | undefined;
-}
 
 export interface InputOptions extends Omit<Pacing, "loadFactor">, QuestionOptions {
   /** Each factor gives a workload of its own. */

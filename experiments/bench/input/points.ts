@@ -2,13 +2,13 @@
 import { must } from "../../../base/assert.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
-import { counted } from "../../engine/report/tables.ts";
-import { mean } from "../../engine/common/statistics.ts";
+import { demandOf, gpuMilliIn } from "../../objects/shapes.ts";
+import { mean } from "../../report/statistics.ts";
+import { counted } from "../../report/text.ts";
 import * as limits from "../limits.ts";
 import { type BenchCase, type BenchInput, casesOf, defaults, readSource } from "./mod.ts";
 import type { CurveOptions, InputOptions } from "./options.ts";
-import { demandOf, gpuMilliIn } from "./shapes.ts";
-import { nodesOfWorkload, podListsOf, samplePods, type Workload } from "./workload.ts";
+import { type BenchWorkload, nodesOfWorkload, podListsOf, samplePods } from "./workload.ts";
 
 /** The workloads of one number of nodes, at any rate of pods. */
 export interface RateSeries {
@@ -37,7 +37,7 @@ function checkFlags(options: InputOptions & CurveOptions, flag: string): void {
 }
 
 /** Estimates how many of the workload's pods its nodes hold, from their mean requests alone. */
-function roomIn(workload: Workload): number {
+function roomIn(workload: BenchWorkload): number {
   const demands = samplePods(workload, 1_000).map(demandOf);
   const meanOf = (name: "cpu" | "memory" | "gpuMilli") => mean(demands.map((each) => each[name]));
   const cpuEach = meanOf("cpu");

@@ -2,14 +2,14 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
-import type { Input } from "../../engine/input/mod.ts";
-import { ofKind } from "../../engine/input/objects.ts";
+import type { Input } from "../../input/mod.ts";
+import { generatedNodes } from "../../objects/nodes.ts";
+import { ofKind } from "../../objects/objects.ts";
+import { isDump } from "../../objects/owners.ts";
 import { needsVirtualArrivals } from "../policy_names.ts";
 import { type InputFile, readInputFile } from "./files.ts";
 import { readNodeTable } from "./node_table.ts";
-import { generatedNodes } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
-import { isDump } from "./owners.ts";
 
 /** These flags describe pods that are drawn and arrive over time. */
 const drawingFlags = [

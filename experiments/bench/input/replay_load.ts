@@ -1,6 +1,6 @@
 /** Computes the load of the pods that a replay submits, after flags such as `--load-factor` and `--pods`. */
+import { demandOf } from "../../objects/shapes.ts";
 import type { TraceTotals } from "../report/reading_types.ts";
-import { demandOf } from "./shapes.ts";
 import type { Capacity } from "./trace_totals.ts";
 import type { PodList } from "./workload.ts";
 

@@ -2,12 +2,12 @@
 import { tryParseQuantity } from "../../../api/quantity.ts";
 import { toDnsLabel, ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
+import type { Amounts } from "../../objects/shapes.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { textOf } from "./cells.ts";
 import type { SharedField } from "./columns.ts";
 import type { FieldReader } from "./field_reader.ts";
 import type { Column } from "./header.ts";
-import type { Amounts } from "./shapes.ts";
 
 type Cells = readonly string[];
 

@@ -53,12 +53,12 @@ export function openTable<Field extends string, Format extends TableFormat<Field
   text: string,
   options: TableOptions,
   kind: TableKind<Field, Format>,
-): Table<Field, Format> {
+): InputTable<Field, Format> {
   const { file, mapping = {}, titles } = options;
   const fields = Object.keys(kind.fields).filter((name): name is Field => name in kind.fields);
   const query = { formats: kind.formats, fields, mapping, titles };
   const header = findHeader(text, { ...query, needed: fields.filter((field) => needed.some((is) => is === field)) });
-  if (header !== null) return new Table(text, withoutOtherColumns(text, header, kind.fields), options, kind);
+  if (header !== null) return new InputTable(text, withoutOtherColumns(text, header, kind.fields), options, kind);
   const other = unsupportedTextOf(text);
   if (other) throw usageError(`Cannot use ${file}: it is ${other.what}, which is not a known format`, other);
   const format = kind.formats.length === 1 ? ` as ${kind.formats[0]?.label}` : "";
@@ -94,7 +94,7 @@ function withoutOtherColumns<Field extends string, Format extends TableFormat<Fi
   return { ...header, columns };
 }
 
-export class Table<Field extends string, Format extends TableFormat<Field>> {
+export class InputTable<Field extends string, Format extends TableFormat<Field>> {
   readonly format: Format;
   /** The columns whose titles, such as `example.com/fpga`, name extended resources. */
   readonly resources: readonly Column[];

@@ -2,9 +2,9 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodActive } from "../../../api/pods.ts";
-import { ofKind } from "../../engine/input/objects.ts";
+import { ofKind } from "../../objects/objects.ts";
+import type { Owners } from "../../objects/owners.ts";
 import { gangReferenceOf, gangSystemOf, type RecordedGang, RecordedGangs } from "../record_gangs.ts";
-import type { Owners } from "./owners.ts";
 
 type Gang = Pick<RecordedGang, "name" | "minPods">;
 

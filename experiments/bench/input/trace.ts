@@ -12,7 +12,7 @@ import { traceFormats } from "./formats/mod.ts";
 import { GangMinimums } from "./gang_minimums.ts";
 import { JobAttempts } from "./job_attempts.ts";
 import { emptyTableError, labelText, objectName, sharedReaders } from "./shared_fields.ts";
-import { FatalRowError, openTable, type Table, type TableOptions } from "./table.ts";
+import { FatalRowError, type InputTable, openTable, type TableOptions } from "./table.ts";
 import { parseTolerations } from "./taint_cells.ts";
 import { type JobAmounts, type JobRow, type PodKind, TraceRows } from "./trace_rows.ts";
 import { capacityOf, splitSizeOf, totalsOf } from "./trace_totals.ts";
@@ -20,7 +20,7 @@ import { UsableNodes } from "./usable_nodes.ts";
 import type { PodList } from "./workload.ts";
 
 type Cells = readonly string[];
-type TraceTable = Table<PodField, TraceFormat>;
+type TraceTable = InputTable<PodField, TraceFormat>;
 type SharedReaders = ReturnType<typeof sharedReaders>;
 
 /** A batch system may take this long to end a job at its time limit. */

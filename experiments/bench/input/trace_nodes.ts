@@ -1,7 +1,7 @@
 /** Fits the flags for nodes and pods to a trace. */
 import { usageError } from "../../../cluster/system/mod.ts";
+import { defaultNodeCount, defaultShape } from "../../objects/nodes.ts";
 import * as limits from "../limits.ts";
-import { defaultNodeCount, defaultShape } from "./nodes.ts";
 import type { InputOptions } from "./options.ts";
 import type { Trace } from "./trace.ts";
 import type { PodList } from "./workload.ts";

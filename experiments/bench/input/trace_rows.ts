@@ -1,7 +1,7 @@
 /** Holds the rows of a trace, and makes pods of them. A million rows are kept as columns of numbers, not as objects. */
 import type { Pod } from "../../../api/gen/types.ts";
+import { type Amounts, type PodConstraints, podWith } from "../../objects/shapes.ts";
 import * as limits from "../limits.ts";
-import { type Amounts, type PodConstraints, podWith } from "./shapes.ts";
 import { objectName } from "./shared_fields.ts";
 import type { PodList } from "./workload.ts";
 

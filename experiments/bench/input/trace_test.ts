@@ -1,12 +1,12 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { platformLabels } from "../../../api/node_selector.ts";
-import { csvLine } from "../../engine/common/formats.ts";
+import { demandOf } from "../../objects/shapes.ts";
+import { csvLine } from "../../report/formats.ts";
 import { inflated } from "./arrivals.ts";
 import { parseColumnMapping } from "./columns.ts";
 import { parseAmounts, parseLifetime } from "./flag_values.ts";
 import { readNodeTable } from "./node_table.ts";
-import { demandOf } from "./shapes.ts";
 import { openTrace } from "./trace.ts";
 import type { PodList } from "./workload.ts";
 

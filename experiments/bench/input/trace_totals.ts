@@ -1,8 +1,8 @@
 /** Adds up the work of a trace, and compares it with the nodes. */
 import type { Node } from "../../../api/gen/types.ts";
 import { allocatableOf } from "../../../scheduler/core/node_info.ts";
+import { gpuMilliIn } from "../../objects/shapes.ts";
 import type { TraceTotals } from "../report/reading_types.ts";
-import { gpuMilliIn } from "./shapes.ts";
 import { type JobAmounts, podAmountsOf, type TraceRows } from "./trace_rows.ts";
 
 const amountNames = ["cpu", "memory", "gpuMilli"] as const;

@@ -2,8 +2,8 @@
 import type { Node, Taint, Toleration } from "../../../api/gen/types.ts";
 import { findUntoleratedTaint } from "../../../api/pods.ts";
 import { labelOf } from "../../../scheduler/core/node_info.ts";
-import { counted } from "../../engine/report/tables.ts";
-import { gpuModelLabel, hostLabel } from "./shapes.ts";
+import { gpuModelLabel, hostLabel } from "../../objects/shapes.ts";
+import { counted } from "../../report/text.ts";
 import { taintsCell } from "./taint_cells.ts";
 import type { PodKind } from "./trace_rows.ts";
 import { type Capacity, capacityOf } from "./trace_totals.ts";

@@ -7,11 +7,11 @@ import { type Features, featuresOf, type VersionSettings } from "../../../api/ve
 import type { ProfileSettings } from "../../../scheduler/mod.ts";
 
 /** A sequence of scheduler_perf's operations on a cluster, with their parameters and templates filled in. */
-export interface Workload {
+export interface BenchWorkload {
   readonly name: string;
   /** The rate in pods per second below which Kubernetes's CI fails on its own machines. */
   readonly threshold?: number | undefined;
-  readonly operations: readonly Operation[];
+  readonly operations: readonly WorkloadOperation[];
   /** Whether measured pods that never get a node are a result, as in a trace, and not a failure. */
   readonly mayLeavePods?: boolean;
   /** The factor by which `--speed` has shortened its times. */
@@ -76,25 +76,25 @@ export function copiesOf(pod: Pod, count: number): PodList {
   return { count, podAt: () => pod };
 }
 
-export type OperationOf<Code> = Operation & { readonly opcode: Code };
+export type OperationOf<Code> = WorkloadOperation & { readonly opcode: Code };
 
 export function namespaceFor(step: OperationOf<"createPods">, pod: Readonly<Pod>): string {
   return step.keepsNamespaces && pod.metadata?.namespace || step.namespace;
 }
 
 /** Returns the pods of all operations that create some. */
-export function podListsOf({ operations }: Workload): PodList[] {
+export function podListsOf({ operations }: BenchWorkload): PodList[] {
   return operations.flatMap((each) => each.opcode === "createPods" ? each.pods : []);
 }
 
-export function nodesOfWorkload({ operations }: Workload): Node[] {
+export function nodesOfWorkload({ operations }: BenchWorkload): Node[] {
   return operations.flatMap((each) =>
     each.opcode === "createNodes" ? Array.from({ length: each.count }, (_, i) => each.template(i)) : []
   );
 }
 
 /** Returns about `count` pods of a workload, at even distances but for a shift that keeps a cycle from hiding some. */
-export function samplePods(workload: Workload, count: number): Pod[] {
+export function samplePods(workload: BenchWorkload, count: number): Pod[] {
   const lists = podListsOf(workload);
   const stride = Math.max(1, lists.reduce((sum, each) => sum + each.count, 0) / count);
   return lists.flatMap(({ count, podAt }) =>
@@ -117,7 +117,7 @@ export function canServePodGroups(version: VersionSettings): boolean {
 }
 
 /** Returns the gates that a workload's cluster needs. */
-export function featureGatesFor({ featureGates = [], hasGangs }: Workload, features: Features): string[] {
+export function featureGatesFor({ featureGates = [], hasGangs }: BenchWorkload, features: Features): string[] {
   const gangGate = features.has("genericWorkloadSchedulesGangs") ? "GenericWorkload" : "GangScheduling";
   return [...hasGangs ? [gangGate] : [], ...featureGates];
 }
@@ -138,7 +138,7 @@ export function selects({ namespaces, labels = {} }: PodFilter, namespace: strin
     Object.entries(labels).every(([key, value]) => metadata?.labels?.[key] === value);
 }
 
-export type Operation =
+export type WorkloadOperation =
   /** Each label's values are assigned to the nodes round-robin. */
   | {
     readonly opcode: "createNodes";
@@ -221,20 +221,6 @@ export type Operation =
   }
   | PodFilter & { readonly opcode: "startCollectingMetrics"; readonly name?: string | undefined }
   | { readonly opcode: "stopCollectingMetrics" };
-
-const nodeCapacity = { cpu: "4", memory: "32Gi", pods: "110" };
-
-/** scheduler_perf's default node, with a Ready condition. */
-export const defaultNode: Node = {
-  apiVersion: "v1",
-  kind: "Node",
-  status: {
-    capacity: nodeCapacity,
-    allocatable: nodeCapacity,
-    conditions: [{ type: "Ready", status: "True", reason: "KubeletReady", message: "posted by the benchmark" }],
-    phase: "Running",
-  },
-};
 
 /** Returns a pod that, with the default of 100m CPU, matches scheduler_perf's default pod. */
 export function benchmarkPod(cpu = "100m"): Pod & Required<Pick<Pod, "spec">> {

@@ -1,6 +1,6 @@
 /** Adds up the CPU time of a cluster, of this process and of the machine while pods are measured. */
 import type { Clock } from "../../../platform/mod.ts";
-import { cpuSeconds, machineTicks } from "../../engine/common/cpu_time.ts";
+import { cpuSeconds, machineTicks } from "../../engine/measurement/cpu_time.ts";
 import type { CpuUse } from "../report/latency_types.ts";
 
 /** Adds up the processes whose names begin with `prefix`. */

@@ -3,18 +3,18 @@ import { encodeYaml } from "../../../api/codec/yaml.ts";
 import { createTransport, type Transport } from "../../../client/mod.ts";
 import { createAuthority } from "../../../cluster/host/authority/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
-import { writeFiles } from "../../engine/common/output_files.ts";
 import { runIfKilled } from "../../engine/subjects/live.ts";
-import { nodesOfWorkload, podListsOf, type Workload } from "../input/workload.ts";
-import { jobStepOf } from "../virtual/jobs.ts";
-import { planJobs } from "./job_plan.ts";
-import { type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";
-import type { LiveTarget } from "./workload_run.ts";
+import { writeFiles } from "../../report/output_files.ts";
+import { type BenchWorkload, nodesOfWorkload, podListsOf } from "../input/workload.ts";
 import { installationOf } from "../scheduler_file/installation.ts";
-import { ObjectWriter } from "./object_writer.ts";
-import { certificateFiles, type SchedulerFile } from "../scheduler_file/types.ts";
 import { type ClusterFacts, Scopes } from "../scheduler_file/scopes.ts";
 import { render } from "../scheduler_file/template.ts";
+import { certificateFiles, type SchedulerFile } from "../scheduler_file/types.ts";
+import { jobStepOf } from "../virtual/jobs.ts";
+import { planJobs } from "./job_plan.ts";
+import { ObjectWriter } from "./object_writer.ts";
+import { type OwnScheduler, startOwnScheduler } from "./own_scheduler.ts";
+import type { LiveTarget } from "./workload_run.ts";
 
 export interface FileScheduler extends OwnScheduler {
   readonly file: SchedulerFile;
@@ -28,7 +28,7 @@ export interface FileScheduler extends OwnScheduler {
 /** @throws WorkloadError if the cluster refuses an object of `install` */
 export async function startFileScheduler(
   file: SchedulerFile,
-  workload: Workload,
+  workload: BenchWorkload,
   cluster: Pick<LiveTarget, "client" | "platform" | "signal"> & { readonly kubeconfig: string },
 ): Promise<FileScheduler> {
   await using stack = new AsyncDisposableStack();
@@ -89,7 +89,7 @@ export async function startFileScheduler(
   };
 }
 
-function factsOf(workload: Workload): ClusterFacts {
+function factsOf(workload: BenchWorkload): ClusterFacts {
   const listed = <T>(length: number, at: (index: number) => T) => Array.from({ length }, (_, i) => at(i));
   return {
     nodes: nodesOfWorkload(workload),

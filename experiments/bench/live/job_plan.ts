@@ -1,7 +1,7 @@
 /** Groups the measured pods of a workload into the jobs that a live run submits. */
 import type { Pod, V1alpha2PodGroup } from "../../../api/gen/types.ts";
 import { must } from "../../../base/assert.ts";
-import { namespaceFor, type PodList, type Workload } from "../input/workload.ts";
+import { type BenchWorkload, namespaceFor, type PodList } from "../input/workload.ts";
 import { jobsEnd, jobStepOf } from "../virtual/jobs.ts";
 
 export interface PlannedJob {
@@ -23,14 +23,14 @@ export interface JobPlan {
 }
 
 /** Returns whether a live run follows the workload's pods as jobs. Otherwise it measures the latency of single pods. */
-export function consistsOfJobs(workload: Workload): boolean {
+export function consistsOfJobs(workload: BenchWorkload): boolean {
   const step = jobStepOf(workload);
   if (step === null || step.steadyMs !== undefined) return false;
   const { hasGangs = false, mayLeavePods = false } = workload;
   return jobsEnd(workload) ? hasGangs || step.pods.rowAt !== undefined : hasGangs && mayLeavePods;
 }
 
-export function planJobs(workload: Workload): JobPlan {
+export function planJobs(workload: BenchWorkload): JobPlan {
   const step = must(jobStepOf(workload), "a run of jobs has one stream of arrivals");
   const list = step.pods;
   const minimums = minimumsOf(workload);
@@ -52,7 +52,7 @@ export function planJobs(workload: Workload): JobPlan {
   return { list, jobs: [...jobs.values()] };
 }
 
-function minimumsOf({ operations }: Workload): Map<string, number | undefined> {
+function minimumsOf({ operations }: BenchWorkload): Map<string, number | undefined> {
   const minimums = new Map<string, number | undefined>();
   for (const step of operations.filter((each) => each.opcode === "createAny")) {
     for (let i = 0; i < step.count; i++) {
@@ -66,7 +66,7 @@ function minimumsOf({ operations }: Workload): Map<string, number | undefined> {
 }
 
 /** Returns the part of a workload that comes before its jobs. */
-export function setUpOf(workload: Workload, keepsPodGroups: boolean): Workload {
+export function setUpOf(workload: BenchWorkload, keepsPodGroups: boolean): BenchWorkload {
   const operations = workload.operations.slice(0, -1).filter((each) =>
     keepsPodGroups || each.opcode !== "createAny" || each.count === 0 || each.template(0).kind !== "PodGroup"
   );

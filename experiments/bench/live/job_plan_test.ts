@@ -1,8 +1,8 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
-import type { Operation, Workload } from "../input/workload.ts";
+import type { BenchWorkload, WorkloadOperation } from "../input/workload.ts";
 import { planJobs, setUpOf } from "./job_plan.ts";
 
-function creating(kind: string, minCount: number): Operation {
+function creating(kind: string, minCount: number): WorkloadOperation {
   const object = { kind, metadata: { name: "gang" }, spec: { schedulingPolicy: { gang: { minCount } } } };
   return { opcode: "createAny", count: 1, namespace: "a", template: () => object };
 }
@@ -11,7 +11,7 @@ const setUp = [creating("PodGroup", 2), creating("Workload", 9)];
 const podAt = (i: number) => ({
   spec: { containers: [], ...i % 2 === 0 && { schedulingGroup: { podGroupName: "gang" } } },
 });
-const workload: Workload = {
+const workload: BenchWorkload = {
   name: "w",
   operations: [...setUp, { opcode: "createPods", namespace: "a", collectMetrics: true, pods: { count: 5, podAt } }],
 };

@@ -1,8 +1,8 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
 import type { Pod } from "../../../api/gen/types.ts";
 import { pods } from "../../../api/resources.ts";
-import { ScriptedCluster } from "../../engine/driver/testing.ts";
-import { nodeWith } from "../input/shapes.ts";
+import { ScriptedCluster } from "../../engine/run/testing.ts";
+import { nodeWith } from "../../objects/shapes.ts";
 import { jobLabel } from "../job_submission.ts";
 import { PodLog } from "../pod_log.ts";
 import { JobRun, type JobTarget } from "./job_run.ts";

@@ -6,11 +6,11 @@ import { poll } from "../../../platform/async/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
-import { cpuSeconds } from "../../engine/common/cpu_time.ts";
+import { cpuSeconds } from "../../engine/measurement/cpu_time.ts";
 import {
   apiServerFlags,
   isApiServerReady,
-  type Program,
+  type KubernetesProgram,
   startBoundToThisProcess,
   writeIdentities,
 } from "../../engine/subjects/kubernetes_programs.ts";
@@ -46,7 +46,7 @@ export async function startKubernetes(options: KubernetesOptions, platform: Plat
   const directory = await Deno.makeTempDir({ prefix: "sauropod-kubernetes-" });
   stack.use(runIfKilled({ program: "rm", args: ["-rf", directory] }));
   stack.defer(() => Deno.remove(directory, { recursive: true }));
-  const programs = new Map<string, Program>();
+  const programs = new Map<string, KubernetesProgram>();
   const ended = new AbortController();
   function start(name: string, file: string, args: readonly string[]): void {
     const program = stack.use(startBoundToThisProcess(file, args, directory));

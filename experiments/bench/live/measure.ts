@@ -3,7 +3,7 @@ import type { Features } from "../../../api/versions/mod.ts";
 import type { RestClient, Transport } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
 import { addPaths } from "../analysis/pod_paths.ts";
-import type { Workload } from "../input/workload.ts";
+import type { BenchWorkload } from "../input/workload.ts";
 import type { CpuUse, SchedulerSteps } from "../report/latency_types.ts";
 import { CpuMeter, totalOf } from "./cpu_meter.ts";
 import type { JobRecording } from "./job_run.ts";
@@ -50,7 +50,7 @@ export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "
 
 export async function measureWorkload(
   { client, platform, features, timedBy, pathTiming, schedulerMetrics, cpuSeconds }: MeasuredCluster,
-  workload: Workload,
+  workload: BenchWorkload,
   { factory = new ObjectFactory(client, features), asJobs, ...options }: MeasureOptions,
 ): Promise<Measurement> {
   using timings = timedBy === undefined ? null : new TimingReader(timedBy, platform);

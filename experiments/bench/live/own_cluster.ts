@@ -1,18 +1,18 @@
 /** Starts the temporary cluster of a live run. Its nodes will have no kubelets. */
 import { featuresOf } from "../../../api/versions/mod.ts";
-import { processNamesOf } from "../../../cluster/host/supervisor/mod.ts";
 import { createRestClient, createTransport } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls } from "../../../cluster/host/access/mod.ts";
+import { processNamesOf } from "../../../cluster/host/supervisor/mod.ts";
 import { apiServerUrls, type ClusterSpec, pausesEnvVar } from "../../../cluster/model/mod.ts";
 import { queryStatus } from "../../../cluster/operations/control/mod.ts";
 import { resolveVersionSettings } from "../../../cluster/options/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { cpuSeconds } from "../../engine/common/cpu_time.ts";
+import { cpuSeconds } from "../../engine/measurement/cpu_time.ts";
 import { temporaryCluster } from "../../engine/subjects/live.ts";
 import { benchUserAgent } from "../analysis/pod_paths.ts";
 import { type Contender, hasBuiltInScheduler, profilesFor } from "../contenders.ts";
-import { canServePodGroups, featureGatesFor, type Workload } from "../input/workload.ts";
+import { type BenchWorkload, canServePodGroups, featureGatesFor } from "../input/workload.ts";
 import type { MeasuredCluster } from "./measure.ts";
 
 export interface ClusterOptions {
@@ -43,7 +43,7 @@ const podControllers = [
 const upWaitMs = 120_000;
 
 export async function startOwnCluster(
-  workload: Workload,
+  workload: BenchWorkload,
   contender: Contender,
   options: ClusterOptions,
   platform: Platform,

@@ -2,7 +2,7 @@
 import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { procStatField } from "../../../base/proc_stat.ts";
 import { hostSystem } from "../../../cluster/system/mod.ts";
-import { cpuSecondsWithChildren } from "../../engine/common/cpu_time.ts";
+import { cpuSecondsWithChildren } from "../../engine/measurement/cpu_time.ts";
 
 /** The command inherits an open file under this descriptor, by which a daemon is known that has lost its parent. */
 export const markerDescriptor = 9;

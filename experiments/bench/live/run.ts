@@ -6,9 +6,9 @@ import { recordPauses } from "../../../platform/deno/mod.ts";
 import type { Pause } from "../../../platform/pauses.ts";
 import { attributeSlowPods } from "../analysis/slow_pods.ts";
 import { type Contender, hasBuiltInScheduler, schedulerNameOf } from "../contenders.ts";
-import type { Workload } from "../input/workload.ts";
+import type { BenchWorkload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
-import { PodLog, type RunRecording } from "../pod_log.ts";
+import { type BenchRecording, PodLog } from "../pod_log.ts";
 import { type FileScheduler, startFileScheduler } from "./file_scheduler.ts";
 import { type KubernetesCluster, startKubernetes } from "./kubernetes.ts";
 import { type MeasuredCluster, measureWorkload, totalOf } from "./measure.ts";
@@ -25,11 +25,11 @@ export interface LiveOptions extends ClusterOptions, WarmUpOptions {
 }
 
 export async function runLive(
-  workload: Workload,
+  workload: BenchWorkload,
   contender: Contender,
   seed: number,
   options: LiveOptions,
-): Promise<RunRecording> {
+): Promise<BenchRecording> {
   const { controlPlanes = 1, allInOne, followsJobs, concurrency = limits.concurrency, onStatus } = options;
   const { command, definition } = contender;
   await using stack = new AsyncDisposableStack();

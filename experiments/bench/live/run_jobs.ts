@@ -3,19 +3,19 @@ import { podGroups } from "../../../api/resources.ts";
 import { servedResource } from "../../../api/versions/apis.ts";
 import { defaultFeatures, type Features } from "../../../api/versions/mod.ts";
 import { createUserModules } from "../../../platform/deno/user_modules.ts";
-import { untilQuiet } from "../../engine/common/cpu_time.ts";
-import { pauses } from "../../engine/common/pauses.ts";
-import { demandOf } from "../input/shapes.ts";
-import { copiesOf, type Workload } from "../input/workload.ts";
+import { untilQuiet } from "../../engine/measurement/cpu_time.ts";
+import { pauses } from "../../engine/measurement/pauses.ts";
+import { demandOf } from "../../objects/shapes.ts";
+import { type BenchWorkload, copiesOf } from "../input/workload.ts";
 import type { JobLog } from "../job_log.ts";
 import * as limits from "../limits.ts";
 import { PodLog } from "../pod_log.ts";
 import { durationText } from "../report/tables.ts";
 import { queueNameOf, taskKeyOf } from "../scheduler_file/scopes.ts";
 import { variablesIn } from "../scheduler_file/template.ts";
+import { runVirtually, virtualProblem } from "../virtual/run.ts";
 import type { FileScheduler } from "./file_scheduler.ts";
 import { awaitWebhooks, fileSubmitter } from "./file_submitter.ts";
-import { runVirtually, virtualProblem } from "../virtual/run.ts";
 import { type JobPlan, planJobs, type PlannedJob, setUpOf } from "./job_plan.ts";
 import { type JobRecording, JobRun, type JobTarget } from "./job_run.ts";
 import { WorkloadError } from "./object_factory.ts";
@@ -32,7 +32,7 @@ export interface JobOptions {
 /** @throws WorkloadError */
 export async function runJobs(
   target: LiveTarget,
-  workload: Workload,
+  workload: BenchWorkload,
   { scheduler, warmUp = 0 }: JobOptions,
   features: Features = defaultFeatures,
 ): Promise<JobRecording> {
@@ -89,7 +89,7 @@ function hasUnequalPods({ jobs }: JobPlan): boolean {
 
 /** A replay under `fcfs` finds the jobs that can never run, so that live and virtual runs leave out the same ones. */
 async function simulatedJobs(
-  workload: Workload,
+  workload: BenchWorkload,
   { platform: { clock }, signal = new AbortController().signal }: LiveTarget,
 ): Promise<JobLog | undefined> {
   if (virtualProblem(workload) !== null) return undefined;

@@ -1,4 +1,5 @@
-import { benchmarkPod, copiesOf, defaultNode } from "../input/workload.ts";
+import { defaultNode } from "../../objects/shapes.ts";
+import { benchmarkPod, copiesOf } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import type { LiveFigures } from "../report/types.ts";
 import { ObjectFactory, WorkloadError } from "./object_factory.ts";

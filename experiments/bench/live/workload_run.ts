@@ -8,18 +8,19 @@ import { createInformer, keyOf, type RestClient } from "../../../client/mod.ts";
 import { inParallel, Semaphore } from "../../../platform/async/mod.ts";
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
-import { untilQuiet } from "../../engine/common/cpu_time.ts";
-import { runOpenLoop } from "../../engine/common/open_loop.ts";
+import { untilQuiet } from "../../engine/measurement/cpu_time.ts";
+import { runOpenLoop } from "../../engine/measurement/open_loop.ts";
+import { tieBreakKey } from "../../model/placement/orders.ts";
 import {
+  type BenchWorkload,
   namespaceFor,
   nodeLabelsAt,
-  type Operation,
   type OperationOf,
   selects,
-  type Workload,
+  type WorkloadOperation,
 } from "../input/workload.ts";
 import * as limits from "../limits.ts";
-import { PodLog, tieBreakKey } from "../pod_log.ts";
+import { PodLog } from "../pod_log.ts";
 import { CapacityTracker } from "./capacity_tracker.ts";
 import { allocatedClaims, slicesFor } from "./devices.ts";
 import type { ObjectFactory } from "./object_factory.ts";
@@ -79,7 +80,7 @@ const attemptsPollMs = 100;
 
 export class WorkloadRun {
   readonly #target: LiveTarget;
-  readonly #workload: Workload;
+  readonly #workload: BenchWorkload;
   readonly #log: PodLog;
   readonly #capacityTracker = new CapacityTracker();
   readonly #rows = new Map<string, number>();
@@ -100,7 +101,7 @@ export class WorkloadRun {
   #lastChangeAtMs = 0;
   #boundCount = 0;
 
-  constructor(target: LiveTarget, workload: Workload, log: PodLog = new PodLog(workload)) {
+  constructor(target: LiveTarget, workload: BenchWorkload, log: PodLog = new PodLog(workload)) {
     this.#target = target;
     this.#workload = workload;
     this.#log = log;
@@ -159,7 +160,7 @@ export class WorkloadRun {
     await this.#inParallel(others.length, (i) => factory.create(others[i] ?? {}, others[i]?.metadata?.namespace ?? ""));
   }
 
-  async #execute(step: Operation): Promise<void> {
+  async #execute(step: WorkloadOperation): Promise<void> {
     const { client, factory } = this.#target;
     switch (step.opcode) {
       case "createNodes":

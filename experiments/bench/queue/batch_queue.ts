@@ -7,7 +7,7 @@ import { noReasons, type Plugin } from "../../../scheduler/core/plugin.ts";
 import { resourcesOf } from "../../../scheduler/extension/context.ts";
 import type { JobQueue, QueuedJob, QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/user_plugin.ts";
-import { Job, type Member } from "./job.ts";
+import { Job, type JobMember } from "./job.ts";
 import { OrderedSet, sortKey } from "./ordered_set.ts";
 import type { Expected, Period, Room } from "./room.ts";
 import { WaitingJobs } from "./waiting_jobs.ts";
@@ -47,12 +47,12 @@ export class BatchQueue {
   readonly #jobOfPod = new Map<string, Job>();
   readonly #allocated = new Map<string, Mutable<SchedulerResources>>();
   /** The pods of each gang that is not complete yet. */
-  readonly #gathering = new Map<string, Member[]>();
+  readonly #gathering = new Map<string, JobMember[]>();
   /** The pods beyond the minimum of each gang that waits. They enter the queue one by one when it has started. */
-  readonly #extras = new Map<string, Member[]>();
+  readonly #extras = new Map<string, JobMember[]>();
   readonly #startedGangs = new Set<string>();
   /** The extras of the gangs that have started in the present call. */
-  readonly #released: Member[][] = [];
+  readonly #released: JobMember[][] = [];
   /** The holds of the present call, with their times. */
   readonly #held = new Map<Job, number>();
   /** The jobs that the scheduler has rejected in the present call, although the nodes' sums had room for them. */
@@ -60,7 +60,7 @@ export class BatchQueue {
   /** The jobs that the scheduler's filters rejected on the empty cluster. They leave the queue, or they would block it. */
   readonly #impossible: Job[] = [];
   /** The job that the scheduler is placing. */
-  #starting: { readonly members: ReadonlyMap<string, Member>; readonly period: Period } | null = null;
+  #starting: { readonly members: ReadonlyMap<string, JobMember>; readonly period: Period } | null = null;
   #arrivals = 0;
   #isChanged = false;
 
@@ -72,7 +72,7 @@ export class BatchQueue {
   }
 
   /** A gang enters the queue when it has its minimum of pods. */
-  add(pod: Omit<Member, "part">, nowMs: number): void {
+  add(pod: Omit<JobMember, "part">, nowMs: number): void {
     const { info } = pod;
     const profile = this.#scheduler.profileOf(info);
     if (profile === undefined) {
@@ -90,7 +90,7 @@ export class BatchQueue {
     this.#enqueue(members, nowMs);
   }
 
-  #enqueue(members: readonly Member[], nowMs: number): void {
+  #enqueue(members: readonly JobMember[], nowMs: number): void {
     const { info } = must(members[0], "a job has a pod");
     const job = new Job(members, nowMs, this.#arrivals++);
     const pods = members.map(({ info }) => info);

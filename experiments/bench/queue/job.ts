@@ -5,12 +5,12 @@ import { resourcesOf } from "../../../scheduler/extension/context.ts";
 import type { QueuedJob } from "../../../scheduler/extension/queue_policy.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/user_plugin.ts";
 import { jobNameOf, type TraceRow } from "../input/workload.ts";
-import { byDifficulty, type Change, type Part, Room } from "./room.ts";
+import { byDifficulty, Room, type RoomChange, type RoomPart } from "./room.ts";
 
 /** A pod as it arrives in the queue. */
-export interface Member {
+export interface JobMember {
   readonly info: PodInfo;
-  readonly part: Part;
+  readonly part: RoomPart;
   readonly row: TraceRow | undefined;
   readonly estimateMs: number;
 }
@@ -23,16 +23,16 @@ export class Job implements QueuedJob {
   readonly arrivedMs: number;
   readonly estimateMs: number;
   startedMs: number | null = null;
-  readonly members: readonly Member[];
-  readonly parts: readonly Part[];
+  readonly members: readonly JobMember[];
+  readonly parts: readonly RoomPart[];
   /** Counts the arrivals, and so breaks ties in the queue's order. */
   readonly sequence: number;
   /** The room that each running pod will free, by the pod's UID. */
-  readonly occupied = new Map<string, Change>();
+  readonly occupied = new Map<string, RoomChange>();
   #requests: SchedulerResources | undefined;
   #columns: Readonly<Record<string, string>> | undefined;
 
-  constructor(members: readonly Member[], arrivedMs: number, sequence: number) {
+  constructor(members: readonly JobMember[], arrivedMs: number, sequence: number) {
     const { info, row, part } = must(members[0], "a job has a pod");
     this.name = jobNameOf(info, row);
     this.user = row?.user ?? "";

@@ -1,6 +1,6 @@
 /** Lays out the resources of a node as a vector of numbers, and computes how many pods fit into one. */
 import type { NodeInfo, Resources } from "../../../scheduler/core/node_info.ts";
-import { gpuMilliResource } from "../input/shapes.ts";
+import { gpuMilliResource } from "../../objects/shapes.ts";
 
 /**
  * One amount for each resource: the number of pods, CPU, memory, storage, and each extended resource. If pods share GPUs,
@@ -35,7 +35,7 @@ export function largestFirst(a: Vector, b: Vector): number {
   return difference(extended) || difference(1) || difference(2);
 }
 
-export class Layout {
+export class NodeLayout {
   /** The length of a node's vector. */
   readonly width: number;
   readonly #extended: readonly string[];

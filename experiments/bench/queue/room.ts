@@ -6,10 +6,10 @@ import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
 import { passesSignatureFilters } from "../../../scheduler/core/waiting_for_room.ts";
 import type { SchedulerResources } from "../../../scheduler/extension/job_facts.ts";
 import { taintAgainst } from "../input/usable_nodes.ts";
-import { addTo, largestFirst, Layout, slotsInSums, type Vector } from "./layout.ts";
+import { addTo, largestFirst, NodeLayout, slotsInSums, type Vector } from "./layout.ts";
 
 /** The pods of a job that request the same, and may use the same nodes. */
-export interface Part {
+export interface RoomPart {
   readonly amounts: Vector;
   readonly count: number;
   /** The indexes of the nodes that the pods' selectors and tolerations allow. Equal constraints share one array. */
@@ -17,7 +17,7 @@ export interface Part {
 }
 
 /** A change of the free resources of one node. A negative `count` takes room, and a positive one frees it. */
-export interface Change {
+export interface RoomChange {
   readonly node: number;
   readonly amounts: Vector;
   readonly count: number;
@@ -26,7 +26,7 @@ export interface Change {
 /** The changes that are expected at one time. */
 export interface Expected {
   readonly atMs: number;
-  readonly changes: Iterable<Change>;
+  readonly changes: Iterable<RoomChange>;
 }
 
 /** The room that will be left on a node at the time when a held job starts there. */
@@ -46,7 +46,7 @@ function covers({ fromMs, untilMs }: Period, atMs: number): boolean {
 }
 
 /** Orders pods so that easy ones do not take the room of hard ones. */
-export function byDifficulty(a: Part, b: Part): number {
+export function byDifficulty(a: RoomPart, b: RoomPart): number {
   return a.nodes.length - b.nodes.length || largestFirst(a.amounts, b.amounts);
 }
 
@@ -56,7 +56,7 @@ export class Room {
   readonly #snapshot: Snapshot;
   readonly #nodes: readonly NodeInfo[];
   readonly #hasTaints: boolean;
-  readonly #layout: Layout;
+  readonly #layout: NodeLayout;
   readonly #width: number;
   /** These hold the vectors of all nodes, one after the other. */
   readonly #empty: Float64Array;
@@ -75,7 +75,7 @@ export class Room {
     this.#snapshot = snapshot;
     this.#nodes = [...snapshot.nodes];
     this.#hasTaints = this.#nodes.some(({ node }) => taintAgainst(node) !== undefined);
-    this.#layout = new Layout(this.#nodes, hasSharedGpus);
+    this.#layout = new NodeLayout(this.#nodes, hasSharedGpus);
     this.#width = this.#layout.width;
     this.#empty = new Float64Array(this.#nodes.length * this.#width);
     this.#totalFree = new Float64Array(this.#width);
@@ -89,7 +89,7 @@ export class Room {
   }
 
   /** Returns the part that a single pod makes. */
-  partOf(waiting: PodInfo, profile: Profile): Part {
+  partOf(waiting: PodInfo, profile: Profile): RoomPart {
     const pod = profile.complete(waiting, this.#snapshot);
     const amounts = this.#layout.vectorOf(1, { ...pod.request, extended: new Map(pod.request.extended) });
     const isUnknown = pod.request.extended.some(([name, amount]) => amount > 0 && !this.#layout.has(name));
@@ -101,7 +101,7 @@ export class Room {
   }
 
   /** Merges the equal parts of a job's pods. */
-  static merged(parts: readonly Part[]): Part[] {
+  static merged(parts: readonly RoomPart[]): RoomPart[] {
     const groups = Map.groupBy(parts, ({ nodes }) => nodes).values()
       .flatMap((own) => Map.groupBy(own, ({ amounts }) => amounts.join()).values());
     const merged = Array.from(groups, (equal) => ({ ...must(equal[0], "a group has a member"), count: equal.length }));
@@ -109,8 +109,8 @@ export class Room {
   }
 
   /** Returns false only if the job certainly fits on no empty cluster: a part does not by itself, or the sums do not. */
-  mayEverFit(parts: readonly Part[]): boolean {
-    const hasRoom = ({ amounts, count, nodes }: Part) => {
+  mayEverFit(parts: readonly RoomPart[]): boolean {
+    const hasRoom = ({ amounts, count, nodes }: RoomPart) => {
       let slots = 0;
       return nodes.some((node) => (slots += this.#layout.slotsIn(this.#empty, node * this.#width, amounts)) >= count);
     };
@@ -143,12 +143,12 @@ export class Room {
   }
 
   /** Returns whether the pods fit on the empty cluster if each takes the first node with room, as a hold plans them. */
-  packsWhenEmpty(parts: readonly Part[]): boolean {
+  packsWhenEmpty(parts: readonly RoomPart[]): boolean {
     return parts.length === 1 || this.#plan(parts, this.#empty, { fromMs: 0, untilMs: 0 }, false) !== null;
   }
 
   /** Returns whether the pods of a part fit now, and leave the held room alone. */
-  fits({ amounts, count, nodes }: Part, period: Period): boolean {
+  fits({ amounts, count, nodes }: RoomPart, period: Period): boolean {
     if (slotsInSums(this.#totalFree, 0, amounts) < count) return false;
     let slots = 0;
     for (const node of nodes) {
@@ -177,7 +177,7 @@ export class Room {
    * Takes the room of a pod that the scheduler has placed, and returns the change that frees it.
    * @param device stands for the GPU that the pod shares, if it shares one
    */
-  take(node: number, request: Vector, period: Period, device: object | undefined): Change {
+  take(node: number, request: Vector, period: Period, device: object | undefined): RoomChange {
     const place = device && this.#devices.get(device);
     const amounts = this.#layout.taken(this.#free, node * this.#width, request, 1, place ?? -1);
     if (device !== undefined) this.#devices.set(device, this.#layout.deviceOf(amounts));
@@ -186,13 +186,13 @@ export class Room {
   }
 
   /** Applies a change now. @param period for how long it lasts, if room may be held */
-  apply({ node, amounts, count }: Change, period?: Period): void {
+  apply({ node, amounts, count }: RoomChange, period?: Period): void {
     addTo(this.#free, node * this.#width, amounts, count);
     addTo(this.#totalFree, 0, amounts, count);
     if (period !== undefined) this.#changeSpares({ node, amounts, count }, period);
   }
 
-  #changeSpares({ node, amounts, count }: Change, period: Period): void {
+  #changeSpares({ node, amounts, count }: RoomChange, period: Period): void {
     for (const { atMs, free } of this.#spares.get(node) ?? []) {
       if (covers(period, atMs)) addTo(free, 0, amounts, count);
     }
@@ -223,7 +223,7 @@ export class Room {
    * @param ends the ends of the running jobs, in the order of their times. One that is overdue is expected now.
    * @returns that time, which is `fromMs` or later, and may be Infinity
    */
-  hold(parts: readonly Part[], fromMs: number, durationMs: number, ends: Iterable<Expected>): number {
+  hold(parts: readonly RoomPart[], fromMs: number, durationMs: number, ends: Iterable<Expected>): number {
     const first = must(parts[0], "a job has a pod");
     const free = this.#free.slice();
     const expected = mergedByTime(ends, this.#held);
@@ -257,9 +257,9 @@ export class Room {
   }
 
   /** Chooses nodes for a held job. It prefers room that is busy now, so that the free room is left for backfilling. */
-  #plan(parts: readonly Part[], freeThen: Float64Array, period: Period, prefersBusy = true): Change[] | null {
+  #plan(parts: readonly RoomPart[], freeThen: Float64Array, period: Period, prefersBusy = true): RoomChange[] | null {
     const free = freeThen.slice();
-    const plan: Change[] = [];
+    const plan: RoomChange[] = [];
     const undo = () => plan.forEach((change) => this.#changeSpares({ ...change, count: -change.count }, period));
     for (const { amounts, count, nodes } of parts) {
       let missing = count;
@@ -286,7 +286,7 @@ export class Room {
     return plan;
   }
 
-  #keep(plan: readonly Change[], freeThen: Float64Array, { fromMs, untilMs }: Period): void {
+  #keep(plan: readonly RoomChange[], freeThen: Float64Array, { fromMs, untilMs }: Period): void {
     for (const [node, changes] of Map.groupBy(plan, ({ node }) => node)) {
       const free = freeThen.slice(node * this.#width, (node + 1) * this.#width);
       for (const { amounts, count } of changes) addTo(free, 0, amounts, count);

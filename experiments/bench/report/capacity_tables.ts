@@ -1,18 +1,18 @@
 /** The tables and sentences that the text and the page of an answer share. */
-import type { Assumption } from "../../engine/input/mod.ts";
-import { counted, type Table } from "../../engine/report/tables.ts";
-import type { BenchReport } from "./types.ts";
-import { ownerText } from "../input/owners.ts";
+import type { Assumption } from "../../input/mod.ts";
 import type {
   CapacityAnswer,
   LowerBound,
   NodeResult,
-  Outcome,
+  PodOutcome,
   ResourceAmounts,
   WorkloadResult,
-} from "./capacity_types.ts";
+} from "../../model/answer_types.ts";
+import { ownerText } from "../../objects/owners.ts";
+import { counted, type Table } from "../../report/text.ts";
+import type { BenchReport } from "./types.ts";
 
-const outcomeTitles: Readonly<Partial<Record<Outcome, string>>> = {
+const outcomeTitles: Readonly<Partial<Record<PodOutcome, string>>> = {
   placed: "placed",
   moved: "moved",
   unfit: "do not fit",
@@ -76,7 +76,7 @@ export function problemTable({ workloads }: CapacityAnswer): Table | null {
 export function workloadTable({ workloads, pods }: CapacityAnswer, onlyChanged: boolean): Table | null {
   const columns = Object.entries(outcomeTitles).flatMap(([outcome, title]) =>
     // The cast is safe, because the keys are outcomes.
-    pods[outcome as Outcome] > 0 ? { outcome: outcome as Outcome, title } : []
+    pods[outcome as PodOutcome] > 0 ? { outcome: outcome as PodOutcome, title } : []
   );
   const rank = (each: WorkloadResult) =>
     hasProblem(each) ? 0 : columns.some(({ outcome }) => each.pods[outcome] > 0) ? 1 : 2;

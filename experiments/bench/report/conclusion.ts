@@ -1,6 +1,6 @@
 /** Says what a benchmark has shown. Each claim rests on one of the report's comparisons, which the audit has allowed. */
-import { mean } from "../../engine/common/statistics.ts";
-import { counted } from "../../engine/report/tables.ts";
+import { mean } from "../../report/statistics.ts";
+import { counted } from "../../report/text.ts";
 import { overloadText } from "./overload_text.ts";
 import { haveSameWork } from "./same_work.ts";
 import { isPlainReplay, signedText, valueText } from "./tables.ts";

@@ -2,9 +2,9 @@
 import { createHash } from "node:crypto";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { hostPlatform } from "../../../cluster/system/mod.ts";
-import { csvLine, junitSuite } from "../../engine/common/formats.ts";
-import { refuseToReplace, writeFiles } from "../../engine/common/output_files.ts";
-import type { FinishedRun } from "../analysis/run_result.ts";
+import { csvLine, junitSuite } from "../../report/formats.ts";
+import { refuseToReplace, writeFiles } from "../../report/output_files.ts";
+import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { PodLog } from "../pod_log.ts";
 import { benchHtml } from "./html.ts";
@@ -117,7 +117,7 @@ function jobCells(table: JobTable, job: number): (string | number)[] {
 
 export async function appendRun(
   directory: string,
-  { result: { run, workload, scheduler, seed }, jobs }: FinishedRun,
+  { result: { run, workload, scheduler, seed }, jobs }: FinishedBenchRun,
   log: PodLog,
   { isLive, hasLiveJobs }: RunKinds,
 ): Promise<void> {
@@ -149,13 +149,13 @@ export async function appendRun(
 }
 
 /** Writes a live run's latencies for HdrHistogram's plotter. Returns a warning if a file of the user's has the name. */
-export async function writeHistogram(directory: string, { result, waitsMs }: FinishedRun): Promise<string | null> {
+export async function writeHistogram(directory: string, { result, waitsMs }: FinishedBenchRun): Promise<string | null> {
   if (result.latencyMs === null) return null;
   const file = `latency-run-${result.run}.hgrm`;
   if ((await hostPlatform.disk.list(directory)).includes(file)) {
     return `Its histogram was not written, because ${file} exists and is not from bench. Move that file, or choose another --out.`;
   }
-  const histogram = new (await import("../../engine/common/histogram.ts")).LatencyHistogram();
+  const histogram = new (await import("../../report/histogram.ts")).LatencyHistogram();
   for (const ms of waitsMs) histogram.record(ms);
   await writeFiles(directory, { [file]: histogram.hgrm() + histogramEnd });
   return null;
@@ -178,7 +178,7 @@ function suiteName({ runs, clock, options }: BenchReport): string {
 export async function finishDirectory(
   directory: string,
   report: BenchReport,
-  finished: readonly FinishedRun[],
+  finished: readonly FinishedBenchRun[],
 ): Promise<void> {
   const json = (value: unknown) => JSON.stringify(value, null, 2) + "\n";
   const cases = report.runs.map(({ run, workload, scheduler, problems }) => ({

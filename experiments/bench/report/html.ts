@@ -1,5 +1,5 @@
-import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
-import { htmlPlot } from "../../engine/common/plot.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../report/page.ts";
+import { htmlPlot } from "../../report/plot.ts";
 import { shownGroups } from "../limits.ts";
 import { capacityHtml } from "./capacity_html.ts";
 import { conclusionsOf } from "./conclusion.ts";
@@ -9,8 +9,8 @@ import { isAboutLatency, isCurve, latencySentences, pointsOf, sharedPointsOf, sl
 import { tailPlotId } from "./latency_plots.ts";
 import { pathTable, pointTable } from "./latency_tables.ts";
 import { curveTable, curveTitle } from "./load_curve.ts";
-import { otherNotes, readingHtml, replayLoadText, workText } from "./reading.ts";
 import { type ReportPlot, svgOf } from "./plots.ts";
+import { otherNotes, readingHtml, replayLoadText, workText } from "./reading.ts";
 import { withoutUnrequested } from "./requested.ts";
 import * as tables from "./tables.ts";
 import type { BenchReport, BenchSummary } from "./types.ts";

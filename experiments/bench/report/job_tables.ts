@@ -1,5 +1,5 @@
 /** The tables of jobs that the text and the page of a benchmark share. */
-import { counted, type Table } from "../../engine/report/tables.ts";
+import { counted, type Table } from "../../report/text.ts";
 import { type Grouping, groupings, type JobFigures, type JobSummary, type JobTimes } from "./job_types.ts";
 import { timeWriterFor, valueText } from "./tables.ts";
 import type { BenchSummary, Unit } from "./types.ts";

@@ -1,5 +1,5 @@
 /** The figures of jobs in the report of a benchmark. A job is a single pod, or a gang. */
-import type { Percentiles } from "../../engine/common/statistics.ts";
+import type { Percentiles } from "../../report/statistics.ts";
 
 export interface Distribution extends Percentiles {
   readonly mean: number | null;

@@ -1,6 +1,6 @@
 /** Says in a few sentences how long each scheduler takes, where the time goes, and at what load it breaks down. */
-import { mean } from "../../engine/common/statistics.ts";
-import { counted } from "../../engine/report/tables.ts";
+import { mean } from "../../report/statistics.ts";
+import { counted } from "../../report/text.ts";
 import { curveFlagOf } from "../input/options.ts";
 import { slowFactor } from "../limits.ts";
 import { sentencesOn } from "./conclusion.ts";

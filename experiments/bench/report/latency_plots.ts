@@ -1,6 +1,6 @@
 /** The pictures of a report on latency: the percentiles, the path, and the curve. */
-import { quantile } from "../../engine/common/statistics.ts";
-import { counted } from "../../engine/report/tables.ts";
+import { quantile } from "../../report/statistics.ts";
+import { counted } from "../../report/text.ts";
 import { isCurve, type Point, pointsOf, seriesOf, sloMsOf } from "./latency_answer.ts";
 import { pathParts } from "./latency_types.ts";
 import type { BarChart } from "./svg_bars.ts";

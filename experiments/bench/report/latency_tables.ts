@@ -1,5 +1,5 @@
 /** The tables of a report on latency. */
-import type { Table } from "../../engine/report/tables.ts";
+import type { Table } from "../../report/text.ts";
 import { longestPartOf, meanPodsPerSecond, type Point } from "./latency_answer.ts";
 import { decideSteps, pathParts } from "./latency_types.ts";
 import { bottleneckWords, rateNumber } from "./overload_text.ts";

@@ -1,8 +1,8 @@
 /** Shows the figures of a trace's replays against their load. */
-import type { Table } from "../../engine/report/tables.ts";
-import { haveSameWork } from "./same_work.ts";
+import type { Table } from "../../report/text.ts";
 import type { JobSummary } from "./job_types.ts";
 import type { ReplayLoad } from "./reading_types.ts";
+import { haveSameWork } from "./same_work.ts";
 import type { FilePlot } from "./svg_plot.ts";
 import { timeUnitFor, timeWriterFor, valueText } from "./tables.ts";
 import type { BenchReport } from "./types.ts";

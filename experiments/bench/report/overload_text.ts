@@ -1,5 +1,5 @@
 /** Describes a run whose backlog grew. */
-import { counted } from "../../engine/report/tables.ts";
+import { counted } from "../../report/text.ts";
 import type { Bottleneck } from "./latency_types.ts";
 import type { BenchRun } from "./types.ts";
 

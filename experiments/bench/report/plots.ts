@@ -1,7 +1,7 @@
 /** The plots of a benchmark. Distributions pool each scheduler's runs, and plots over time show their mean. */
-import type { Axis } from "../../engine/common/plot.ts";
-import { mean, quantile } from "../../engine/common/statistics.ts";
-import type { FinishedRun } from "../analysis/run_result.ts";
+import type { Axis } from "../../report/plot.ts";
+import { mean, quantile } from "../../report/statistics.ts";
+import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { plotPoints } from "../limits.ts";
 import type { JobTimes } from "./job_types.ts";
 import { labelOf, withLabels } from "./labels.ts";
@@ -26,7 +26,7 @@ export function svgOf(plot: ReportPlot): string {
 
 export const plotFileName = /^plot-[\w-]+\.svg$/;
 
-type RunsByScheduler = ReadonlyMap<string, readonly FinishedRun[]>;
+type RunsByScheduler = ReadonlyMap<string, readonly FinishedBenchRun[]>;
 
 /** The x axis of the gauges, and how a row of the timeline is placed on it. */
 interface Abscissa {
@@ -38,13 +38,13 @@ function valueIn(row: Float64Array, gauge: Gauge): number {
   return row[1 + gaugeNames.indexOf(gauge)] ?? 0;
 }
 
-function timeAbscissa(runs: readonly FinishedRun[]): Abscissa {
+function timeAbscissa(runs: readonly FinishedBenchRun[]): Abscissa {
   const [unit, unitMs] = timeUnitFor(Math.max(...runs.map(({ result }) => result.durationMs)));
   return { axis: { label: "time", unit }, of: (row) => (row[0] ?? 0) / unitMs };
 }
 
 /** The times of an inflated workload are made up, so its plots follow the demand, as those of Weng et al. do. */
-function demandAbscissa(runs: readonly FinishedRun[]): Abscissa {
+function demandAbscissa(runs: readonly FinishedBenchRun[]): Abscissa {
   const hasGpus = runs.some(({ result }) => result.usage.arrived_gpu.end > 0);
   return {
     axis: { label: `arrived demand, as a share of the cluster's ${hasGpus ? "GPUs" : "CPU"}`, unit: "%" },
@@ -53,7 +53,7 @@ function demandAbscissa(runs: readonly FinishedRun[]): Abscissa {
 }
 
 /** Returns the mean of some timelines, in each of which a value holds until the next row. */
-function meanTimeline(runs: readonly FinishedRun[], gauge: Gauge, { of }: Abscissa): [x: number, y: number][] {
+function meanTimeline(runs: readonly FinishedBenchRun[], gauge: Gauge, { of }: Abscissa): [x: number, y: number][] {
   const xs = [...new Set(runs.flatMap(({ points }) => points.map(of)))].sort((a, b) => a - b);
   const stride = Math.ceil(xs.length / (2 * plotPoints));
   const cursors = runs.map(({ points }) => ({ points, next: 0, value: 0 }));
@@ -154,7 +154,7 @@ function workloadPlots(runs: RunsByScheduler, { clock, options }: BenchReport): 
 }
 
 /** A file's name has the number of its workload if there are several, and never a user's text. */
-export function plotsOf(report: BenchReport, finished: readonly FinishedRun[]): ReportPlot[] {
+export function plotsOf(report: BenchReport, finished: readonly FinishedBenchRun[]): ReportPlot[] {
   if (report.capacity.length > 0) return [];
   const labelled = withLabels(report);
   const workloads = [...Map.groupBy(report.summaries, ({ workload }) => workload)];

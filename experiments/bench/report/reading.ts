@@ -1,7 +1,6 @@
 /** Says how the tables of the input were read, in the text and on the page. */
-import { escapeHtml, htmlTable } from "../../engine/common/page.ts";
-import { counted } from "../../engine/report/tables.ts";
-import { oneLine } from "../../engine/report/text.ts";
+import { escapeHtml, htmlTable } from "../../report/page.ts";
+import { counted, oneLine } from "../../report/text.ts";
 import { notesOfReading } from "../input/reading_notes.ts";
 import type { ColumnReading, TableReading, TraceTotals } from "./reading_types.ts";
 import { durationText } from "./tables.ts";

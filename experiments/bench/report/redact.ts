@@ -1,6 +1,6 @@
 /** Removes from a benchmark's schedulers what may be a password, because the reports list them. */
 import type { ExtenderSettings, ProfileSettings, UserPluginSettings } from "../../../scheduler/plugins/settings.ts";
-import { Placeholders } from "../../engine/common/placeholders.ts";
+import { Placeholders } from "../../input/placeholders.ts";
 import type { Contender } from "../contenders.ts";
 
 /** Returns copies without the arguments of commands and plug-ins, and without the addresses and keys of extenders. */

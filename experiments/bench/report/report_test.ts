@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import type { FinishedRun } from "../analysis/run_result.ts";
+import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { parseLoadFactors } from "../input/flag_values.ts";
 import { runBench } from "../pipeline.ts";
 import { bench } from "../test_run.ts";
@@ -143,7 +143,7 @@ Deno.test("two benchmarks with one --out take turns, so that its files are those
 
 Deno.test("a histogram of the user's is kept with a warning, and an earlier benchmark's is removed", async () => {
   const directory = await Deno.makeTempDir();
-  const run = (run: number) => ({ result: { run, latencyMs: {} }, waitsMs: Float64Array.of(5) }) as FinishedRun;
+  const run = (run: number) => ({ result: { run, latencyMs: {} }, waitsMs: Float64Array.of(5) }) as FinishedBenchRun;
   try {
     assert.equal(await writeHistogram(directory, run(1)), null);
     const ours = await Deno.readTextFile(`${directory}/latency-run-1.hgrm`);

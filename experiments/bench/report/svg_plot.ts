@@ -2,8 +2,8 @@
  * Draws a plot as a standalone SVG file for a paper's column. It has no script, style sheet or visible title, and its
  * lines differ in their dashes too, so that they can be told apart in grey. uPlot cannot do this, since it needs a canvas.
  */
-import { escapeHtml } from "../../engine/common/page.ts";
-import type { Axis, Plot, Series } from "../../engine/common/plot.ts";
+import { escapeHtml } from "../../report/page.ts";
+import type { Axis, Plot, Series } from "../../report/plot.ts";
 
 export interface FilePlot extends Plot {
   /** The part of the file's name that tells it from the report's other plots. */

@@ -1,5 +1,5 @@
 /** The words and tables that the text and the page of a benchmark share. */
-import { counted, type Table, timeText } from "../../engine/report/tables.ts";
+import { counted, type Table, timeText } from "../../report/text.ts";
 import { slowFactor } from "../limits.ts";
 import { type BenchComparison, type BenchReport, type BenchSummary, stageNames, type Unit } from "./types.ts";
 

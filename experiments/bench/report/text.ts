@@ -1,6 +1,5 @@
 import { alignColumns } from "../../../base/text_table.ts";
-import type { Table } from "../../engine/report/tables.ts";
-import { oneLine } from "../../engine/report/text.ts";
+import { oneLine, type Table } from "../../report/text.ts";
 import { shownGroups } from "../limits.ts";
 import { capacityText } from "./capacity_text.ts";
 import { conclusionsOf } from "./conclusion.ts";

@@ -1,11 +1,11 @@
 /** The report of a benchmark, which `-o json` prints. */
-import type { Assumption } from "../../engine/input/mod.ts";
-import type { CapacityAnswer } from "./capacity_types.ts";
-import type { CpuUse, DecideMeans, Overload, PartTimes, PathTimes, SustainedRate } from "./latency_types.ts";
+import type { Assumption } from "../../input/mod.ts";
+import type { CapacityAnswer } from "../../model/answer_types.ts";
+import type { Difference, Percentiles } from "../../report/statistics.ts";
 import type { OtherLoad } from "../machine_load.ts";
-import type { ReplayLoad, TableReading } from "./reading_types.ts";
 import type { Distribution, JobFigures, JobSummary, RunAudit } from "./job_types.ts";
-import type { Difference, Percentiles } from "../../engine/common/statistics.ts";
+import type { CpuUse, DecideMeans, Overload, PartTimes, PathTimes, SustainedRate } from "./latency_types.ts";
+import type { ReplayLoad, TableReading } from "./reading_types.ts";
 
 /**
  * The parts of a live pod's latency: the API's response to its creation, and then the built-in scheduler's steps. The

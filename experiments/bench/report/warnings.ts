@@ -1,5 +1,5 @@
 /** The reasons to distrust a benchmark's figures, which stand at the top of its report. */
-import { counted } from "../../engine/report/tables.ts";
+import { counted } from "../../report/text.ts";
 import { cpuUse } from "../limits.ts";
 import { busyShare } from "../machine_load.ts";
 import { durationText } from "./tables.ts";

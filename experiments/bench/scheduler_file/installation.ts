@@ -6,9 +6,9 @@ import { applyMergePatch } from "../../../api/patch/merge_patch.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { readManifests } from "../../../cluster/operations/lifecycle/mod.ts";
-import { withNamespacesFirst } from "../../engine/driver/manifests.ts";
-import type { SchedulerFile } from "./types.ts";
+import { withNamespacesFirst } from "../../engine/setup/manifests.ts";
 import { render, renderText, type Scope } from "./template.ts";
+import type { SchedulerFile } from "./types.ts";
 
 /** A workload's pods would take the jobs' room, and an APIService without its server would break discovery. */
 const programKinds = /^(v1 Pod|apps\/v1 \w+|batch\/v1 \w+|apiregistration\.k8s\.io\/v1 APIService)$/;

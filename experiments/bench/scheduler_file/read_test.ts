@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { nodeWith, podWith } from "../input/shapes.ts";
+import { nodeWith, podWith } from "../../objects/shapes.ts";
 import { installationOf } from "./installation.ts";
 import { parseSchedulerFile } from "./read.ts";
 import { queueNameOf, Scopes } from "./scopes.ts";

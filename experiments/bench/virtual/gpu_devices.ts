@@ -3,7 +3,7 @@ import { must } from "../../../base/assert.ts";
 import type { NodeInfo, PodInfo } from "../../../scheduler/core/node_info.ts";
 import { noReasons, type Plugin } from "../../../scheduler/core/plugin.ts";
 import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
-import { type FreeGpus, gpuMilliIn, gpuMilliResource, totalOf, usableGpuMilli } from "../input/shapes.ts";
+import { type FreeGpus, gpuMilliIn, gpuMilliResource, totalOf, usableGpuMilli } from "../../objects/shapes.ts";
 
 export const gpuDevicesName = "GpuDevices";
 const noDevice = ["node(s) had no GPU with enough room"];

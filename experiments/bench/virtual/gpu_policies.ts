@@ -2,7 +2,14 @@
 import { labelOf, type NodeInfo, type PodInfo } from "../../../scheduler/core/node_info.ts";
 import { maxNodeScore, type Plugin, type ScoreNodes } from "../../../scheduler/core/plugin.ts";
 import type { Snapshot } from "../../../scheduler/core/snapshot.ts";
-import { type Demand, type FreeGpus, gpuMilliIn, gpuModelLabel, totalOf, usableGpuMilli } from "../input/shapes.ts";
+import {
+  type Demand,
+  type FreeGpus,
+  gpuMilliIn,
+  gpuModelLabel,
+  totalOf,
+  usableGpuMilli,
+} from "../../objects/shapes.ts";
 import { type ChooseDevice, fullestWithRoom, type GpuDevices } from "./gpu_devices.ts";
 
 export interface GpuPolicy {

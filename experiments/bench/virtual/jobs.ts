@@ -3,7 +3,7 @@ import { must } from "../../../base/assert.ts";
 import type { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
-import { estimateMsOf, type OperationOf, type PodList, type Workload } from "../input/workload.ts";
+import { type BenchWorkload, estimateMsOf, type OperationOf, type PodList } from "../input/workload.ts";
 import { JobClock } from "../job_clock.ts";
 import { JobLog } from "../job_log.ts";
 import type { PodLog } from "../pod_log.ts";
@@ -12,7 +12,7 @@ import { Room } from "../queue/room.ts";
 import type { GpuDevices } from "./gpu_devices.ts";
 
 /** Returns the operation that creates the jobs, if it is the last one and nothing else changes the cluster meanwhile. */
-export function jobStepOf({ operations }: Workload): OperationOf<"createPods"> | null {
+export function jobStepOf({ operations }: BenchWorkload): OperationOf<"createPods"> | null {
   const last = operations.at(-1);
   if (last?.opcode !== "createPods" || !last.collectMetrics) return null;
   const isOnlySetUpBefore = operations.slice(0, -1).every((each) =>
@@ -24,7 +24,7 @@ export function jobStepOf({ operations }: Workload): OperationOf<"createPods"> |
 }
 
 /** Returns whether any job has a duration. If none has, the figures of jobs mean nothing. */
-export function jobsEnd(workload: Workload): boolean {
+export function jobsEnd(workload: BenchWorkload): boolean {
   const { count = 0, lifetimeAt } = jobStepOf(workload)?.pods ?? {};
   for (let i = 0; lifetimeAt !== undefined && i < count; i++) if (lifetimeAt(i) !== Infinity) return true;
   return false;

@@ -13,21 +13,22 @@ import type { LoadedPluginDeps } from "../../../scheduler/extension/loaded_plugi
 import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
 import { plugins } from "../../../scheduler/plugins/mod.ts";
 import { evaluatorWith, loadPlugins } from "../../../scheduler/replay/evaluator.ts";
-import { demandOf, hostLabel } from "../input/shapes.ts";
+import { tieBreakKey } from "../../model/placement/orders.ts";
+import { staticListers } from "../../model/placement/static_listers.ts";
+import { demandOf, hostLabel } from "../../objects/shapes.ts";
+import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
 import {
+  type BenchWorkload,
   namespaceFor,
   nodeLabelsAt,
-  type Operation,
   type OperationOf,
   podListsOf,
   samplePods,
-  type Workload,
+  type WorkloadOperation,
 } from "../input/workload.ts";
-import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
-import { PodLog, type RunRecording, tieBreakKey } from "../pod_log.ts";
+import { type BenchRecording, PodLog } from "../pod_log.ts";
 import { heldRoomPlugin } from "../queue/batch_queue.ts";
 import { builtInQueuePolicy, isQueuePolicy, queuePolicyOf } from "../queue/policies.ts";
-import { staticListers } from "../static_listers.ts";
 import { fullestWithRoom, GpuDevices, gpuDevicesName } from "./gpu_devices.ts";
 import { bestFit, fragmentationAware } from "./gpu_policies.ts";
 import { Jobs, jobsEnd, jobStepOf } from "./jobs.ts";
@@ -48,7 +49,7 @@ const eventsPerPause = 16;
 const maxDateMs = 8.64e15;
 
 /** Returns why a workload needs a live cluster, or null. */
-export function virtualProblem({ operations, featureGates = [], profiles = [] }: Workload): string | null {
+export function virtualProblem({ operations, featureGates = [], profiles = [] }: BenchWorkload): string | null {
   if (featureGates.length > 0) return `it sets the feature gate ${featureGates[0]}`;
   if (profiles.some(({ extenders }) => extenders?.length)) return "its scheduler has extenders";
   for (const each of operations) {
@@ -67,7 +68,7 @@ export function virtualProblem({ operations, featureGates = [], profiles = [] }:
   return null;
 }
 
-const virtualOpcodes: readonly Operation["opcode"][] = [
+const virtualOpcodes: readonly WorkloadOperation["opcode"][] = [
   "createNodes",
   "createNamespaces",
   "deletePods",
@@ -79,11 +80,11 @@ const virtualOpcodes: readonly Operation["opcode"][] = [
 
 /** @throws RangeError if a plug-in does not load */
 export async function runVirtually(
-  workload: Workload,
+  workload: BenchWorkload,
   contender: Contender,
   seed: number,
   deps: VirtualDeps,
-): Promise<RunRecording> {
+): Promise<BenchRecording> {
   function* demands() {
     for (const { count, podAt } of podListsOf(workload)) for (let i = 0; i < count; i++) yield demandOf(podAt(i));
   }
@@ -156,7 +157,7 @@ interface ActivePod {
 class VirtualRun {
   readonly problems = new Set<string>();
   jobs: Jobs | null = null;
-  readonly #workload: Workload;
+  readonly #workload: BenchWorkload;
   readonly #setup: RunSetup;
   readonly #deps: VirtualDeps;
   readonly #scheduler: InstantScheduler;
@@ -173,7 +174,7 @@ class VirtualRun {
   #eventCount = 0;
   #nodeCount = 0;
 
-  constructor(workload: Workload, setup: RunSetup, deps: VirtualDeps) {
+  constructor(workload: BenchWorkload, setup: RunSetup, deps: VirtualDeps) {
     this.#workload = workload;
     this.#setup = setup;
     this.#deps = deps;
@@ -214,7 +215,7 @@ class VirtualRun {
     return this.#log;
   }
 
-  async #execute(step: Operation): Promise<void> {
+  async #execute(step: WorkloadOperation): Promise<void> {
     const { view, now } = this.#scheduler;
     const within = (namespaces: readonly string[]) => ({ namespace }: OperationOf<"createPods">) =>
       namespaces.length === 0 || namespaces.includes(namespace);

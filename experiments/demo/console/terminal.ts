@@ -1,4 +1,4 @@
-import { interruptedCode, type Process, type Program, Shell, type Streams } from "../shell/mod.ts";
+import { interruptedCode, type Process, Shell, type ShellProgram, type ShellStreams } from "../shell/mod.ts";
 import { type ConsoleCommand, consoleCommands } from "./commands.ts";
 import { Editor } from "./editor.ts";
 import { homeDirectory, HomeFiles } from "./home_files.ts";
@@ -27,7 +27,7 @@ export class Terminal {
   readonly #kubeconfig: ConsoleContext["kubeconfig"] = {};
   #remote: RemoteShell | undefined;
   /** Each typed text has a function of its own for reports, which its processes inherit and which so identifies it. */
-  readonly #texts = new WeakMap<Streams["notModelled"], AbortController>();
+  readonly #texts = new WeakMap<ShellStreams["notModelled"], AbortController>();
   /** This ends the text that waits for the editor. */
   #editingText: AbortController | undefined;
 
@@ -37,7 +37,7 @@ export class Terminal {
     this.#target = target;
     this.#home = new HomeFiles(platform, files);
     this.editor = new Editor(this.#home);
-    const programs = new Map<string, Program>(Object.entries(target.model?.programs ?? {}));
+    const programs = new Map<string, ShellProgram>(Object.entries(target.model?.programs ?? {}));
     for (const [name, command] of Object.entries(consoleCommands)) {
       programs.set(name, (process) => this.#runCommand(command, process));
     }
@@ -80,14 +80,14 @@ export class Terminal {
     return code;
   }
 
-  async #runHere(script: string, streams: Streams): Promise<number> {
+  async #runHere(script: string, streams: ShellStreams): Promise<number> {
     await this.#home.sync();
     const code = await this.#shell.run(withQuotedSides(script), streams);
     await this.#home.sync();
     return code;
   }
 
-  async #runRemotely(remote: RemoteShell, script: string, streams: Streams): Promise<number> {
+  async #runRemotely(remote: RemoteShell, script: string, streams: ShellStreams): Promise<number> {
     try {
       return await printingErrors(streams, () => remote.run(script, streams));
     } finally {
@@ -122,7 +122,7 @@ export class Terminal {
   }
 }
 
-async function printingErrors(streams: Streams, work: () => Promise<number>): Promise<number> {
+async function printingErrors(streams: ShellStreams, work: () => Promise<number>): Promise<number> {
   try {
     return await work();
   } catch (error) {
@@ -133,7 +133,7 @@ async function printingErrors(streams: Streams, work: () => Promise<number>): Pr
   }
 }
 
-function streamsOf(output: TerminalOutput): Streams {
+function streamsOf(output: TerminalOutput): ShellStreams {
   // Each stream has a bound of its own, so that an error also follows output that was cut.
   const report = boundedWriter((text) => output.write(text, "stderr"));
   return {

@@ -1,6 +1,6 @@
-import { ClusterView } from "../../engine/driver/cluster_view.ts";
+import { ClusterView } from "../../engine/observers/cluster_view.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
-import type { Model } from "../model/types.ts";
+import type { Model } from "../images/types.ts";
 import { Terminal } from "./mod.ts";
 
 export interface Outcome {

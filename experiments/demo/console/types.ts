@@ -1,8 +1,8 @@
-import type { ClusterView } from "../../engine/driver/cluster_view.ts";
 import type { ContainerTimes } from "../../engine/file/types.ts";
+import type { ClusterView } from "../../engine/observers/cluster_view.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
-import type { Model } from "../model/types.ts";
-import type { Process, Streams } from "../shell/types.ts";
+import type { Model } from "../images/types.ts";
+import type { Process, ShellStreams } from "../shell/types.ts";
 
 /** The cluster to which a terminal is connected. */
 export interface ConsoleTarget {
@@ -42,9 +42,9 @@ export interface RemoteShell {
   readonly prompt: string;
   /** Whether the shell or its container has ended. A line that is only `exit` ends it in any case. */
   readonly hasExited?: boolean;
-  run(line: string, streams: Streams): Promise<number>;
+  run(line: string, streams: ShellStreams): Promise<number>;
   /** The terminal calls this once, when the shell has ended. */
-  close(streams: Streams): void | Promise<void>;
+  close(streams: ShellStreams): void | Promise<void>;
 }
 
 /** Ends a command. The message is printed as it is. */

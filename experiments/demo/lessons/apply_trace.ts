@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../../api/pods.ts";
 import { deployments, replicaSets } from "../../../api/resources.ts";
 import { createInformer } from "../../../client/mod.ts";
-import type { ClusterView } from "../../engine/driver/cluster_view.ts";
+import type { ClusterView } from "../../engine/observers/cluster_view.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
 
 interface Write extends ApplyRecord {

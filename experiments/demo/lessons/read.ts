@@ -24,11 +24,11 @@ import {
 import { duration, parseObjectName } from "../../../cluster/options/portable.ts";
 import { experimentFormat } from "../../engine/file/fields.ts";
 import { parseObjectReference } from "../../engine/file/references.ts";
-import { readObjects } from "../../engine/input/mod.ts";
 import { defaultContainerTimes } from "../../engine/limits.ts";
+import { readObjects } from "../../input/mod.ts";
 import type { TourStep } from "../plan.ts";
 import { taskHoldMs } from "./checks.ts";
-import { awaitedEvents, type Check, isOfState, type Part } from "./types.ts";
+import { awaitedEvents, isOfState, type LessonCheck, type LessonPart } from "./types.ts";
 
 const verbatim = parsed((given) => given.trim());
 const inBothLanguages = converted(object({ en: verbatim }, { zh: verbatim }), ({ en, zh = en }) => ({ en, zh }));
@@ -55,7 +55,7 @@ const checkShapes = {
   reached: object({ reached: oneOf(applyComponents) }, {}),
 };
 
-const check: Shape<Check> = (tree, reader) => {
+const check: Shape<LessonCheck> = (tree, reader) => {
   const kind = reader.kindOf(tree, ["ready", "answers", "event", "reached"]);
   return kind && checkShapes[kind](tree, reader);
 };
@@ -65,7 +65,7 @@ const part = converted(
     { text: translated },
     { run: verbatim, until: list(check), for: parsed(duration), hints: list(translated), reason: translated },
   ),
-  ({ until: checks = [], for: holdMs, hints = [], ...rest }): Part => {
+  ({ until: checks = [], for: holdMs, hints = [], ...rest }): LessonPart => {
     if ((rest.run ?? "").length > scriptLimits.lineLength) {
       throw new ValueError(`run may have ${scriptLimits.lineLength} characters`);
     }

@@ -8,7 +8,7 @@ import type { Narrator } from "../narrator.ts";
 import { ApplyTrace } from "./apply_trace.ts";
 import { checkAnswers, type CheckDeps, checkReady, missing } from "./checks.ts";
 import { DataObjects } from "./data_objects.ts";
-import { awaitedEvents, type Check, isOfState, type Lesson, type Part } from "./types.ts";
+import { awaitedEvents, isOfState, type Lesson, type LessonCheck, type LessonPart } from "./types.ts";
 
 interface LessonDeps extends CheckDeps {
   readonly subject: Subject;
@@ -53,7 +53,7 @@ export class LessonRunner {
     return { index, lastCommandId, told, hasRun: false, isPassed, missing: [] };
   }
 
-  get #part(): Part {
+  get #part(): LessonPart {
     return must(this.#lesson.parts[this.#at.index], "the part exists");
   }
 
@@ -115,7 +115,7 @@ export class LessonRunner {
     if (at.isPassed) at.told.clear();
   }
 
-  async #missingOf(check: Check): Promise<Statement | null> {
+  async #missingOf(check: LessonCheck): Promise<Statement | null> {
     if ("ready" in check) return checkReady(check, this.#deps);
     if ("answers" in check) return await checkAnswers(check, this.#deps);
     if ("reached" in check) {

@@ -11,11 +11,11 @@ export interface Lesson {
   readonly offered: readonly ManifestObject[];
   /** The name and the published text of each of its manifests. The export fills them in. */
   readonly files: readonly (readonly [name: string, text: string])[];
-  readonly parts: readonly Part[];
+  readonly parts: readonly LessonPart[];
 }
 
-export interface Part extends PartView {
-  readonly checks: readonly Check[];
+export interface LessonPart extends PartView {
+  readonly checks: readonly LessonCheck[];
   /** How long all checks must hold without a break. */
   readonly holdMs: number;
 }
@@ -51,13 +51,13 @@ export interface AnswersCheck {
   readonly contains?: string;
 }
 
-export type Check =
+export type LessonCheck =
   | ReadyCheck
   | AnswersCheck
   | { readonly event: keyof typeof awaitedEvents }
   | { readonly reached: ApplyComponent };
 
 /** Whether a check can cease to hold. */
-export function isOfState(check: Check): boolean {
+export function isOfState(check: LessonCheck): boolean {
   return "ready" in check || "answers" in check;
 }

@@ -4,7 +4,7 @@ import { fromLatin1, fromUtf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
 import { maxBytes } from "./limits.ts";
-import type { FileSystem, Host, Streams } from "./types.ts";
+import type { FileSystem, Host, ShellStreams } from "./types.ts";
 
 /** These files pass their text to the streams at once, whereas just-bash returns other output when a script ends. */
 export const outputDevices = { 1: "/dev/.stdout", 2: "/dev/.stderr" } as const;
@@ -62,7 +62,7 @@ export function withSystemErrorTexts(text: string): string {
   return text.replace(/\b(E[A-Z]{4,6}): [^\n]*/g, (whole, code: string) => errorTexts[code] ?? whole);
 }
 
-interface FileHooks extends Pick<Streams, "stdout" | "stderr"> {
+interface FileHooks extends Pick<ShellStreams, "stdout" | "stderr"> {
   discard(text: string): void;
   isCommand(name: string): boolean;
   /** The target of a redirection could not be created. */

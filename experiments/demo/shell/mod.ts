@@ -6,4 +6,4 @@ export { MountableFs } from "just-bash";
 export { newFileSystem } from "./files.ts";
 export { hasProgram, runProcess, Shell } from "./processes.ts";
 export { interruptedCode } from "./types.ts";
-export type { Dialect, FileSystem, Host, Process, Program, Streams } from "./types.ts";
+export type { Dialect, FileSystem, Host, Process, ShellProgram, ShellStreams } from "./types.ts";

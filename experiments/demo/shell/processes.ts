@@ -7,7 +7,7 @@ import { withoutSystemDirectory } from "./paths.ts";
 import { ownUtility, ownUtilityNames, refuse } from "./programs.ts";
 import { builtIns, otherBuiltIns, utilities, workstationUtilities } from "./support.ts";
 import { commandOf, statementOf, wordOf } from "./syntax.ts";
-import { type Dialect, type Host, interruptedCode, type Process, type Streams } from "./types.ts";
+import { type Dialect, type Host, interruptedCode, type Process, type ShellStreams } from "./types.ts";
 
 interface Ancestry {
   readonly usage: Usage;
@@ -166,7 +166,7 @@ export class Shell {
     return this.#state.cwd;
   }
 
-  async run(line: string, streams: Streams): Promise<number> {
+  async run(line: string, streams: ShellStreams): Promise<number> {
     const dialect = this.#dialect;
     const state = this.#state;
     const name = dialect === "bash" ? dialect : "sh";

@@ -1,5 +1,5 @@
 /** The utilities that just-bash cannot provide, because they wait, start other programs or read the environment. */
-import type { Process, Program } from "./types.ts";
+import type { Process, ShellProgram } from "./types.ts";
 
 /** Runs a child process. */
 export type Run = (process: Process) => Promise<number>;
@@ -123,7 +123,7 @@ async function tail(process: Process, runUtility: Run): Promise<number> {
 }
 
 /** @param runUtility runs just-bash's own version of a utility */
-export function ownUtility(name: string, run: Run, runUtility: Run): Program | undefined {
+export function ownUtility(name: string, run: Run, runUtility: Run): ShellProgram | undefined {
   if (name === "sleep") return sleep;
   if (name === "printenv") return printenv;
   if (name === "env") return (process) => env(process, run);

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { typeLines } from "./testing.ts";
-import type { Program } from "./types.ts";
+import type { ShellProgram } from "./types.ts";
 
-const watch: Program = async ({ stdout, host, signal }) => {
+const watch: ShellProgram = async ({ stdout, host, signal }) => {
   stdout("seen\n");
   await host.platform.timers.sleep(3_600_000, signal);
   return 0;

@@ -1,5 +1,5 @@
 import { createWorld, installTripwires } from "../../../platform/sim/mod.ts";
-import { type Dialect, type Host, newFileSystem, type Program, Shell } from "./mod.ts";
+import { type Dialect, type Host, newFileSystem, Shell, type ShellProgram } from "./mod.ts";
 
 export interface ShellOutcome {
   /** The exit code of the last line, or null if a line was still running after a virtual minute. */
@@ -12,7 +12,7 @@ export interface ShellOutcome {
 /** Types lines into a new shell in virtual time. Its directory is empty, and its host lacks the program `nothing`. */
 export async function typeLines(
   lines: readonly string[],
-  { dialect = "bash", programs = {} }: { dialect?: Dialect; programs?: Record<string, Program> } = {},
+  { dialect = "bash", programs = {} }: { dialect?: Dialect; programs?: Record<string, ShellProgram> } = {},
 ): Promise<ShellOutcome> {
   const world = createWorld({ seed: 1 });
   using _tripwires = installTripwires();

@@ -10,7 +10,7 @@ export interface Host {
   readonly platform: Pick<Platform, "clock" | "timers" | "random">;
   readonly files: FileSystem;
   /** The host has these besides the shell's own utilities, which they replace if the names are the same. */
-  readonly programs: ReadonlyMap<string, Program>;
+  readonly programs: ReadonlyMap<string, ShellProgram>;
   /** The shell that `sh` is. A host with BusyBox's `ash` has no `bash`. */
   readonly sh: Dialect;
   /** Whether the real host is known to lack a program. Any other unknown program is reported as not modelled. */
@@ -20,7 +20,7 @@ export interface Host {
 export type Dialect = "bash" | "ash" | "dash";
 
 /** The streams of a process, which its children inherit. */
-export interface Streams {
+export interface ShellStreams {
   /** The whole standard input. */
   readonly stdin: string;
   /** The process must end soon after this aborts, by returning or by throwing. */
@@ -35,7 +35,7 @@ export interface Streams {
   notModelled(what: string, options?: { readonly keepsOutcome: boolean }): void;
 }
 
-export interface Process extends Streams {
+export interface Process extends ShellStreams {
   readonly host: Host;
   /** The name by which the program was started. */
   readonly name: string;
@@ -52,4 +52,4 @@ export interface Process extends Streams {
 export const interruptedCode = 130;
 
 /** Runs a process, and resolves to its exit code. */
-export type Program = (process: Process) => Promise<number>;
+export type ShellProgram = (process: Process) => Promise<number>;

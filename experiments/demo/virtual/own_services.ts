@@ -2,7 +2,7 @@
 import type { ServiceView } from "../../../addons/dashboard/demo_types.ts";
 import type { Service } from "../../../api/gen/types.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import type { Model } from "../model/types.ts";
+import type { Model } from "../images/types.ts";
 import { serviceViewOf } from "../stage_view.ts";
 import type { Story } from "../story.ts";
 

@@ -8,7 +8,7 @@ import {
 import type { WorkerMessage } from "../../../addons/dashboard/types.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import type { SitePlan } from "../plan.ts";
-import { Session } from "./session.ts";
+import { DemoSession } from "./session.ts";
 
 export interface PlayerDeps {
   /** Real milliseconds. Both must work while a simulation has replaced the global clock and timers. */
@@ -32,7 +32,7 @@ export class Player {
   readonly #deps: PlayerDeps;
   #requests: PlayerRequest[] = [];
   #wake: () => void = () => {};
-  #session: Session | null = null;
+  #session: DemoSession | null = null;
   #endMs = 0;
   #isPaused = false;
   #speed = 1;
@@ -124,7 +124,7 @@ export class Player {
     this.#deps.post({ kind: "progress", share: null });
     // The old cluster can be collected before the new one grows.
     this.#session = null;
-    this.#session = await Session.start(this.#plan, script);
+    this.#session = await DemoSession.start(this.#plan, script);
     await this.#runTo(atMs, { showsProgress: true });
   }
 

@@ -15,7 +15,7 @@ import { describeFaults } from "../../../cluster/host/faults/mod.ts";
 import { installTripwires } from "../../../platform/sim/portable.ts";
 import { type VirtualSubject, virtualSubject } from "../../engine/subjects/virtual.ts";
 import type { Terminal } from "../console/mod.ts";
-import { ClusterModel } from "../model/model.ts";
+import { ModelledCluster } from "../images/model.ts";
 import { hasApplication, type SitePlan, stepOf } from "../plan.ts";
 import { Story } from "../story.ts";
 import type { StoryRecorder } from "../story_traffic.ts";
@@ -34,9 +34,9 @@ const maxTerminalEntries = 30;
 const actingCommand =
   /(^|&&|[;|])\s*(kubectl\s.*\b(apply|create|run|expose|label|annotate|edit|patch|replace|autoscale|pause|resume|delete|scale|set|restart|undo|drain|(un)?cordon|taint)\b|(sauropod\s+)?chaos\s+(?!status|help|-))/;
 
-export class Session {
+export class DemoSession {
   readonly subject: VirtualSubject;
-  readonly model: ClusterModel;
+  readonly model: ModelledCluster;
   readonly story: Story;
   readonly guide: Guide;
   readonly files: Map<string, string>;
@@ -53,7 +53,7 @@ export class Session {
   private constructor(
     plan: SitePlan,
     script: Script,
-    { subject, model }: Pick<Session, "subject" | "model">,
+    { subject, model }: Pick<DemoSession, "subject" | "model">,
     recorder?: StoryRecorder,
   ) {
     const { lesson } = stepOf(plan, script) ?? {};
@@ -72,18 +72,18 @@ export class Session {
   }
 
   /** Starts a cluster with the application, and returns it at time 0. */
-  static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<Session> {
+  static async start(plan: SitePlan, script: Script, recorder?: StoryRecorder): Promise<DemoSession> {
     const step = stepOf(plan, script);
     const applied = (step?.steps ?? []).flatMap((each) => each.kind === "apply" ? each.objects : []);
     const objects = [...plan.objects, ...step?.objects ?? [], ...applied].map(({ object }) => object);
-    const model = await ClusterModel.create(objects, script.seed);
+    const model = await ModelledCluster.create(objects, script.seed);
     const subject = await virtualSubject({ ...plan.request, autoCompactionRetention }, step?.steps ?? [], script.seed, {
       hasMetrics: true,
       snapshotEntries,
       model,
       isAbridged: isAbridgeable(plan, script),
     });
-    const session = new Session(plan, script, { subject, model }, recorder);
+    const session = new DemoSession(plan, script, { subject, model }, recorder);
     await subject.drive(() => session.#begin());
     return session;
   }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { readSitePlan } from "../site.ts";
-import { Session } from "./session.ts";
+import { DemoSession } from "./session.ts";
 import { isAbridgeable } from "./simulation_kind.ts";
 
 const plan = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {});
@@ -37,12 +37,12 @@ Deno.test("only a fault that may reach the control plane needs the full simulati
 });
 
 Deno.test("Services keep their addresses and node ports in the replay that a fault of the store asks for", async () => {
-  const specsOf = ({ story }: Session) => story.view.services.list().map(({ spec }) => spec);
-  const abridged = await Session.start(plan, scriptOf("kubectl expose deployment web --name=own --type=NodePort"));
+  const specsOf = ({ story }: DemoSession) => story.view.services.list().map(({ spec }) => spec);
+  const abridged = await DemoSession.start(plan, scriptOf("kubectl expose deployment web --name=own --type=NodePort"));
   await abridged.advance(500);
   abridged.add({ kind: "command", line: "chaos kill leader" });
   assert.ok(abridged.needsReplay);
-  const full = await Session.start(plan, abridged.script);
+  const full = await DemoSession.start(plan, abridged.script);
   await full.advance(1_000);
   assert.deepEqual(full.terminal.map(({ exitCode }) => exitCode), [0, 0]);
   assert.deepEqual(full.terminal.map(({ output }) => output.includes("was replayed")), [false, true]);
@@ -50,7 +50,7 @@ Deno.test("Services keep their addresses and node ports in the replay that a fau
 });
 
 Deno.test("the loss of one zone needs no replay, so the reader's pods stay where they were", async () => {
-  const session = await Session.start(plan, {
+  const session = await DemoSession.start(plan, {
     ...scriptOf("kubectl create deployment n --image=nginx --replicas=3"),
     isCourse: true,
   });

@@ -1,8 +1,8 @@
 /** Times each fault's failover, as the clients of the API or the store saw it. */
+import { type Percentiles, percentiles } from "../../report/statistics.ts";
 import * as limits from "../clients/limits.ts";
 import { isAckedWrite, type LoadRecord, timeToFirstAck } from "../clients/load.ts";
 import type { ProbeRecord } from "../clients/probe_series.ts";
-import { type Percentiles, percentiles } from "../common/statistics.ts";
 import type { FaultRecord, History, MemberLogEvent, Span } from "../recording/rows.ts";
 import { waitsOf } from "./gaps.ts";
 

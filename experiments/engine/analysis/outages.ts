@@ -1,5 +1,5 @@
 /** Groups the failed requests of one traffic into outages, by the rule that docs/experiment-checks.md states. */
-import { percentile } from "../common/statistics.ts";
+import { percentile } from "../../report/statistics.ts";
 import type { RequestRow, Span, StepRow } from "../recording/rows.ts";
 
 export interface Outage {

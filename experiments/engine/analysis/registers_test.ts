@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { must } from "../../../base/assert.ts";
-import { parseRegisterLine } from "../driver/register_lines.ts";
+import { parseRegisterLine } from "../client_pods/register_lines.ts";
 import type { RegisterRecording } from "../recording/rows.ts";
 import { checkRegisters } from "./registers.ts";
 

@@ -1,4 +1,5 @@
 /** Combines the results of all runs into the report, which docs/experiment-reports.md describes. */
+import type { Assumption } from "../../objects/assumption.ts";
 import {
   type Difference,
   mean,
@@ -6,11 +7,10 @@ import {
   type Percentiles,
   percentiles,
   supportedOnly,
-} from "../common/statistics.ts";
+} from "../../report/statistics.ts";
 import { checksRegisters, withProbes } from "../file/traffic.ts";
 import type { Expectations, FailureCase, Traffic } from "../file/types.ts";
-import type { Assumption } from "../input/types.ts";
-import type { Group } from "../plan/runs.ts";
+import type { RunGroup } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";
 import type { RunResult, TrafficResult } from "./run_result.ts";
@@ -131,7 +131,7 @@ const figures: Readonly<Record<Exclude<Figure, "lost">, (traffic: Measured) => n
 
 export function reportOf(
   provenance: Provenance,
-  groups: readonly Group[],
+  groups: readonly RunGroup[],
   finished: readonly FinishedRun[],
 ): ExperimentReport {
   const runs = finished.map(({ result }) => result).toSorted((a, b) => a.run - b.run);
@@ -162,7 +162,7 @@ export function reportOf(
 }
 
 /** Whether one run, judged by itself, has a problem or fails an expectation. */
-export function isRed(group: Group, run: RunResult): boolean {
+export function isRed(group: RunGroup, run: RunResult): boolean {
   const expectations = [
     ...verdictsOf(group, { runs: [run], windowMs: windowOf([run]) }),
     ...linearizabilityOf(group, [run]),
@@ -187,7 +187,7 @@ export function hasInconclusiveChecks({ checks, availability, caveats }: RunResu
 }
 
 /** Each caveat names its variant, except one that all cases of a scenario share, such as a warning about the timers. */
-function caveatsOfReport(groups: readonly Group[], runs: readonly RunResult[]): string[] {
+function caveatsOfReport(groups: readonly RunGroup[], runs: readonly RunResult[]): string[] {
   const ofGroups = groups.map((group) => ({ name: group.name, texts: caveatTexts(group, runs) }));
   const hasCases = groups.length > 1 && groups.every(({ variant }) => variant.case !== undefined);
   const shared = ofGroups[0]?.texts.filter((text) => hasCases && ofGroups.every(({ texts }) => texts.includes(text))) ??
@@ -198,16 +198,16 @@ function caveatsOfReport(groups: readonly Group[], runs: readonly RunResult[]): 
   return [...shared, ...ofVariants];
 }
 
-function caveatsOfGroup(group: Group, runs: readonly RunResult[]): RunResult["caveats"] {
+function caveatsOfGroup(group: RunGroup, runs: readonly RunResult[]): RunResult["caveats"] {
   return runs.filter(({ variant }) => variant === group.name).flatMap(({ caveats }) => caveats);
 }
 
-function caveatTexts(group: Group, runs: readonly RunResult[]): string[] {
+function caveatTexts(group: RunGroup, runs: readonly RunResult[]): string[] {
   return [...new Set(caveatsOfGroup(group, runs).map(({ text }) => text))];
 }
 
 /** Returns one traffic's results by seed, leaving out runs that sent nothing. */
-function resultsOf(group: Group, traffic: string, { runs, windowMs }: Runs): Map<number, Measured> {
+function resultsOf(group: RunGroup, traffic: string, { runs, windowMs }: Runs): Map<number, Measured> {
   return new Map(
     runs.filter(({ variant }) => variant === group.name).flatMap((run) =>
       run.traffic.filter(({ name, requests }) => name === traffic && requests > 0).map((each) =>
@@ -217,7 +217,7 @@ function resultsOf(group: Group, traffic: string, { runs, windowMs }: Runs): Map
   );
 }
 
-function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): VariantSummary | undefined {
+function summaryOf(group: RunGroup, finished: readonly FinishedRun[], all: Runs): VariantSummary | undefined {
   const runs = finished.map(({ result }) => result);
   const traffic = withProbes(group.variant.traffic).flatMap(({ name }, i): TrafficSummary[] => {
     const results = [...resultsOf(group, name, all).values()];
@@ -245,7 +245,7 @@ function summaryOf(group: Group, finished: readonly FinishedRun[], all: Runs): V
   return runs[0] && { name: group.name, setup: runs[0].setup, runs: runs.length, traffic };
 }
 
-function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
+function comparisonsOf(baseline: RunGroup, group: RunGroup, all: Runs): Comparison[] {
   return withProbes(group.variant.traffic).flatMap(({ name }, i) => {
     // A varied item of `traffic` may have another name, so its place decides.
     const first = resultsOf(baseline, withProbes(baseline.variant.traffic)[i]?.name ?? "", all);
@@ -264,7 +264,7 @@ function comparisonsOf(baseline: Group, group: Group, all: Runs): Comparison[] {
 }
 
 /** The clients of registers share one history, and so one result. Its figure is 1 for a violation. */
-function linearizabilityOf(group: Group, runs: readonly RunResult[]): ExpectationResult[] {
+function linearizabilityOf(group: RunGroup, runs: readonly RunResult[]): ExpectationResult[] {
   const limit = group.variant.expect.linearizable;
   if (limit === undefined) return [];
   const names = group.variant.traffic.filter(checksRegisters).map(({ name }) => name);
@@ -287,7 +287,7 @@ function linearizabilityOf(group: Group, runs: readonly RunResult[]): Expectatio
   }];
 }
 
-function verdictsOf(group: Group, all: Runs): ExpectationResult[] {
+function verdictsOf(group: RunGroup, all: Runs): ExpectationResult[] {
   const { linearizable: _, ...ofTraffic } = group.variant.expect;
   const limits = Object.entries(ofTraffic) as [Figure, number][];
   const caveats = caveatTexts(group, all.runs);

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { csvLine } from "../common/formats.ts";
+import { csvLine } from "../../report/formats.ts";
 import type { Expectations } from "../file/types.ts";
-import type { Group } from "../plan/runs.ts";
+import type { RunGroup } from "../plan/runs.ts";
 import type { RunRecording, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";
 import { experimentJunit } from "../report/junit.ts";
@@ -13,7 +13,7 @@ import { recordingOf } from "./testing.ts";
 
 function reportFor(expect: Expectations, ...variants: RunRecording[][]): ExperimentReport {
   const traffic = [{ kind: "api", name: "a", line: 1, rate: 10, timeoutMs: 1_000 }] as const;
-  const groups = variants.map((_, i): Group => ({
+  const groups = variants.map((_, i): RunGroup => ({
     name: `v${i}`,
     system: "live",
     variant: { name: `v${i}`, cluster: null, containers: { startMs: 0, stopMs: 0 }, traffic, steps: [], expect },

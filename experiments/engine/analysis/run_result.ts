@@ -1,6 +1,6 @@
 /** Reduces the recording of one run to its figures. */
 import { omitUndefined } from "../../../base/objects.ts";
-import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
+import { type Percentiles, percentiles, supportedOnly } from "../../report/statistics.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { FailureCase } from "../file/types.ts";
 import type {

@@ -1,5 +1,5 @@
 /** Finds the periods in which more than one server acknowledged writes, from the servers that client pods name. */
-import { quantile } from "../common/statistics.ts";
+import { quantile } from "../../report/statistics.ts";
 import type { TrafficRecording } from "../recording/rows.ts";
 
 export interface TwoWriters {

@@ -177,7 +177,7 @@ export interface AcknowledgedWrite {
   readonly value: string | null;
 }
 
-export interface Comparison {
+export interface WatchComparison {
   /** The last revision that was compared. */
   readonly upTo: number;
   readonly events: number;
@@ -195,7 +195,7 @@ export function compareHistories(
   from: number,
   options: { readonly contiguous: boolean },
   onViolation: (violation: WatchViolation) => void,
-): Comparison {
+): WatchComparison {
   const upTo = judges.reduce((least, each) => Math.min(least, each.complete), Infinity);
   if (!Number.isFinite(upTo) || upTo <= from) return { upTo: from, events: 0, lost: [] };
   const history = new Map<number, Map<string, string | null>>();

@@ -1,6 +1,6 @@
 /** Judges traffic to the store while it runs, and keeps only counts, so that memory stays level. */
 import type { Clock } from "../../../platform/mod.ts";
-import { LatencyHistogram } from "../common/histogram.ts";
+import { LatencyHistogram } from "../../report/histogram.ts";
 import { checkLinearizable, type RegisterOperation } from "./linearizability/check.ts";
 import { drawHistory, reduceHistory } from "./linearizability/reduce.ts";
 import type { WatchFindings } from "./watch_audit.ts";

@@ -1,9 +1,9 @@
 import { must } from "../../../base/assert.ts";
-import type { RegisterOperation, RegisterOutcome } from "../checkers/linearizability/check.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { atLeast } from "../../../client/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
-import { type Pace, startOpenLoop } from "../common/open_loop.ts";
+import type { RegisterOperation, RegisterOutcome } from "../checkers/linearizability/check.ts";
+import { type Pace, startOpenLoop } from "../measurement/open_loop.ts";
 import * as limits from "./limits.ts";
 import type { KnownValue, LiveRegisterAction, OperationResult, Registers } from "./registers.ts";
 

@@ -1,7 +1,7 @@
 /** The operations of a probe, which are due at a fixed interval whether or not the earlier ones have ended. */
 import { poll } from "../../../platform/async/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
-import { runOpenLoop } from "../common/open_loop.ts";
+import { runOpenLoop } from "../measurement/open_loop.ts";
 import * as limits from "./limits.ts";
 
 /** One operation of a probe, in monotonic milliseconds. */

@@ -1,7 +1,7 @@
 import { parseObjectName } from "../../../base/values/mod.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
-import { parseAssignments, parseNamespace } from "../input/option_values.ts";
-import type { ManifestOptions } from "../input/types.ts";
+import { parseAssignments, parseNamespace } from "../../input/option_values.ts";
+import type { ManifestOptions } from "../../input/types.ts";
 
 /**
  * Reads the fields of `cluster` that say how its manifests are installed, and removes them from `entries`. The flags'

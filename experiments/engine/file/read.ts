@@ -23,9 +23,9 @@ import {
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { CliError, toAbsolutePath } from "../../../cluster/system/mod.ts";
-import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "../input/mod.ts";
-import { type RestoredCluster, restoredCluster } from "../input/restored_cluster.ts";
-import type { Input, ManifestOptions } from "../input/types.ts";
+import { type RestoredCluster, restoredCluster } from "../../input/completion/restored_cluster.ts";
+import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "../../input/mod.ts";
+import type { Input, ManifestOptions } from "../../input/types.ts";
 import * as limits from "../limits.ts";
 import { chaosMeshAdvice, isChaosMesh } from "./chaos_mesh.ts";
 import { readFinders } from "./commands.ts";
@@ -38,12 +38,12 @@ import {
   subjectFields,
 } from "./fields.ts";
 import { takeManifestOptions } from "./manifest_options.ts";
+import { withFiles } from "./named_files.ts";
 import { readPlaces } from "./places.ts";
 import { plainValueOf } from "./plain_value.ts";
 import { redactedExperiment, requireRestoredValues } from "./redact.ts";
 import { readSteps } from "./steps.ts";
 import { checksRegisters, readTraffic } from "./traffic.ts";
-import { withFiles } from "./named_files.ts";
 import type { ClusterDescription, Experiment, Step, Traffic, UserCommand, Variant } from "./types.ts";
 import { expandVary, type VariedDocument } from "./vary.ts";
 

@@ -2,8 +2,8 @@
 import { CST, type Document, isAlias, isMap, isScalar, isSeq, Lexer, parseAllDocuments, type Scalar } from "yaml";
 import { cleanPastedYaml } from "../../../base/values/mod.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
-import { Placeholders, withoutUrlCredentials } from "../common/placeholders.ts";
-import { redactedAssignments } from "../input/option_values.ts";
+import { redactedAssignments } from "../../input/option_values.ts";
+import { Placeholders, withoutUrlCredentials } from "../../input/placeholders.ts";
 
 /** These patterns match the dotted path of a field. A single item may stand for a list, and then has no index. */
 const privateWord = /^(metadata\.(?!name$)|traffic\.(\d+\.)?(headers\.(?!host$)|body$|pod\.env\.))/is;

@@ -3,7 +3,8 @@ import type { EnvFromSource } from "../../../api/gen/types.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import type { Assumption, Input, ManifestOptions } from "../input/types.ts";
+import type { Input, ManifestOptions } from "../../input/types.ts";
+import type { Assumption } from "../../objects/assumption.ts";
 
 export interface Experiment {
   readonly file: string;

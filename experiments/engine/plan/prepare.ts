@@ -1,18 +1,18 @@
 /** Completes a variant's manifests and nodes for the system that will run it. */
 import type { KubeObject } from "../../../api/meta.ts";
+import { complete, withoutWhatCannotRun } from "../../input/completion/complete.ts";
+import type { CompletionTarget } from "../../input/completion/draft.ts";
+import { ignoredFieldsOf } from "../../input/completion/field_classes.ts";
+import { replaceNamesOfStep, withNodePools } from "../../input/completion/node_pools.ts";
+import { withNodeSizes } from "../../input/completion/node_sizes.ts";
+import { suspendedJobsOf } from "../../input/completion/omissions.ts";
+import { containerAssumptionsOf } from "../../input/completion/simulated_containers.ts";
+import { withKeptFields } from "../../model/writes/updated_objects.ts";
+import type { Assumption } from "../../objects/assumption.ts";
+import { namespaceOf, ofKind } from "../../objects/objects.ts";
 import { chaosMeshAdvice, isChaosMesh } from "../file/chaos_mesh.ts";
 import { allStepsOf } from "../file/steps.ts";
 import type { ClusterDescription, Step, Variant } from "../file/types.ts";
-import { complete, withoutWhatCannotRun } from "../input/complete.ts";
-import type { Target } from "../input/draft.ts";
-import { ignoredFieldsOf } from "../input/field_classes.ts";
-import { replaceNamesOfStep, withNodePools } from "../input/node_pools.ts";
-import { withNodeSizes } from "../input/node_sizes.ts";
-import { namespaceOf, ofKind } from "../input/objects.ts";
-import { suspendedJobsOf } from "../input/omissions.ts";
-import { containerAssumptionsOf } from "../input/simulated_containers.ts";
-import type { Assumption } from "../input/types.ts";
-import { withKeptFields } from "../input/updated_objects.ts";
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
 export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVirtual: boolean }): Variant {
@@ -98,14 +98,14 @@ export function assumptionsOf(variants: readonly Variant[]): Assumption[] {
   return [...new Map(all.map((each) => [JSON.stringify(each), each])).values()];
 }
 
-function targetOf({ request }: ClusterDescription, isVirtual: boolean): Partial<Target> {
+function targetOf({ request }: ClusterDescription, isVirtual: boolean): Partial<CompletionTarget> {
   return {
     runsContainers: !isVirtual && request.runtime !== "hollow" && request.workers > 0,
     schedulerNames: request.schedulerProfiles?.flatMap(({ schedulerName }) => schedulerName ?? []) ?? [],
   };
 }
 
-function simulatesPods({ request }: ClusterDescription, { runsContainers }: Partial<Target>): boolean {
+function simulatesPods({ request }: ClusterDescription, { runsContainers }: Partial<CompletionTarget>): boolean {
   return !runsContainers || request.hollowNodes > 0;
 }
 

@@ -2,7 +2,7 @@ import type { Experiment, Variant } from "../file/types.ts";
 import type { System } from "../recording/rows.ts";
 
 /** A variant on one system. A report has a column for each. */
-export interface Group {
+export interface RunGroup {
   readonly name: string;
   readonly variant: Variant;
   readonly system: System;
@@ -11,11 +11,11 @@ export interface Group {
 export interface PlannedRun {
   /** The number of the run, from 1. */
   readonly run: number;
-  readonly group: Group;
+  readonly group: RunGroup;
   readonly seed: number;
 }
 
-export function groupsOf({ variants }: Experiment, systems: readonly System[]): Group[] {
+export function groupsOf({ variants }: Experiment, systems: readonly System[]): RunGroup[] {
   return variants.flatMap((variant) =>
     systems.map((system) => {
       const label = systems.length === 1 ? "" : system === "kubernetes" ? "Kubernetes" : "Sauropod";
@@ -25,13 +25,13 @@ export function groupsOf({ variants }: Experiment, systems: readonly System[]): 
 }
 
 /** Kubernetes's programs share one loopback, on which nothing can come between them. */
-export function canRun({ variant, system }: Group): boolean {
+export function canRun({ variant, system }: RunGroup): boolean {
   return system !== "kubernetes" || variant.case?.fault !== "partition";
 }
 
 /** Interleaves the groups, so that a change in the machine's load meets them all. One repetition's runs share a seed. */
 export function planRuns(
-  groups: readonly Group[],
+  groups: readonly RunGroup[],
   { seed, repeat }: Pick<Experiment, "seed" | "repeat">,
 ): PlannedRun[] {
   return Array.from({ length: repeat }, (_, i) => groups.map((group) => ({ group, seed: seed + i }))).flat()

@@ -1,7 +1,8 @@
 /** The sentence with which a report's text and its page open. */
+import { counted, oneLine, shareText, timeText } from "../../report/text.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { costliestText, gridOf, hasGrid, noiseText } from "./grid.ts";
-import { counted, findingsOf, oneLine, shareText, timeText, verdictReason } from "./tables.ts";
+import { findingsOf, verdictReason } from "./tables.ts";
 
 /** A longer sentence is cut, so that the first plot stays on the first screen. Its finding follows in full. */
 const lengthMax = 320;

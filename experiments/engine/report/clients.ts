@@ -1,9 +1,10 @@
 /** The parts of a report that show the user's own clients and checks, and the logs. */
+import { escapeHtml } from "../../report/page.ts";
+import { counted, type Table, timeText } from "../../report/text.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { escapeHtml } from "../common/page.ts";
 import { filterLogs } from "./log_filter_script.ts";
-import { causeText, counted, runTitle, type Table, timeText, zeroOf } from "./tables.ts";
+import { causeText, runTitle, zeroOf } from "./tables.ts";
 
 const outputLinesMax = 30;
 

@@ -1,10 +1,10 @@
 /** Writes the files of `--out`. */
 import { basename, dirname } from "node:path";
+import { csvLine } from "../../report/formats.ts";
+import { writeFiles } from "../../report/output_files.ts";
 import { logFileOf } from "../analysis/log_excerpts.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { csvLine } from "../common/formats.ts";
-import { writeFiles } from "../common/output_files.ts";
 import type { RunRecording, TrafficRecording } from "../recording/rows.ts";
 import { experimentHtml } from "./html.ts";
 import { experimentJunit } from "./junit.ts";

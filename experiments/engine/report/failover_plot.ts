@@ -1,12 +1,12 @@
 /** The picture of a failover: a lane for each process with its role and term, above each operation as a dot. */
+import { htmlPlot, type Lane, type Mark, type Series } from "../../report/plot.ts";
+import { shareText, timeText } from "../../report/text.ts";
 import type { Dots } from "../analysis/dots.ts";
 import { absentRoles } from "../analysis/lanes.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { probeNames } from "../clients/probe_paces.ts";
-import { htmlPlot, type Lane, type Mark, type Series } from "../common/plot.ts";
 import type { ProcessLane, Span } from "../recording/rows.ts";
 import { isPartial, reasonText } from "./grid.ts";
-import { shareText, timeText } from "./tables.ts";
 
 /** Red is kept for the operations that failed. */
 const dotColours = ["blue", "good", "violet", "amber", "ink"] as const;

@@ -1,10 +1,10 @@
 /** The grid of a report on the probes of a control plane: a row for each variant, and a column for each probe. */
+import { timeText } from "../../report/text.ts";
 import { type ProbeAvailability, type ProbeOutage, unexplainedMsOf } from "../analysis/availability.ts";
 import { harmText, isHarmed } from "../analysis/harm.ts";
 import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
-import { timeText } from "./tables.ts";
 
 export interface GridCell {
   /** The median of the runs' `downMs`, which is the higher one of an even number, and their least and greatest. */

@@ -1,11 +1,12 @@
 /** The grid of a control plane's probes on a page, in which each cell links to the timeline of its row. */
+import { escapeHtml } from "../../report/page.ts";
+import { shareText, type Table, timeText } from "../../report/text.ts";
 import { harmText } from "../analysis/harm.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { type ProbeName, probeNames } from "../clients/probe_paces.ts";
-import { escapeHtml } from "../common/page.ts";
 import { cellText, type GridCell, gridLegend, type GridRow, isPartial, reasonText } from "./grid.ts";
-import { shareText, type Table, timeText, zeroOf } from "./tables.ts";
+import { zeroOf } from "./tables.ts";
 
 export function anchorOf({ run }: RunResult): string {
   return `run-${run}`;

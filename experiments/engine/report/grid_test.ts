@@ -2,7 +2,7 @@ import { deepStrictEqual as equal } from "node:assert/strict";
 import { type ExperimentReport, reportOf } from "../analysis/report.ts";
 import { resultOf } from "../analysis/run_result.ts";
 import { asProbes, recordingOf } from "../analysis/testing.ts";
-import type { Group } from "../plan/runs.ts";
+import type { RunGroup } from "../plan/runs.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import { gridOf } from "./grid.ts";
 
@@ -13,7 +13,7 @@ function faultedRun(outageMs: number, fields: Partial<RunRecording> = {}): RunRe
 
 function reportFor(runsByFault: Partial<Record<"kill" | "pause", RunRecording[]>>): ExperimentReport {
   const cases = (["kill", "pause"] as const).map((fault) => ({ fault, recordings: runsByFault[fault] ?? [] }));
-  const groups = cases.map(({ fault: name }): Group => ({
+  const groups = cases.map(({ fault: name }): RunGroup => ({
     name,
     system: "live",
     variant: {

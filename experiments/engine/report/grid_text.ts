@@ -1,9 +1,8 @@
 /** The grid of a control plane's probes as text, which fits 100 columns. */
-import { wrapWords } from "../../../base/text_table.ts";
+import { timeText, wrapped } from "../../report/text.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { probeNames } from "../clients/probe_paces.ts";
 import { cellText, explainedOutages, gridLegend, gridOf, type GridRow } from "./grid.ts";
-import { oneLine, timeText } from "./tables.ts";
 
 export const textWidth = 100;
 const labelWidth = 28;
@@ -37,7 +36,7 @@ export function gridParagraphs(report: ExperimentReport): string[] {
 
 /** Wraps a text, and indents all its lines as far as the prefix of the first. */
 export function hanging(prefix: string, text: string): string {
-  return prefix + wrapWords(oneLine(text), textWidth - prefix.length).join(`\n${" ".repeat(prefix.length)}`);
+  return wrapped(prefix, text, textWidth);
 }
 
 function line(label: string, cells: readonly string[], checks: string): string {

@@ -1,10 +1,11 @@
 /** The sections of a report on traffic to the API or the store: failover times, checks, and counterexamples. */
+import { type Percentiles, percentiles, supportedOnly } from "../../report/statistics.ts";
+import { type Table, timeText } from "../../report/text.ts";
 import type { FaultTimeline } from "../analysis/failover.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult, TrafficResult } from "../analysis/run_result.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
-import { type Percentiles, percentiles, supportedOnly } from "../common/statistics.ts";
-import { runTitle, type Table, timeText } from "./tables.ts";
+import { runTitle } from "./tables.ts";
 
 /** A section has a table, or else a drawing whose spaces must be kept. */
 export type Section = { readonly title: string } & ({ readonly table: Table } | { readonly drawing: string });

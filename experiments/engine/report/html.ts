@@ -1,12 +1,12 @@
+import { assumptionsHtml } from "../../report/assumptions.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../report/page.ts";
+import { htmlPlot, type Mark } from "../../report/plot.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import { actingSteps } from "../analysis/outages.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult, TrafficResult } from "../analysis/run_result.ts";
-import { escapeHtml, htmlPage, htmlTable } from "../common/page.ts";
-import { htmlPlot, type Mark } from "../common/plot.ts";
 import type { EventName } from "../recording/rows.ts";
 import { answerOf } from "./answer.ts";
-import { assumptionsHtml } from "./assumptions.ts";
 import { clientOutputs, logsHtml, lostWritesTable } from "./clients.ts";
 import { failoverPlot } from "./failover_plot.ts";
 import { gridOf, hasGrid } from "./grid.ts";

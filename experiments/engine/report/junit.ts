@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
+import { junitSuite, type TestCase } from "../../report/formats.ts";
 import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
-import { junitSuite, type TestCase } from "../common/formats.ts";
 import { runTitle, verdictReason, verdictText } from "./tables.ts";
 
 /** The name of an experiment that was piped in, or passed by a program. */

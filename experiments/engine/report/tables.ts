@@ -1,4 +1,7 @@
 /** The tables and sentences that the text and the HTML report share. The first row of a table is its head. */
+import { readTimer, timerNames, timersOf } from "../../../cluster/model/mod.ts";
+import type { Difference } from "../../report/statistics.ts";
+import { counted, percentNumber, shareText, type Table, timeText } from "../../report/text.ts";
 import { timerText } from "../analysis/causes.ts";
 import type {
   Comparison,
@@ -8,33 +11,7 @@ import type {
   VariantSummary,
 } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { readTimer, timerNames, timersOf } from "../../../cluster/model/mod.ts";
-import type { Difference } from "../common/statistics.ts";
 import type { Setup, TimelineEvent } from "../recording/rows.ts";
-
-export type Table = string[][];
-
-/** Cells may hold the text of users' objects, which must not be able to begin a line. */
-export function oneLine(text: string): string {
-  return text.replace(/\s+/g, " ");
-}
-
-export function timeText(ms: number): string {
-  const size = Math.abs(ms);
-  return size < 1_000 ? `${size < 10 ? Number(ms.toFixed(1)) : Math.round(ms)} ms` : `${(ms / 1_000).toFixed(1)} s`;
-}
-
-export function shareText(share: number): string {
-  return `${percentNumber(share)} %`;
-}
-
-function percentNumber(share: number): string {
-  return String(Number((100 * share).toPrecision(2)));
-}
-
-export function counted(count: number, what: string): string {
-  return `${count} ${what}${count === 1 ? "" : "s"}`;
-}
 
 export function setupText(
   { controlPlanes, workers, hollowNodes, zones, runtime, timerProfile, timersMs, ...rest }: Setup,

@@ -1,34 +1,21 @@
-import { alignColumns } from "../../../base/text_table.ts";
+import { assumptionLines } from "../../report/assumptions.ts";
+import { oneLine, type Table, tableText } from "../../report/text.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { probeNames } from "../clients/probe_paces.ts";
 import { answerOf } from "./answer.ts";
-import { assumptionLines } from "./assumptions.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
 import { hasGrid } from "./grid.ts";
 import { gridParagraphs, hanging } from "./grid_text.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
-import { oneLine } from "./tables.ts";
 
 const timelinesMax = 3;
 const timelineRowsMax = 50;
 const outageRowsMax = 20;
 
-export { oneLine };
-
-export function tableText(
-  [head = [], ...rows]: tables.Table,
-  isRightAligned: (column: number) => boolean = () => false,
-): string {
-  return alignColumns(
-    [head.map((cell) => cell.includes("=") ? cell : cell.toUpperCase()), ...rows].map((row) => row.map(oneLine)),
-    { gap: "  ", isRightAligned },
-  ).join("\n");
-}
-
 /** Formats the first rows of a table, and says how many it leaves out. */
-function shortTableText(table: tables.Table, rowsMax: number, isRightAligned: (column: number) => boolean): string {
+function shortTableText(table: Table, rowsMax: number, isRightAligned: (column: number) => boolean): string {
   const more = table.length - 1 - rowsMax;
   return tableText(table.slice(0, rowsMax + 1), isRightAligned) +
     (more > 0 ? `\nand ${more} more rows, which --out writes` : "");

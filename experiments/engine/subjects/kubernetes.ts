@@ -1,5 +1,6 @@
 /** The control plane of Kubernetes itself on loopback, with simulated nodes in this process. */
 import { createRestClient, createTransport } from "../../../client/mod.ts";
+import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
 import {
   type ComponentState,
   type FaultableCluster,
@@ -24,7 +25,6 @@ import { objectListers } from "../../../cluster/operations/control/mod.ts";
 import { applyNodeSettings } from "../../../cluster/operations/lifecycle/mod.ts";
 import { failedError, usageError } from "../../../cluster/system/mod.ts";
 import { simulatedFaultsOf } from "../../../cluster/wiring/mod.ts";
-import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
 import { type SimulatedFaults, startHollowNodes } from "../../../kubelet/mod.ts";
 import { poll, pollUntil, raceTimeout } from "../../../platform/async/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
@@ -35,7 +35,7 @@ import type { ClusterDescription } from "../file/types.ts";
 import {
   apiServerFlags,
   isApiServerReady,
-  type Program,
+  type KubernetesProgram,
   requirePrograms,
   startBoundToThisProcess,
   writeIdentities,
@@ -219,10 +219,10 @@ class ControlPlane implements AsyncDisposable {
   readonly #timers: ClusterTimers;
   readonly #platform: Platform;
   readonly #etcd: ReturnType<typeof etcdMembers>;
-  readonly #running = new Map<string, Program>();
+  readonly #running = new Map<string, KubernetesProgram>();
   readonly #etcdRoles = new Map<number, Pick<ComponentState, "role" | "detail">>();
   /** The apiservers that have been ready since their start. */
-  readonly #started = new WeakSet<Program>();
+  readonly #started = new WeakSet<KubernetesProgram>();
   /** The programs that must stay down, are stopped, or are stopped because they have no power. */
   #held = { down: new Set<string>(), stopped: new Set<string>(), off: new Set<string>() };
   #isClosed = false;

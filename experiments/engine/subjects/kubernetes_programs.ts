@@ -24,8 +24,8 @@ export async function requirePrograms(programs: readonly string[]): Promise<void
 }
 
 /** Starts a program that Ctrl-C does not reach, and that the kernel kills when this process ends. */
-export function startBoundToThisProcess(program: string, args: readonly string[], cwd: string): Program {
-  return new Program("setpriv", ["--pdeathsig=KILL", program, ...args], cwd, true);
+export function startBoundToThisProcess(program: string, args: readonly string[], cwd: string): KubernetesProgram {
+  return new KubernetesProgram("setpriv", ["--pdeathsig=KILL", program, ...args], cwd, true);
 }
 
 /** Returns the flags of an apiserver whose working directory has the files of {@linkcode writeIdentities}. */
@@ -46,7 +46,7 @@ export function isApiServerReady(transport: Transport): Promise<boolean> {
     .catch(() => false);
 }
 
-export class Program implements AsyncDisposable {
+export class KubernetesProgram implements AsyncDisposable {
   hasEnded = false;
   stderrTail = "";
   /** Whether its log says that it has won its leader election. */

@@ -1,16 +1,16 @@
 /** Emulates machines as namespaces on a bridge, each with a home. The caller must be root, in its own network. */
 import { fromUtf8 } from "../../../base/bytes.ts";
 import type { RestClient } from "../../../client/types.ts";
-import { failedError, notReadyError } from "../../../cluster/system/errors.ts";
 import { clusterPaths } from "../../../cluster/directory/paths.ts";
-import { listDirectory } from "../../../cluster/system/files.ts";
-import { identifyProcess, signalProcess } from "../../../cluster/system/processes.ts";
-import { readMarkedProcesses } from "../../../cluster/operations/control/cleanup.ts";
+import { denoRunCommand, ownProgram } from "../../../cluster/directory/program.ts";
 import { cliPlatform } from "../../../cluster/host/access/tool_platform.ts";
+import { engineFlags } from "../../../cluster/model/engine_flags.ts";
+import { readMarkedProcesses } from "../../../cluster/operations/control/cleanup.ts";
 import type { MachineRow } from "../../../cluster/operations/machines/overview.ts";
 import { directClient } from "../../../cluster/operations/machines/roster_object.ts";
-import { engineFlags } from "../../../cluster/model/engine_flags.ts";
-import { denoRunCommand, ownProgram } from "../../../cluster/directory/program.ts";
+import { failedError, notReadyError } from "../../../cluster/system/errors.ts";
+import { listDirectory } from "../../../cluster/system/files.ts";
+import { identifyProcess, signalProcess } from "../../../cluster/system/processes.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { TlsIdentity } from "../../../platform/mod.ts";
 import * as limits from "../clients/limits.ts";
@@ -189,7 +189,7 @@ export class Machine {
   }
 }
 
-export class Network {
+export class MachineNetwork {
   readonly #directory: string;
   readonly #signal: AbortSignal;
   readonly #holders = new Map<string, Deno.ChildProcess>();
@@ -200,9 +200,9 @@ export class Network {
   }
 
   /** @param directory the absolute path for the machines' homes, removed on disposal @param signal aborts commands */
-  static async make(directory: string, signal = new AbortController().signal): Promise<Network> {
+  static async make(directory: string, signal = new AbortController().signal): Promise<MachineNetwork> {
     await runShell(`ip link add switch type bridge; ip address add ${subnet}.254/24 dev switch; ip link set switch up`);
-    return new Network(directory, signal);
+    return new MachineNetwork(directory, signal);
   }
 
   async add(name: string): Promise<Machine> {

@@ -16,7 +16,7 @@ import type { Platform } from "../../../platform/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { requestTimeoutMs } from "../clients/limits.ts";
 import type { MemberLogEvent } from "../recording/rows.ts";
-import { apiPort, type Machine, Network, removeMachines } from "./machines.ts";
+import { apiPort, type Machine, MachineNetwork, removeMachines } from "./machines.ts";
 import { readMemberLogEvents } from "./member_log.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
@@ -53,7 +53,7 @@ export async function machinesSubject(
   await using stack = new AsyncDisposableStack();
   const { directory, lock } = await claimDirectory();
   stack.use(lock);
-  const network = stack.use(await Network.make(directory, signal));
+  const network = stack.use(await MachineNetwork.make(directory, signal));
   const machines = await network.addCluster("--control-planes", "1", "--addons", "none", "--timers", spec.timers);
   const members = await Promise.all(machines.map(async (machine, i) => {
     const own: ClusterSpec = JSON.parse(await Deno.readTextFile(`${machine.directory}/${clusterPaths.spec}`));

@@ -2,8 +2,7 @@
 import { storageClasses } from "../../../api/resources.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
-import type { FaultableCluster } from "../../../cluster/host/faults/mod.ts";
-import { applyFaultChange, faultKinds } from "../../../cluster/host/faults/mod.ts";
+import { applyFaultChange, type FaultableCluster, faultKinds } from "../../../cluster/host/faults/mod.ts";
 import { parseStoreFlags } from "../../../cluster/host/store/portable.ts";
 import {
   apiServerUrls,
@@ -30,21 +29,21 @@ import { simComponentStarters } from "../../../cluster/sim/components.ts";
 import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimFaultEnforcer } from "../../../cluster/sim/faults.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
+import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { firstUidOf } from "../../../cluster/sim/repeatable.ts";
 import { simulatedOptions } from "../../../cluster/sim/simulated_options.ts";
 import { machineBootMs } from "../../../cluster/sim/worker_pool.ts";
+import type { ContainerModel } from "../../../kubelet/portable.ts";
 import { createWorld, type World } from "../../../platform/sim/portable.ts";
+import { simulatedNodeSize } from "../../input/limits.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { connectAddresses, storeUsers } from "../clients/store_users.ts";
-import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { isStoreNemesis } from "../file/steps.ts";
-import { simulatedNodeSize } from "../limits.ts";
+import type { ClusterDescription, Step, Variant } from "../file/types.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
 import { startOwnBalancer } from "./own_balancer.ts";
 import { inProcessFaults, type ProgramModel, type Subject } from "./subject.ts";
-import { SimLifecycle } from "../../../cluster/sim/lifecycle.ts";
-import type { ContainerModel } from "../../../kubelet/portable.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [

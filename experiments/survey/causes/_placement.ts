@@ -1,8 +1,8 @@
 /** The shared parts of the causes that blame where a workload's pods are. */
-import type { Workload } from "../application.ts";
 import type { Evidence } from "../evidence.ts";
+import type { Workload } from "../input/application.ts";
 import { unknownKeysOf } from "../preferences.ts";
-import { advice, spread } from "../remedies.ts";
+import { advice, spread } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Diagnosis } from "../weakness.ts";
 

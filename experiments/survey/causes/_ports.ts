@@ -2,7 +2,7 @@
 import type { Container } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { podReferences } from "../../../api/pod_references.ts";
-import { namedOfKind, type Workload } from "../application.ts";
+import { namedOfKind, type Workload } from "../input/application.ts";
 import type { Scene } from "../scene.ts";
 
 export const probeFields = ["startupProbe", "readinessProbe", "livenessProbe"] as const;

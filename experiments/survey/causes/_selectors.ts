@@ -2,10 +2,10 @@
 import type { RoleBinding } from "../../../api/gen/types.ts";
 import type { Labels } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { nameOf, namespaceOf, ofKind } from "../../engine/input/objects.ts";
-import { grants } from "../../engine/input/rights.ts";
-import type { Named, Workload } from "../application.ts";
-import { mayBringPods } from "../custom_workloads.ts";
+import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { grants } from "../../objects/rights.ts";
+import type { Named, Workload } from "../input/application.ts";
+import { mayBringPods } from "../input/custom_workloads.ts";
 import type { Scene } from "../scene.ts";
 
 /** Returns the workload that an empty selector was probably meant for: the one of its name, the closest, or the only one. */

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { Labels } from "../../../api/labels.ts";
-import { named } from "../application.ts";
+import { named } from "../input/application.ts";
 import { app, fixture, objectOf, type Objects, service } from "../testing.ts";
 import { mayGetPods, meantBy } from "./_selectors.ts";
 

@@ -1,11 +1,11 @@
 /** The sentences that several causes share. */
-import { counted } from "../../engine/report/tables.ts";
-import type { Budget } from "../application.ts";
+import { counted } from "../../report/text.ts";
 import type { Damage } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
+import type { Budget } from "../input/application.ts";
+import { majorityOf, whyQuorum } from "../input/workloads.ts";
 import { maximumOf } from "../losses.ts";
 import type { Diagnosis } from "../weakness.ts";
-import { majorityOf, whyQuorum } from "../workloads.ts";
 
 export function shortText({ after, workload, obstacle, evidence }: Damage<"short">): string {
   return `It stays at ${after} of ${workload.replicas ?? evidence.before} ready pods: ${

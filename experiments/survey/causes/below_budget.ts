@@ -1,6 +1,6 @@
-import { spread } from "../remedies.ts";
+import { keptBy } from "../input/workloads.ts";
+import { spread } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
-import { keptBy } from "../workloads.ts";
 import { leftText } from "./_placement.ts";
 
 export const belowBudget: Cause = {

@@ -1,6 +1,6 @@
-import { allowOneEviction } from "../remedies.ts";
+import { majorityOf } from "../input/workloads.ts";
+import { allowOneEviction } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
-import { majorityOf } from "../workloads.ts";
 import { limitText, upgradeOutcomeOf } from "./_sentences.ts";
 
 export const budgetAllowsTooMuch: Cause = {

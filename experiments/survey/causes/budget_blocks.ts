@@ -1,13 +1,13 @@
 import { getPath } from "../../../api/json_value.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import { needsControllerScales } from "../../../controllers/core/disruption.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import type { Budget } from "../application.ts";
+import { nameOf } from "../../objects/objects.ts";
 import type { Damage } from "../damage.ts";
-import { advice, allowOneEviction } from "../remedies.ts";
+import type { Budget } from "../input/application.ts";
+import { keptBy } from "../input/workloads.ts";
+import { advice, allowOneEviction } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Diagnosis, Doubt } from "../weakness.ts";
-import { keptBy } from "../workloads.ts";
 import { limitText } from "./_sentences.ts";
 
 /** These operators move a database's primary, or release a storage agent's budget, when its node is cordoned. */

@@ -1,5 +1,5 @@
-import type { Budget } from "../application.ts";
-import { advice, patchOf } from "../remedies.ts";
+import type { Budget } from "../input/application.ts";
+import { advice, patchOf } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Doubt } from "../weakness.ts";
 import { mayGetPods, meantBy } from "./_selectors.ts";

@@ -1,5 +1,5 @@
-import type { Budget } from "../application.ts";
-import { patchOf } from "../remedies.ts";
+import type { Budget } from "../input/application.ts";
+import { patchOf } from "../remedies/remedies.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
 
 export const budgetsOverlap: Cause = {

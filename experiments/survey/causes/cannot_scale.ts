@@ -1,4 +1,4 @@
-import { advice } from "../remedies.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { stuckText } from "./_sentences.ts";
 

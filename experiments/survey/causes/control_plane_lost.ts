@@ -1,5 +1,5 @@
-import { sentenceOf } from "../../bench/capacity/remark.ts";
-import { advice } from "../remedies.ts";
+import { sentenceOf } from "../../model/remark.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 
 export const controlPlaneLost: Cause = {

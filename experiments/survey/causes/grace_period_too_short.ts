@@ -1,8 +1,8 @@
 import type { Container } from "../../../api/gen/types.ts";
-import type { Workload } from "../application.ts";
-import { podPatch } from "../remedies.ts";
+import type { Workload } from "../input/application.ts";
+import { cutContainerOf, stopMsOf } from "../input/workloads.ts";
+import { podPatch } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
-import { cutContainerOf, stopMsOf } from "../workloads.ts";
 
 export const gracePeriodTooShort: Cause = {
   name: "grace period too short",

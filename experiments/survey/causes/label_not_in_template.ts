@@ -1,9 +1,9 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
-import { podEditsOf } from "../../engine/input/pod_edits.ts";
-import { type Named, selectorOfService, type Workload } from "../application.ts";
-import { advice } from "../remedies.ts";
+import { podEditsOf } from "../../input/pod_edits.ts";
+import { type Named, selectorOfService, type Workload } from "../input/application.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause } from "../weakness.ts";
 

@@ -1,7 +1,7 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { healthCheckLagMs } from "../../engine/limits.ts";
-import type { Named } from "../application.ts";
-import { addPreStop, changeService } from "../remedies.ts";
+import type { Named } from "../input/application.ts";
+import { addPreStop, changeService } from "../remedies/remedies.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
 
 /** A preStop hook must outlast the health check by this much. */

@@ -1,5 +1,5 @@
-import { lossTolerationOf, unreachableKey } from "../../bench/capacity/hung_nodes.ts";
-import { advice } from "../remedies.ts";
+import { lossTolerationOf, unreachableKey } from "../../model/placement/hung_nodes.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { shortText } from "./_sentences.ts";
 

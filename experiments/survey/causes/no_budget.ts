@@ -1,4 +1,4 @@
-import { addBudget, advice } from "../remedies.ts";
+import { addBudget, advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { upgradeOutcomeOf } from "./_sentences.ts";
 

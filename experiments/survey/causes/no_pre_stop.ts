@@ -1,6 +1,6 @@
-import { addPreStop } from "../remedies.ts";
+import { cutContainerOf } from "../input/workloads.ts";
+import { addPreStop } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
-import { cutContainerOf } from "../workloads.ts";
 
 /** A preStop hook of this length outlasts the proxies, and that of a headless Service's pod outlasts DNS caches. */
 const hookSeconds = { proxied: 5, headless: 10 };

@@ -1,8 +1,8 @@
 import type { Container } from "../../../api/gen/types.ts";
-import { isMetricsPort, type SurveyedService, targetOfPort, type Workload } from "../application.ts";
-import { containerPatch } from "../remedies.ts";
+import { isMetricsPort, type SurveyedService, targetOfPort, type Workload } from "../input/application.ts";
+import { hasProbe, servingContainer } from "../input/workloads.ts";
+import { containerPatch } from "../remedies/remedies.ts";
 import type { Cause, Doubt, Suggestion } from "../weakness.ts";
-import { hasProbe, servingContainer } from "../workloads.ts";
 import { probesPort } from "./_ports.ts";
 
 export const noReadinessProbe: Cause = {

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { Failure } from "../evidence.ts";
+import type { LossFailure } from "../evidence.ts";
 import { app, type AppShape, fixture, metricsOnly, probed, service } from "../testing.ts";
 import { noReadinessProbe } from "./no_readiness_probe.ts";
 
 Deno.test("noReadinessProbe claims requests to a starting pod that has no probe", async () => {
-  const failed = async (shape: AppShape, spec = {}, failure: Failure = "starting") =>
+  const failed = async (shape: AppShape, spec = {}, failure: LossFailure = "starting") =>
     (await fixture([app(shape), service(spec)])).claim(noReadinessProbe, "failed requests", {}, { failure });
   assert.match(
     await failed({}, { ports: [{ port: 81, targetPort: 80 }] }),

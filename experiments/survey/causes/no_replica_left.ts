@@ -1,5 +1,5 @@
 import type { Evidence } from "../evidence.ts";
-import { addBudget, advice, keepsData, rollOneByOne } from "../remedies.ts";
+import { addBudget, advice, keepsData, rollOneByOne } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
 import { isAllInPlace } from "./_placement.ts";

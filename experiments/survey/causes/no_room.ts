@@ -1,6 +1,6 @@
-import { counted } from "../../engine/report/tables.ts";
+import { counted } from "../../report/text.ts";
 import type { Obstacle } from "../obstacles.ts";
-import { advice } from "../remedies.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { shortText } from "./_sentences.ts";
 

@@ -1,12 +1,12 @@
 import type { KubeObject } from "../../../api/meta.ts";
-import { reasonUnchecked } from "../../bench/capacity/simulation.ts";
-import { hasEditedImage } from "../../bench/capacity/unedited_pods.ts";
-import { nameOf, podPartOf } from "../../engine/input/objects.ts";
-import { named, type Workload } from "../application.ts";
-import { mayBringPods } from "../custom_workloads.ts";
-import type { Subject } from "../input.ts";
-import { advice } from "../remedies.ts";
-import { workloadNameOf } from "../running_application.ts";
+import { reasonUnchecked } from "../../model/placement/simulation.ts";
+import { hasEditedImage } from "../../model/unedited_pods.ts";
+import { nameOf, podPartOf } from "../../objects/objects.ts";
+import { named, type Workload } from "../input/application.ts";
+import { mayBringPods } from "../input/custom_workloads.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { workloadNameOf } from "../input/running_application.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause, Doubt } from "../weakness.ts";
 
 export const notJudged: Cause = {
@@ -17,7 +17,7 @@ export const notJudged: Cause = {
 };
 
 /** A running cluster shows the pods of every custom resource, whereas manifests do not. */
-export function unjudgeableOf({ own, application: { workloads }, isRunning, contents }: Subject): Doubt[] {
+export function unjudgeableOf({ own, application: { workloads }, isRunning, contents }: SurveySubject): Doubt[] {
   if (isRunning) {
     const replaced = workloads.filter(({ replicas }) => replicas);
     const hasClasses = contents?.listedKinds.has("RuntimeClass");

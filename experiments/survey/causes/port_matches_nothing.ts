@@ -1,7 +1,7 @@
 import type { Container, ServicePort } from "../../../api/gen/types.ts";
-import { podPartOf } from "../../engine/input/objects.ts";
-import { type SurveyedService, targetOfPort, type Workload } from "../application.ts";
-import { advice, changeService } from "../remedies.ts";
+import { podPartOf } from "../../objects/objects.ts";
+import { type SurveyedService, targetOfPort, type Workload } from "../input/application.ts";
+import { advice, changeService } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Doubt } from "../weakness.ts";
 import { isMentioned, probesPort } from "./_ports.ts";

@@ -1,6 +1,6 @@
-import { counted } from "../../engine/report/tables.ts";
+import { counted } from "../../report/text.ts";
 import type { Evidence } from "../evidence.ts";
-import { advice } from "../remedies.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
 
 export const preempted: Cause = {

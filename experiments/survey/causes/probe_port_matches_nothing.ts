@@ -1,7 +1,7 @@
 import type { Container } from "../../../api/gen/types.ts";
 import { unknownPortOf } from "../../../kubelet/portable.ts";
-import type { Workload } from "../application.ts";
-import { containerPatch } from "../remedies.ts";
+import type { Workload } from "../input/application.ts";
+import { containerPatch } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Doubt, Suggestion } from "../weakness.ts";
 import { isMentioned, probedPortOf, type ProbeField, probeFields } from "./_ports.ts";

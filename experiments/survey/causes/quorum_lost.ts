@@ -1,9 +1,9 @@
 import type { Evidence } from "../evidence.ts";
-import { zonesOf } from "../nodes.ts";
-import { advice, rollOneByOne, spread } from "../remedies.ts";
+import { zonesOf } from "../input/nodes.ts";
+import { quorumAnnotation, whyQuorum } from "../input/workloads.ts";
+import { advice, rollOneByOne, spread } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
-import { quorumAnnotation, whyQuorum } from "../workloads.ts";
 import { leftText, withUnknownKey } from "./_placement.ts";
 
 export const quorumLost: Cause = {

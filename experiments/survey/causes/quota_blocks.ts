@@ -1,4 +1,4 @@
-import { advice, rollWithoutSurge } from "../remedies.ts";
+import { advice, rollWithoutSurge } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { shortText, stuckText } from "./_sentences.ts";
 

@@ -1,4 +1,4 @@
-import { spread } from "../remedies.ts";
+import { spread } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { together } from "./_placement.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zoneLabel } from "../../bench/input/shapes.ts";
+import { zoneLabel } from "../../objects/shapes.ts";
 import { allDown, app, fixture, lossOf } from "../testing.ts";
 import { replicasInOneZone } from "./replicas_in_one_zone.ts";
 

@@ -1,5 +1,5 @@
 import { getPath } from "../../../api/json_value.ts";
-import { advice, couldOverlap, rollOneByOne } from "../remedies.ts";
+import { advice, couldOverlap, rollOneByOne } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 
 export const rolloutStopsAllReplicas: Cause = {

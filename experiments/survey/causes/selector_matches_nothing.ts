@@ -1,5 +1,5 @@
-import { isMetricsPort } from "../application.ts";
-import { advice, changeService } from "../remedies.ts";
+import { isMetricsPort } from "../input/application.ts";
+import { advice, changeService } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 import { mayGetPods, meantBy } from "./_selectors.ts";
 

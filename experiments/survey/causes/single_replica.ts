@@ -1,4 +1,5 @@
-import type { Workload } from "../application.ts";
+import type { Workload } from "../input/application.ts";
+import { isBarePod } from "../input/workloads.ts";
 import {
   advice,
   couldOverlap,
@@ -9,10 +10,9 @@ import {
   podPatch,
   spreadFields,
   whyStateful,
-} from "../remedies.ts";
+} from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
-import { isBarePod } from "../workloads.ts";
 
 export const singleReplica: Cause = {
   name: "single replica",

@@ -1,9 +1,9 @@
 import type { Container } from "../../../api/gen/types.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { probeKillOf, simulatedStartMs, slowStartKill, unlessInvalid } from "../../../kubelet/portable.ts";
-import { isCommonPath } from "../../engine/common/placeholders.ts";
-import type { Workload } from "../application.ts";
-import { containerPatch } from "../remedies.ts";
+import { isCommonPath } from "../../input/placeholders.ts";
+import type { Workload } from "../input/application.ts";
+import { containerPatch } from "../remedies/remedies.ts";
 import type { Cause, Doubt, Suggestion } from "../weakness.ts";
 
 export const slowStart: Cause = {

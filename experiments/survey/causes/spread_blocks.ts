@@ -1,5 +1,5 @@
-import type { Workload } from "../application.ts";
-import { advice, podPatch } from "../remedies.ts";
+import type { Workload } from "../input/application.ts";
+import { advice, podPatch } from "../remedies/remedies.ts";
 import type { Cause, Suggestion } from "../weakness.ts";
 import { shortText } from "./_sentences.ts";
 

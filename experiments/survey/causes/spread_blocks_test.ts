@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zoneLabel } from "../../bench/input/shapes.ts";
+import { zoneLabel } from "../../objects/shapes.ts";
 import { app, blocked, fixture } from "../testing.ts";
 import { spreadBlocks } from "./spread_blocks.ts";
 

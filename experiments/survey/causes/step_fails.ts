@@ -1,6 +1,6 @@
-import { advice, rollWithoutSurge } from "../remedies.ts";
+import { isBarePod } from "../input/workloads.ts";
+import { advice, rollWithoutSurge } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
-import { isBarePod } from "../workloads.ts";
 import { stuckText } from "./_sentences.ts";
 
 export const stepFails: Cause = {

@@ -1,5 +1,5 @@
 import type { Damage } from "../damage.ts";
-import { advice } from "../remedies.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
 import { shortText, stuckText } from "./_sentences.ts";
 

@@ -1,7 +1,7 @@
-import { isMetricsPort } from "../application.ts";
-import { changeService } from "../remedies.ts";
+import { isMetricsPort } from "../input/application.ts";
+import { hasProbe } from "../input/workloads.ts";
+import { changeService } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
-import { hasProbe } from "../workloads.ts";
 
 export const unreadyPodsPublished: Cause = {
   name: "unready pods published",

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
-import type { Failure } from "../evidence.ts";
+import type { LossFailure } from "../evidence.ts";
 import { app, fixture, metricsOnly, probed, service } from "../testing.ts";
 import { unreadyPodsPublished } from "./unready_pods_published.ts";
 
 Deno.test("unreadyPodsPublished claims the requests to pods that were known not to be ready", async () => {
-  const failed = async (failure: Failure, shape = {}, spec = {}) =>
+  const failed = async (failure: LossFailure, shape = {}, spec = {}) =>
     (await fixture([app(shape), service({ publishNotReadyAddresses: true, ...spec })])).claim(
       unreadyPodsPublished,
       "failed requests",

@@ -1,15 +1,15 @@
 import type { Pod, PodTemplateSpec, Service } from "../../../api/gen/types.ts";
-import { matchesLabelSelector } from "../../../api/labels.ts";
 import { getPath } from "../../../api/json_value.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
 import { isPodReady } from "../../../api/pods.ts";
-import { objectsOf, type Remark, sentenceOf } from "../../bench/capacity/remark.ts";
-import { nameOf, podPartOf, someOf } from "../../engine/input/objects.ts";
-import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../application.ts";
-import { advice } from "../remedies.ts";
+import { objectsOf, type Remark, sentenceOf } from "../../model/remark.ts";
+import { nameOf, podPartOf, someOf } from "../../objects/objects.ts";
+import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../input/application.ts";
+import { changesTemplate, isHeld, type WorkloadUpdate } from "../input/updates.ts";
+import { whyQuorum } from "../input/workloads.ts";
+import { advice } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import { changesTemplate, isHeld, type Update } from "../updates.ts";
 import type { Cause, Diagnosis, Doubt, Severity } from "../weakness.ts";
-import { whyQuorum } from "../workloads.ts";
 
 /** These fields change neither where a pod runs nor when it serves, or have a diagnosis of their own. */
 const harmlessPaths =
@@ -71,7 +71,7 @@ function ofRemarks(remarks: readonly Remark[], isCertain: boolean): Diagnosis[] 
   ];
 }
 
-function* ofPods(workload: Workload, update: Update, scene: Scene): Generator<Diagnosis> {
+function* ofPods(workload: Workload, update: WorkloadUpdate, scene: Scene): Generator<Diagnosis> {
   const { object, template, namespace, replicas } = workload;
   if (replicas === 0) return;
   const earlier = podPartOf(update.before)?.pod ?? {};
@@ -158,7 +158,7 @@ function servedPortsOf(service: Service, template: PodTemplateSpec): Set<number>
 }
 
 /** Whether a field stays also depends on the tool that applies the manifests. */
-function ofFields({ kept, unsure }: Update): Diagnosis[] {
+function ofFields({ kept, unsure }: WorkloadUpdate): Diagnosis[] {
   const sentences = Object.entries({ "were taken to stay": kept, "may stay, but were left out": unsure })
     .map(([outcome, all]) => [outcome, all.filter((path) => !harmlessPaths.test(path)).join(", ")])
     .flatMap(([outcome, paths]) => paths ? `Others have set fields that ${outcome}: ${paths}.` : []);

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
-import type { Remark } from "../../bench/capacity/remark.ts";
+import type { Remark } from "../../model/remark.ts";
+import type { WorkloadUpdate } from "../input/updates.ts";
 import { app, type AppShape, fixture, type Objects, quorum, service } from "../testing.ts";
-import type { Update } from "../updates.ts";
 import type { Doubt } from "../weakness.ts";
 import { updateIncomplete } from "./update_incomplete.ts";
 
 async function doubtsOf(
   objects: Objects,
-  facts: Partial<Update> = {},
+  facts: Partial<WorkloadUpdate> = {},
   remarks: Remark[] = [],
 ): Promise<readonly Doubt[]> {
   const [before = {}] = app();

@@ -1,7 +1,7 @@
 import { claimKeysOf } from "../../../api/volume_binding.ts";
-import type { Workload } from "../application.ts";
 import type { Damage } from "../damage.ts";
-import { advice, patchOf } from "../remedies.ts";
+import type { Workload } from "../input/application.ts";
+import { advice, patchOf } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis, Suggestion } from "../weakness.ts";
 import { shortText, stuckText } from "./_sentences.ts";
 

@@ -1,5 +1,5 @@
-import { patchOf } from "../remedies.ts";
-import { podWebhooksOf, webhooksOf } from "../routes.ts";
+import { podWebhooksOf, webhooksOf } from "../input/routes.ts";
+import { patchOf } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 
 export const webhookBlocksItsOwnPods: Cause = {

@@ -3,16 +3,16 @@ import type { Node, Service } from "../../../api/gen/types.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { createFastEvaluator } from "../../../scheduler/hot/evaluator.ts";
 import { profileWithUserPlugins } from "../../../scheduler/plugins/settings.ts";
-import { type Budgets, budgetsOf } from "../../bench/capacity/budgets.ts";
-import { type ClusterContents, isEnding } from "../../bench/capacity/contents.ts";
-import { Disks } from "../../bench/capacity/disks.ts";
-import { replay } from "../../bench/capacity/scenario.ts";
-import type { PodState, Simulation, SimulationDeps } from "../../bench/capacity/simulation.ts";
-import { LabelIndex } from "../../bench/input/label_index.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import { type Budget, type Named, namedOfKind, selectorOfService, type Workload } from "../application.ts";
-import type { Subject } from "../input.ts";
-import { runningApplicationOf, workloadNameOf } from "../running_application.ts";
+import { type ClusterContents, isEnding } from "../../model/contents.ts";
+import { type Budgets, budgetsOf } from "../../model/placement/budgets.ts";
+import { Disks } from "../../model/placement/disks.ts";
+import { replay } from "../../model/placement/scenario.ts";
+import type { PodState, Simulation, SimulationDeps } from "../../model/placement/simulation.ts";
+import { LabelIndex } from "../../objects/label_index.ts";
+import { nameOf } from "../../objects/objects.ts";
+import { type Budget, type Named, namedOfKind, selectorOfService, type Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { runningApplicationOf, workloadNameOf } from "../input/running_application.ts";
 import { type Scene, sceneOf } from "../scene.ts";
 
 export interface ModelOptions {
@@ -30,7 +30,7 @@ export interface PartialService {
 /** Every loss tries the pods again that were pending before it, so only this many take part, by their priority. */
 export const pendingMax = 100;
 
-export class ClusterModel {
+export class ClusterAtRest {
   readonly contents: ClusterContents;
   readonly simulation: Simulation;
   readonly scene: Scene;
@@ -46,17 +46,17 @@ export class ClusterModel {
   readonly #pods = new Map<Workload, PodState[]>();
   readonly #hosts = new Map<string, string[]>();
 
-  static async create(subject: Subject, given: ClusterContents, options: ModelOptions): Promise<ClusterModel> {
+  static async create(subject: SurveySubject, given: ClusterContents, options: ModelOptions): Promise<ClusterAtRest> {
     const contents = subject.hasRealNodes ? given : { ...given, nodes: given.nodes.map(withAmpleRoom) };
     const scenario = { contents: { ...contents, replaced: [] }, added: new Set<never>() };
     const { simulation } = await replay(scenario, simulationDepsOf(contents, options));
     const pending = simulation.pods.filter(({ state }) => state === "waiting")
       .sort((a, b) => (b.pod.spec?.priority ?? 0) - (a.pod.spec?.priority ?? 0));
     for (const pod of pending.slice(pendingMax)) simulation.end(pod);
-    return new ClusterModel(subject, contents, simulation);
+    return new ClusterAtRest(subject, contents, simulation);
   }
 
-  private constructor(subject: Subject, contents: ClusterContents, simulation: Simulation) {
+  private constructor(subject: SurveySubject, contents: ClusterContents, simulation: Simulation) {
     const { application, isRunning, given } = subject;
     this.contents = contents;
     this.simulation = simulation;

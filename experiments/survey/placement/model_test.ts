@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { unreachable } from "../../bench/capacity/hung_nodes.ts";
 import { node } from "../../bench/test_cluster.ts";
+import { unreachable } from "../../model/placement/hung_nodes.ts";
 import { app, disk, fixture, withDisk } from "../testing.ts";
 import { pendingMax } from "./model.ts";
 

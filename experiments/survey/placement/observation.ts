@@ -1,17 +1,17 @@
 /** Follows the ready pods of the workloads through one trial of the model. */
 import { matchesLabelSelector } from "../../../api/labels.ts";
-import { stillSelects } from "../../bench/capacity/budgets.ts";
-import { belongsToNode } from "../../bench/capacity/contents.ts";
-import type { Refusal } from "../../bench/capacity/drain.ts";
-import { outstaysLoss, staysTerminating } from "../../bench/capacity/hung_nodes.ts";
-import type { PodState } from "../../bench/capacity/simulation.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import { type Budget, selectorOfService, type Workload } from "../application.ts";
-import type { Ending, Evidence, RefusedEviction } from "../evidence.ts";
+import { belongsToNode } from "../../model/contents.ts";
+import { stillSelects } from "../../model/placement/budgets.ts";
+import type { Refusal } from "../../model/placement/drain.ts";
+import { outstaysLoss, staysTerminating } from "../../model/placement/hung_nodes.ts";
+import type { PodState } from "../../model/placement/simulation.ts";
+import { nameOf } from "../../objects/objects.ts";
+import type { Evidence, LossEnding, RefusedEviction } from "../evidence.ts";
+import { type Budget, selectorOfService, type Workload } from "../input/application.ts";
+import { statedLabelsOf } from "../input/workloads.ts";
 import type { Loss } from "../losses.ts";
 import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
-import { statedLabelsOf } from "../workloads.ts";
-import type { ClusterModel, PartialService } from "./model.ts";
+import type { ClusterAtRest, PartialService } from "./model.ts";
 
 interface Dip {
   lowest: number;
@@ -20,7 +20,7 @@ interface Dip {
 }
 
 export class Observation {
-  readonly #model: ClusterModel;
+  readonly #model: ClusterAtRest;
   readonly #loss: Loss;
   /** The ready pods in the place of the loss, by workload. */
   readonly #inPlace: ReadonlyMap<Workload | undefined, readonly PodState[]>;
@@ -31,7 +31,7 @@ export class Observation {
   #missing: readonly PodState[] = [];
 
   /** @param pods those in the place of the loss @param hungNodes the nodes that keep their volumes attached */
-  constructor(model: ClusterModel, loss: Loss, pods: readonly PodState[], hungNodes: Iterable<string> = []) {
+  constructor(model: ClusterAtRest, loss: Loss, pods: readonly PodState[], hungNodes: Iterable<string> = []) {
     this.#model = model;
     this.#loss = loss;
     this.#inPlace = Map.groupBy(pods.filter((pod) => model.ready.has(pod)), (pod) => model.workloadOf(pod));
@@ -43,7 +43,7 @@ export class Observation {
     return this.#missing;
   }
 
-  get victims(): ClusterModel["simulation"]["victims"] {
+  get victims(): ClusterAtRest["simulation"]["victims"] {
     return this.#model.simulation.victims.slice(this.#earlierVictims);
   }
 
@@ -129,7 +129,7 @@ export class Observation {
   #firstObstacleOf(
     pods: readonly PodState[],
     newNodesFor?: (pod: PodState) => Obstacle["newNodes"],
-  ): Ending["obstacle"] {
+  ): LossEnding["obstacle"] {
     const mild: readonly Obstacle["kind"][] = ["attachment", "volume", "terminating", "own node", "ordinal"];
     const rankOf = ({ kind }: Obstacle) => kind === "room" ? -2 : mild.indexOf(kind);
     const [first] = pods.map((pod) => ({ pod, obstacle: this.obstacleOf(pod) }))

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
 import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import type { Evidence } from "../evidence.ts";
 import {
   app,

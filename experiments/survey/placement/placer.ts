@@ -1,19 +1,19 @@
 /** Answers at once what a loss does to the pods, by the scheduler's core and the rules of the budgets. */
 import { must } from "../../../base/assert.ts";
-import { controlPlaneOf, judgeControlPlane } from "../../bench/capacity/control_plane.ts";
-import { drain, type Refusal } from "../../bench/capacity/drain.ts";
-import { dependsOnDeletion, hangNodes, unreachable } from "../../bench/capacity/hung_nodes.ts";
-import { hasAutoscaler, NewNodes } from "../../bench/capacity/new_nodes.ts";
-import { type Order, ordersOf } from "../../bench/capacity/orders.ts";
-import type { Remark } from "../../bench/capacity/remark.ts";
-import type { PodState } from "../../bench/capacity/simulation.ts";
-import type { Workload } from "../application.ts";
+import { controlPlaneOf, judgeControlPlane } from "../../model/placement/control_plane.ts";
+import { drain, type Refusal } from "../../model/placement/drain.ts";
+import { dependsOnDeletion, hangNodes, unreachable } from "../../model/placement/hung_nodes.ts";
+import { hasAutoscaler, NewNodes } from "../../model/placement/new_nodes.ts";
+import { type Order, ordersOf } from "../../model/placement/orders.ts";
+import type { PodState } from "../../model/placement/simulation.ts";
+import type { Remark } from "../../model/remark.ts";
 import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
+import type { Workload } from "../input/application.ts";
+import type { SurveyNode } from "../input/nodes.ts";
 import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
-import type { SurveyNode } from "../nodes.ts";
 import { type Obstacle, standingObstacles } from "../obstacles.ts";
-import type { ClusterModel } from "./model.ts";
+import type { ClusterAtRest } from "./model.ts";
 import { Observation } from "./observation.ts";
 import { withoutOwnClaims } from "./worst_cases.ts";
 
@@ -23,14 +23,14 @@ const standInOrders = 4;
 export class Placer {
   /** The names of the losses in which a pod had few nodes to choose from. */
   readonly scarce = new Set<string>();
-  readonly #model: ClusterModel;
+  readonly #model: ClusterAtRest;
   readonly #orders: readonly Order[];
   readonly #nodesByPlace = new Map<string, SurveyNode[]>();
   readonly #workloads: ReadonlyMap<string, Workload>;
   readonly #newNodes: NewNodes | undefined;
   readonly #controlPlane: ReturnType<typeof controlPlaneOf>;
 
-  constructor(model: ClusterModel, seed: number) {
+  constructor(model: ClusterAtRest, seed: number) {
     const { contents, scene: { nodes, subject } } = model;
     this.#model = model;
     this.#orders = ordersOf(seed, contents.pods.length).slice(0, subject.hasRealNodes ? undefined : standInOrders);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel } from "../../bench/input/shapes.ts";
 import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 import { app, autoscaler, budget, disk, fixture, lossOf, objectOf, type Objects, withDisk } from "../testing.ts";
 import { Placer } from "./placer.ts";
 

@@ -2,13 +2,13 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { node } from "../../bench/test_cluster.ts";
-import { markFieldOrigins } from "../../engine/input/field_origins.ts";
+import { markFieldOrigins } from "../../input/field_origins.ts";
 import { causes } from "../causes/mod.ts";
 import { notJudged } from "../causes/not_judged.ts";
 import { damagesOf } from "../damage.ts";
 import { explain } from "../explain.ts";
-import { unsafeRolloutsOf } from "../patch_rollouts.ts";
-import { patchOf } from "../remedies.ts";
+import { unsafeRolloutsOf } from "../remedies/patch_rollouts.ts";
+import { patchOf } from "../remedies/remedies.ts";
 import {
   app,
   type AppShape,
@@ -23,7 +23,7 @@ import {
   service,
   withDisk,
 } from "../testing.ts";
-import { ClusterModel } from "./model.ts";
+import { ClusterAtRest } from "./model.ts";
 
 /** Drains n0, and returns a line with the severity, cause and advice of each weakness. */
 async function drained(...objects: Objects): Promise<string> {
@@ -31,7 +31,7 @@ async function drained(...objects: Objects): Promise<string> {
   const contents = must(input.contents, "the dump has pods");
   // The builders drop UIDs, and a controller without one counts as a stand-in whose template is ignored.
   for (const { kind, metadata = {} } of contents.objects) if (kind === "StatefulSet") metadata.uid = "uid-web";
-  const web = new Fixture(input, await ClusterModel.create(input, contents, { seed: 1 }));
+  const web = new Fixture(input, await ClusterAtRest.create(input, contents, { seed: 1 }));
   return Object.values(await web.place(lossOf("drain"))).flatMap(damagesOf)
     .flatMap((each) => explain(each, web.scene, causes))
     .map(({ severity, cause, remedy }) => `${severity} ${cause}: ${remedy.advice}`).join("\n");

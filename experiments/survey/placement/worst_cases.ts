@@ -1,16 +1,16 @@
 /** Chooses the losses that depend on where the pods are: the worst placements, and the worst order of an upgrade. */
 import type { Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { must } from "../../../base/assert.ts";
-import { requestsOf, resourcesOf, sumOf } from "../../bench/capacity/amounts.ts";
-import { cordoned } from "../../bench/capacity/drain.ts";
-import type { Workload } from "../application.ts";
+import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
+import { cordoned } from "../../model/placement/drain.ts";
 import type { Evidence } from "../evidence.ts";
+import type { Workload } from "../input/application.ts";
+import { type SurveyNode, zonesOf } from "../input/nodes.ts";
+import { isJob, whyQuorum } from "../input/workloads.ts";
 import type { Loss } from "../losses.ts";
-import { type SurveyNode, zonesOf } from "../nodes.ts";
 import { standingObstacles } from "../obstacles.ts";
 import { type Domain, prefersSpread } from "../preferences.ts";
-import { isJob, whyQuorum } from "../workloads.ts";
-import type { ClusterModel } from "./model.ts";
+import type { ClusterAtRest } from "./model.ts";
 
 /** An upgrade drains this many nodes at a time, and needs one more node than that. */
 export const upgradeWidth = 2;
@@ -24,7 +24,7 @@ function placeOf({ name, zone }: SurveyNode, domain: Loss["kind"]): string {
 }
 
 /** Returns a loss for each place in which some workloads are gathered first: the one of theirs that has most room. */
-export function worstPlacementsOf(model: ClusterModel, workloads: readonly Workload[]): Loss[] {
+export function worstPlacementsOf(model: ClusterAtRest, workloads: readonly Workload[]): Loss[] {
   const { simulation, scene: { nodes, hostsOf } } = model;
   const domains: Domain[] = zonesOf(nodes).length > 1 ? ["node", "zone"] : ["node"];
   const byName = new Map(nodes.map((node) => [node.name, node]));
@@ -58,7 +58,7 @@ export function worstPlacementsOf(model: ClusterModel, workloads: readonly Workl
 }
 
 /** Starts each workload again while only the place of its loss takes pods, and counts the pods that the scheduler puts there. */
-export function gather(model: ClusterModel, losses: readonly Loss[]): Promise<Map<Loss, Evidence[]>> {
+export function gather(model: ClusterAtRest, losses: readonly Loss[]): Promise<Map<Loss, Evidence[]>> {
   const { simulation, scene: { nodes } } = model;
   const byName = new Map(model.workloads.map((each) => [each.name, each]));
   const originals = new Map(simulation.nodes);
@@ -79,7 +79,7 @@ export function gather(model: ClusterModel, losses: readonly Loss[]): Promise<Ma
 }
 
 async function gatherOne(
-  model: ClusterModel,
+  model: ClusterAtRest,
   loss: Loss,
   workload: Workload,
   inside: ReadonlySet<string | null>,
@@ -121,7 +121,7 @@ export function withoutOwnClaims(pod: Readonly<Pod>, { object }: Workload): Pod 
 }
 
 /** Returns upgrades that begin with the nodes that hold most of a workload's pods. */
-export function upgradesOf({ scene: { nodes, hostsOf } }: ClusterModel, workloads: readonly Workload[]): Loss[] {
+export function upgradesOf({ scene: { nodes, hostsOf } }: ClusterAtRest, workloads: readonly Workload[]): Loss[] {
   const names = nodes.filter(({ isOpen }) => isOpen).map(({ name }) => name);
   if (names.length <= upgradeWidth) return [];
   const open = new Set(names);

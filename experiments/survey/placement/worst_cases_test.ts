@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { hostLabel, zoneLabel } from "../../bench/input/shapes.ts";
 import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, disk, fixture, quorum, service, threeNodes, withDisk } from "../testing.ts";
-import { ClusterModel } from "./model.ts";
+import { ClusterAtRest } from "./model.ts";
 import { gather, upgradesOf, withoutOwnClaims, worstPlacementsOf } from "./worst_cases.ts";
 
 Deno.test("gather() puts a workload in one place as far as its rules and the room allow", async () => {
@@ -58,7 +58,7 @@ Deno.test("gather() notices a replica that stays out of a zone only because that
   ];
   for (const [nodes, shape, hasRealNodes, expected] of cases) {
     const { input, model: { contents } } = await fixture([zonedNodes(nodes), app(shape)], { hasRealNodes });
-    const model = await ClusterModel.create(input, contents, { seed: 1 });
+    const model = await ClusterAtRest.create(input, contents, { seed: 1 });
     const evidence = [...(await gather(model, worstPlacementsOf(model, model.workloads))).values()].flat();
     assert.deepEqual(evidence.filter(({ fillsZone }) => fillsZone).map(({ loss }) => loss.kind), expected);
   }

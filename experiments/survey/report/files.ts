@@ -1,7 +1,7 @@
 /** The survey's report as files. */
 import { cliInvocation, withOwnCommand } from "../../../cluster/system/mod.ts";
-import { junitSuite, type TestCase } from "../../engine/common/formats.ts";
 import { setupText } from "../../engine/report/tables.ts";
+import { junitSuite, type TestCase } from "../../report/formats.ts";
 import { isFailing, type SurveyReport } from "../survey.ts";
 import { surveyHtml } from "./html.ts";
 import { surveyMarkdown } from "./markdown.ts";

@@ -6,7 +6,7 @@ import type { ReportedImpact, TriedLoss } from "./rows.ts";
 const columnsMax = 12;
 const headLengthMax = 100;
 
-export interface GridCell {
+export interface SurveyGridCell {
   /** The impact with the fewest ready pods, if any loss of the column took one. */
   worst?: ReportedImpact;
   isBlocked?: true;
@@ -16,7 +16,7 @@ export interface GridCell {
 export interface Grid {
   readonly columns: readonly string[];
   /** Every judged workload has a row, with the worst first. */
-  readonly rows: readonly { readonly workload: string; readonly cells: readonly Readonly<GridCell>[] }[];
+  readonly rows: readonly { readonly workload: string; readonly cells: readonly Readonly<SurveyGridCell>[] }[];
 }
 
 export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyReport): Grid {
@@ -24,8 +24,8 @@ export function gridOf({ triedLosses, impacts, findings, coverage }: SurveyRepor
   const isByKind = names.length > columnsMax || names.join("").length > headLengthMax;
   const columnOf = new Map(triedLosses.map((loss) => [loss.name, isByKind ? kindText(loss) : loss.name]));
   const columns = [...new Set(columnOf.values())];
-  const byWorkload = new Map(coverage.judged.map((name) => [name, new Map<string | undefined, GridCell>()]));
-  const cellOf = (workload: string, loss: string): GridCell =>
+  const byWorkload = new Map(coverage.judged.map((name) => [name, new Map<string | undefined, SurveyGridCell>()]));
+  const cellOf = (workload: string, loss: string): SurveyGridCell =>
     byWorkload.getOrInsertComputed(workload, () => new Map()).getOrInsert(columnOf.get(loss), {});
   for (const impact of impacts) {
     const cell = cellOf(impact.workload, impact.loss);
@@ -62,7 +62,7 @@ function kindText({ kind, isInRollout, isWorstPlacement }: TriedLoss): string {
   return ["node", "zone", "control-plane"].includes(kind) ? `${kind} loss` : kind;
 }
 
-function weightOf(cells: readonly GridCell[]): number {
+function weightOf(cells: readonly SurveyGridCell[]): number {
   return cells.reduce(
     (sum, { worst, isBlocked, hasFinding }) => sum + (isDown(worst) ? 400 : isBlocked ? 20 : hasFinding ? 1 : 0),
     0,

@@ -1,9 +1,9 @@
 /** The survey's report as a page. Its size is bounded, because report.json has everything. */
-import { escapeHtml, htmlPage, htmlTable } from "../../engine/common/page.ts";
-import { assumptionsHtml } from "../../engine/report/assumptions.ts";
+import { assumptionsHtml } from "../../report/assumptions.ts";
+import { escapeHtml, htmlPage, htmlTable } from "../../report/page.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
 import type { Severity } from "../weakness.ts";
-import { type GridCell, gridOf, isDown } from "./grid.ts";
+import { gridOf, isDown, type SurveyGridCell } from "./grid.ts";
 import * as words from "./sentences.ts";
 import { fewOf, footnotesOf, impactTable, nodeTable, outageTable, type TitledTable } from "./tables.ts";
 
@@ -123,7 +123,7 @@ function gridHtml(report: SurveyReport): string[] {
   ];
 }
 
-function cellHtml({ worst, isBlocked, hasFinding }: GridCell): string {
+function cellHtml({ worst, isBlocked, hasFinding }: SurveyGridCell): string {
   const parts = [
     hasFinding && "!",
     isDown(worst) && "down",

@@ -1,5 +1,5 @@
 /** A summary for a pull request or a CI job. */
-import type { Table } from "../../engine/report/tables.ts";
+import type { Table } from "../../report/text.ts";
 import type { SurveyReport } from "../survey.ts";
 import * as words from "./sentences.ts";
 import { nodeTable } from "./tables.ts";

@@ -1,9 +1,9 @@
 /** The facts about each loss that the reports need, so that none of them has to read a loss's name. */
 import type { Evidence } from "../evidence.ts";
-import type { Trial } from "../examination.ts";
+import type { LossTrial } from "../examination.ts";
 import { excuseFor } from "../excuses.ts";
 import type { Impact } from "../findings.ts";
-import type { Subject } from "../input.ts";
+import type { SurveySubject } from "../input/input.ts";
 import type { Loss } from "../losses.ts";
 
 export interface TriedLoss extends Pick<Loss, "name" | "kind" | "place" | "isInRollout" | "isWorstPlacement"> {
@@ -18,7 +18,9 @@ export interface ReportedImpact extends Impact {
   readonly isExcused?: true;
 }
 
-export function triedLossOf({ loss: { name, kind, place, isInRollout, isWorstPlacement }, damages }: Trial): TriedLoss {
+export function triedLossOf(
+  { loss: { name, kind, place, isInRollout, isWorstPlacement }, damages }: LossTrial,
+): TriedLoss {
   const notEvicted = [...new Set(damages.flatMap((each) => each.kind === "not evicted" ? each.workload.name : []))];
   return {
     name,
@@ -36,8 +38,8 @@ export function markedImpact(impact: Impact, evidence: Evidence | undefined): Re
 
 export function markedImpacts(
   impacts: readonly Impact[],
-  { evidence, damages }: Trial,
-  subject: Subject,
+  { evidence, damages }: LossTrial,
+  subject: SurveySubject,
 ): ReportedImpact[] {
   const latest = new Map(evidence.map((each) => [each.workload.name, each]));
   const damaged = new Set(

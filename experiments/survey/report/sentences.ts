@@ -1,8 +1,9 @@
 /** The sentences that every form of the survey's report shares. */
 import { shownWord } from "../../../base/shell.ts";
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
-import { placeOf, standardInput } from "../../engine/input/portable.ts";
-import { counted, setupText, timeText } from "../../engine/report/tables.ts";
+import { setupText } from "../../engine/report/tables.ts";
+import { placeOf, standardInput } from "../../input/portable.ts";
+import { counted, timeText } from "../../report/text.ts";
 import { causeNamed } from "../causes/mod.ts";
 import type { Effect } from "../findings.ts";
 import type { Finding, Patch, SurveyReport } from "../survey.ts";
@@ -190,13 +191,13 @@ function coveredText({ coverage: { workloads, services } }: SurveyReport): strin
     }.`;
 }
 
-export interface Caveat {
+export interface SurveyCaveat {
   readonly title: string;
   readonly items: readonly string[];
 }
 
 /** Returns the lists that follow the findings. */
-export function caveatsOf(report: SurveyReport): Caveat[] {
+export function caveatsOf(report: SurveyReport): SurveyCaveat[] {
   const { coverage, excuses } = report;
   return [
     { title: "Accepted", items: acceptedLines(report) },

@@ -1,5 +1,5 @@
 /** The tables of nodes, failed requests and ready pods, each of a bounded size. */
-import { counted, type Table, timeText } from "../../engine/report/tables.ts";
+import { counted, type Table, timeText } from "../../report/text.ts";
 import type { NodeRow } from "../node_table.ts";
 import type { SurveyReport } from "../survey.ts";
 import { downText, estimateMark, moreText, terminatedText } from "./sentences.ts";

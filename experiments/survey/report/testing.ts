@@ -1,6 +1,6 @@
 /** Builds reports by hand, for the tests of their forms. */
 import assert from "node:assert/strict";
-import type { Outage } from "../findings.ts";
+import type { FindingOutage } from "../findings.ts";
 import type { NodeRow } from "../node_table.ts";
 import type { Finding, SurveyReport } from "../survey.ts";
 import { surveyFiles } from "./files.ts";
@@ -88,7 +88,7 @@ export function file(name: string, fields: Partial<SurveyReport>): string {
   return surveyFiles(report(fields), "out")[name] ?? assert.fail(name);
 }
 
-export function outage(fields: Partial<Outage> = {}): Outage {
+export function outage(fields: Partial<FindingOutage> = {}): FindingOutage {
   const figures = { requests: 9, failed: 3, outageMs: 20_000, gapMs: 1_000, hasRecovered: true };
   return { ...figures, loss: "loss of a", traffic: "service/web", causes: [], ...fields };
 }

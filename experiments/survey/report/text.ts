@@ -1,6 +1,6 @@
 /** The survey's report for a terminal. */
-import { assumptionLines } from "../../engine/report/assumptions.ts";
-import { oneLine, tableText } from "../../engine/report/text.ts";
+import { assumptionLines } from "../../report/assumptions.ts";
+import { oneLine, tableText } from "../../report/text.ts";
 import type { SurveyReport } from "../survey.ts";
 import * as words from "./sentences.ts";
 import { impactTable, nodeTable, outageTable, type TitledTable } from "./tables.ts";

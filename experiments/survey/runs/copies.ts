@@ -3,13 +3,13 @@ import type { Container, Deployment, Namespace, PodSpec, Probe, Service, Service
 import type { KubeObject } from "../../../api/meta.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { preStopLength } from "../../../kubelet/portable.ts";
-import { lossTolerationOf, unreachableKey } from "../../bench/capacity/hung_nodes.ts";
-import { hostLabel } from "../../bench/input/shapes.ts";
 import type { ClusterDescription } from "../../engine/file/types.ts";
-import { namedOfKind, type SurveyedService, type Workload } from "../application.ts";
-import { defaultDisks } from "../default_disks.ts";
-import type { Subject } from "../input.ts";
-import { servingContainer } from "../workloads.ts";
+import { lossTolerationOf, unreachableKey } from "../../model/placement/hung_nodes.ts";
+import { hostLabel } from "../../objects/shapes.ts";
+import { namedOfKind, type SurveyedService, type Workload } from "../input/application.ts";
+import { defaultDisks } from "../input/default_disks.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { servingContainer } from "../input/workloads.ts";
 
 /** A copy has one pod on this node. */
 export const lostNode = "worker-1";
@@ -132,7 +132,10 @@ export function copyOf(
 }
 
 /** Returns a workload with the names and labels by which a webhook matches its pods, with its namespace. */
-export function webhookCopyOf({ namespace, labels, template, services }: Workload, { given }: Subject): KubeObject[] {
+export function webhookCopyOf(
+  { namespace, labels, template, services }: Workload,
+  { given }: SurveySubject,
+): KubeObject[] {
   const known = namedOfKind<Namespace>(given, "Namespace").find(({ object }) => object.metadata?.name === namespace);
   // The copy has none of the settings that Pod Security asks for.
   const kept = Object.entries(known?.object.metadata?.labels ?? {}).filter(([key]) => !key.startsWith("pod-security."));
@@ -164,7 +167,7 @@ export function webhookCopyOf({ namespace, labels, template, services }: Workloa
 }
 
 /** Returns three nodes in one zone with these objects. */
-export function clusterOfCopies({ plain }: Subject, objects: readonly KubeObject[]): ClusterDescription {
+export function clusterOfCopies({ plain }: SurveySubject, objects: readonly KubeObject[]): ClusterDescription {
   const nodes = [0, 1, 2].map((i) => ({ isHollow: false, taints: [], labels: { [firstTwoLabel]: `${i < 2}` } }));
   return {
     ...plain,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel } from "../../bench/input/shapes.ts";
-import { applicationOf } from "../application.ts";
+import { hostLabel } from "../../objects/shapes.ts";
+import { applicationOf } from "../input/application.ts";
 import { app, disk, fixture, objectOf, type Objects, probed, service, withDisk } from "../testing.ts";
 import { type Behaviour, behaviourOf, clusterOfCopies, copyOf, type Hit, lostNode, webhookCopyOf } from "./copies.ts";
 

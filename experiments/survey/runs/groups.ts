@@ -16,9 +16,9 @@ import { podReferences } from "../../../api/pod_references.ts";
 import { allContainers, podAffinityTerms } from "../../../api/pods.ts";
 import { parseInteger } from "../../../api/quantity.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
-import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../engine/input/objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 
-export interface Group {
+export interface WorkloadGroup {
   /** The pods and workloads, with their Services, budgets, quotas and volumes. */
   readonly objects: readonly KubeObject[];
   readonly pods: readonly Pod[];
@@ -34,7 +34,7 @@ interface Member {
 }
 
 /** Two workloads are in one group if they share a Service, budget, quota, claim or host port, or one's affinity selects the other. */
-export function independentGroups(objects: readonly KubeObject[]): Group[] {
+export function independentGroups(objects: readonly KubeObject[]): WorkloadGroup[] {
   const members = objects.flatMap((object): Member[] => {
     const { metadata, spec } = podPartOf(object)?.pod ?? {};
     return spec === undefined ? [] : [{ object, labels: metadata?.labels, spec }];

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployment, inputOf } from "../../engine/input/testing.ts";
+import { deployment, inputOf } from "../../input/testing.ts";
 import { independentGroups } from "./groups.ts";
 
 async function groupsOf(objects: readonly object[]): Promise<string[]> {

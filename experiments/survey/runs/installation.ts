@@ -4,25 +4,25 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
-import { type ClusterContents, contentsOf } from "../../bench/capacity/contents.ts";
-import { Owners, ownerText } from "../../bench/input/owners.ts";
-import { driveRun } from "../../engine/driver/run.ts";
-import { nameOf, ofKind } from "../../engine/input/objects.ts";
-import { listCluster } from "../../engine/input/portable.ts";
 import type { RunRecording, Setup } from "../../engine/recording/rows.ts";
+import { driveRun } from "../../engine/run/run.ts";
 import { virtualSubject } from "../../engine/subjects/virtual.ts";
-import type { Fields, Workload } from "../application.ts";
+import { listCluster } from "../../input/portable.ts";
+import { type ClusterContents, contentsOf } from "../../model/contents.ts";
+import { nameOf, ofKind } from "../../objects/objects.ts";
+import { Owners, ownerText } from "../../objects/owners.ts";
 import { unexplained } from "../causes/unexplained.ts";
 import type { Damage } from "../damage.ts";
 import { explain } from "../explain.ts";
-import type { Subject } from "../input.ts";
+import type { Fields, Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { withFinishingUpdates } from "../input/updates.ts";
 import { fillNodeStep } from "../losses.ts";
 import { sceneOf } from "../scene.ts";
-import { withFinishingUpdates } from "../updates.ts";
 import { SavedState } from "./saved_state.ts";
 import { variantOf } from "./variant.ts";
 
-export interface Installation {
+export interface VirtualInstallation {
   readonly contents: ClusterContents;
   readonly state: SavedState;
   readonly setup: Setup;
@@ -32,9 +32,9 @@ export interface Installation {
 
 /** @returns null if the signal ends it @throws CliError if a workload does not start, and the survey knows no cause */
 export async function install(
-  subject: Subject,
+  subject: SurveySubject,
   options: { readonly seed: number; readonly signal: AbortSignal },
-): Promise<Installation | null> {
+): Promise<VirtualInstallation | null> {
   let cluster = withFinishingUpdates(subject.cluster, subject.updates);
   const damages: Damage[] = [];
   const names = new Set(subject.application.workloads.map(({ name }) => name));
@@ -89,7 +89,7 @@ function byWorkload(pods: readonly Pod[], objects: readonly KubeObject[]): (work
 }
 
 /** The other unready pods may only be slow, which the next attempt shows. */
-function explainedFailuresOf(subject: Subject, objects: readonly KubeObject[]): Damage<"not started">[] {
+function explainedFailuresOf(subject: SurveySubject, objects: readonly KubeObject[]): Damage<"not started">[] {
   const pods = ofKind<Pod>(objects, "Pod").filter(({ spec }) => spec?.nodeName);
   const unreadyOf = byWorkload(pods.filter((pod) => !isPodReady(pod)), objects);
   const scene = sceneOf(subject, pods, () => []);
@@ -101,7 +101,7 @@ function explainedFailuresOf(subject: Subject, objects: readonly KubeObject[]): 
 }
 
 /** Returns, for each ReadWriteOnce claim that several pods use, the last of their workloads. */
-function diskSharersOf({ application }: Subject, objects: readonly KubeObject[]): Workload[] {
+function diskSharersOf({ application }: SurveySubject, objects: readonly KubeObject[]): Workload[] {
   const pods = ofKind<Pod>(objects, "Pod").filter((pod) => isPodReady(pod));
   const users = Map.groupBy(pods.flatMap(claimKeysOf), (key) => key);
   const podsOf = byWorkload(pods, objects);

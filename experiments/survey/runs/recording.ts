@@ -1,7 +1,5 @@
 /** Reads the evidence about each workload from the recording of a run. */
-import { outstaysLoss } from "../../bench/capacity/hung_nodes.ts";
 import type { TrafficResult } from "../../engine/analysis/run_result.ts";
-import { nameOf } from "../../engine/input/objects.ts";
 import {
   type PodRow,
   type Replicas,
@@ -9,11 +7,13 @@ import {
   type RequestRow,
   type RunRecording,
 } from "../../engine/recording/rows.ts";
-import type { Workload } from "../application.ts";
-import type { Evidence, Failure, Requests, Times } from "../evidence.ts";
+import { outstaysLoss } from "../../model/placement/hung_nodes.ts";
+import { nameOf } from "../../objects/objects.ts";
+import type { Evidence, LossFailure, Requests, Times } from "../evidence.ts";
+import type { Workload } from "../input/application.ts";
+import { hasRollout } from "../input/workloads.ts";
 import { isOutage, type Loss, maximumOf, replacementSecondsOf } from "../losses.ts";
 import { type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
-import { hasRollout } from "../workloads.ts";
 
 export interface RunEvidence extends Evidence {
   readonly times: Times;
@@ -34,7 +34,7 @@ export interface Recorded {
 /** Proxies, DNS caches and a load balancer's health checks have all followed a node's change by then. */
 const reactionMs = 20_000;
 
-const failuresByError: ReadonlyMap<string, Failure> = new Map([
+const failuresByError: ReadonlyMap<string, LossFailure> = new Map([
   [requestErrors.starting, "starting"],
   [requestErrors.stopped, "stopped"],
   [requestErrors.noEndpoints, "no endpoints"],
@@ -126,7 +126,7 @@ function isUnfinished(workload: Workload, { kind }: Loss, { counts, isRolledOut 
 
 function requestsOf({ services }: Workload, pods: ReadonlySet<string>, { run, results, loss }: Recorded): Requests[] {
   const knownLostAtMs = run.timeline.findLast(({ event }) => event === "NotReady")?.atMs ?? Infinity;
-  const failureOf = ({ error, dueMs }: RequestRow): Failure =>
+  const failureOf = ({ error, dueMs }: RequestRow): LossFailure =>
     error === requestErrors.timeout && isOutage(loss)
       ? dueMs > knownLostAtMs + reactionMs ? "late" : "lost pod"
       : failuresByError.get(error) ?? "other";

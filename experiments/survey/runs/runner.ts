@@ -1,17 +1,17 @@
 /** Runs one loss in virtual time, with requests to the Services of the workloads that it follows. */
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { resultOf } from "../../engine/analysis/run_result.ts";
-import type { VirtualPool } from "../../engine/driver/virtual_pool.ts";
 import type { ClusterDescription, Step } from "../../engine/file/types.ts";
-import { nameOf } from "../../engine/input/objects.ts";
 import type { Setup } from "../../engine/recording/rows.ts";
-import type { Fields, SurveyedService, Workload } from "../application.ts";
+import type { VirtualPool } from "../../engine/run/virtual_pool.ts";
+import { nameOf } from "../../objects/objects.ts";
+import type { Fields, SurveyedService, Workload } from "../input/application.ts";
 import { followsRecovery, losesControlPlane, type Loss, lossSteps, targetOf } from "../losses.ts";
 import type { Scene } from "../scene.ts";
 import { evidenceInRun, type RunEvidence } from "./recording.ts";
 import { variantOf } from "./variant.ts";
 
-export interface RunOptions {
+export interface LossRunOptions {
   readonly seed: number;
   /** Also runs every loss that placement can answer, in the full simulation and with the whole application. */
   readonly fullSimulation?: boolean | undefined;
@@ -28,7 +28,7 @@ export interface RunPlan {
   readonly webhooks?: readonly ManifestObject[];
 }
 
-export interface RunResult {
+export interface LossRunResult {
   readonly evidence: readonly RunEvidence[];
   /** The workloads about which the run says nothing. */
   readonly missed: readonly Workload[];
@@ -58,18 +58,18 @@ export function batchesOf<T>(sets: Iterable<readonly T[]>, workloadOf: (item: T)
 
 export class Runner {
   readonly #scene: Scene;
-  readonly #options: RunOptions & { readonly pool: VirtualPool };
+  readonly #options: LossRunOptions & { readonly pool: VirtualPool };
   /** The number of simulations so far, and the settings of one of them. */
   runs = 0;
   setup: Setup | undefined;
 
-  constructor(scene: Scene, options: RunOptions & { readonly pool: VirtualPool }) {
+  constructor(scene: Scene, options: LossRunOptions & { readonly pool: VirtualPool }) {
     this.#scene = scene;
     this.#options = options;
   }
 
   /** @returns null if the signal ends the run */
-  async run({ loss, workloads, cluster, steps, webhooks }: RunPlan): Promise<RunResult | null> {
+  async run({ loss, workloads, cluster, steps, webhooks }: RunPlan): Promise<LossRunResult | null> {
     const { pool, seed, signal, fullSimulation } = this.#options;
     const variant = variantOf(this.#trafficOf(loss, workloads), steps ?? lossSteps(loss, targetOf(loss), workloads));
     // Further control planes cost time, and matter only if one is lost.

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ServiceSpec } from "../../../api/gen/types.ts";
-import { VirtualPool } from "../../engine/driver/virtual_pool.ts";
+import { VirtualPool } from "../../engine/run/virtual_pool.ts";
 import type { Loss } from "../losses.ts";
 import { app, fixture, lossOf, type Objects, service, threeNodes } from "../testing.ts";
 import { batchesOf, Runner } from "./runner.ts";

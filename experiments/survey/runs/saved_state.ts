@@ -3,22 +3,22 @@ import type { PersistentVolume, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { remainderOf, requestsOf, resourcesOf, sumOf } from "../../bench/capacity/amounts.ts";
 import type { ClusterDescription } from "../../engine/file/types.ts";
-import { nodesOf } from "../../engine/input/configured_nodes.ts";
-import type { Input } from "../../engine/input/mod.ts";
-import { nameOf, ofKind } from "../../engine/input/objects.ts";
-import { restoredCluster } from "../../engine/input/restored_cluster.ts";
-import type { Workload } from "../application.ts";
-import { type Group, independentGroups } from "./groups.ts";
+import { restoredCluster } from "../../input/completion/restored_cluster.ts";
+import { nodesOf } from "../../input/configured_nodes.ts";
+import type { Input } from "../../input/mod.ts";
+import { remainderOf, requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
+import { nameOf, ofKind } from "../../objects/objects.ts";
+import type { Workload } from "../input/application.ts";
+import { independentGroups, type WorkloadGroup } from "./groups.ts";
 
 /** Every run needs the objects of these kinds. */
 const commonKinds = /^(Namespace|PriorityClass|RuntimeClass|StorageClass|LimitRange)$/;
 
 export class SavedState {
   readonly #cluster: ClusterDescription;
-  readonly #groups: readonly Group[];
-  readonly #groupsByName: ReadonlyMap<string, Group>;
+  readonly #groups: readonly WorkloadGroup[];
+  readonly #groupsByName: ReadonlyMap<string, WorkloadGroup>;
   /** The pods as the installation left them, with their owners and priorities. */
   readonly #pods: ReadonlyMap<string, Pod>;
 
@@ -31,7 +31,7 @@ export class SavedState {
     this.#pods = new Map(ofKind<Pod>(dump.objects.map(({ object }) => object), "Pod").map((pod) => [nameOf(pod), pod]));
   }
 
-  groupOf({ object }: Workload): Group | undefined {
+  groupOf({ object }: Workload): WorkloadGroup | undefined {
     return this.#groupsByName.get(nameOf(object));
   }
 
@@ -60,7 +60,7 @@ export class SavedState {
     return object.kind === "Pod" && controllerOf(this.#pods.get(nameOf(object))?.metadata)?.apiVersion !== "apps/v1";
   }
 
-  #preemptibleBy(groups: readonly Group[]): Group[] {
+  #preemptibleBy(groups: readonly WorkloadGroup[]): WorkloadGroup[] {
     const priorityOf = (pod: Pod) => this.#pods.get(nameOf(pod))?.spec?.priority ?? 0;
     const highest = groups.flatMap(({ pods }) => pods).reduce(
       (most, pod) => Math.max(most, priorityOf(pod)),

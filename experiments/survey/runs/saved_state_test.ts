@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { nameOf } from "../../engine/input/objects.ts";
-import { restoredCluster } from "../../engine/input/restored_cluster.ts";
+import { restoredCluster } from "../../input/completion/restored_cluster.ts";
+import { nameOf } from "../../objects/objects.ts";
 import { app, budget, disk, fixture, objectOf, type Objects, service, withDisk } from "../testing.ts";
 import { SavedState } from "./saved_state.ts";
 

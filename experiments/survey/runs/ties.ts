@@ -1,14 +1,14 @@
 /** On a cluster's own nodes, ties decide where an installation or an update leaves the pods, so several are judged. */
-import type { ClusterContents } from "../../bench/capacity/contents.ts";
-import { ownerText } from "../../bench/input/owners.ts";
-import { nameOf } from "../../engine/input/objects.ts";
+import type { ClusterContents } from "../../model/contents.ts";
+import { nameOf } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
 import { type Damage, damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
-import type { Subject } from "../input.ts";
-import { surveyNodesOf } from "../nodes.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { surveyNodesOf } from "../input/nodes.ts";
+import { changesTemplate } from "../input/updates.ts";
 import { mayBunchInRollout } from "../preferences.ts";
-import { changesTemplate } from "../updates.ts";
-import { install, type Installation } from "./installation.ts";
+import { install, type VirtualInstallation } from "./installation.ts";
 
 /** A rollout in which the old pods count against the new ones has many more outcomes than an installation. */
 const attempts = { bunching: 8, other: 2 };
@@ -19,10 +19,10 @@ const attempts = { bunching: 8, other: 2 };
  * @returns null if the signal ends them @throws CliError if any of them does not start
  */
 export async function installationsOf(
-  subject: Subject,
+  subject: SurveySubject,
   { seed, signal }: { readonly seed: number; readonly signal: AbortSignal },
-): Promise<Installation[] | null> {
-  const found = new Map<string, Installation>();
+): Promise<VirtualInstallation[] | null> {
+  const found = new Map<string, VirtualInstallation>();
   for (let i = 1; i <= attemptsFor(subject); i++) {
     const installed = await install(subject, { seed: subject.hasRealNodes ? i : seed, signal });
     if (installed === null) return null;
@@ -31,7 +31,7 @@ export async function installationsOf(
   return [...found.values()];
 }
 
-export function attemptsFor(subject: Subject): number {
+export function attemptsFor(subject: SurveySubject): number {
   if (!subject.hasRealNodes) return 1;
   const nodes = surveyNodesOf(subject);
   const mayBunch = subject.application.workloads.some((each) => {

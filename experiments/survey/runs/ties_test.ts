@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel } from "../../bench/input/shapes.ts";
 import { apart } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 import type { Evidence } from "../evidence.ts";
 import { app, type AppShape, blocked, fixture, lossOf, updateInputOf } from "../testing.ts";
 import { acrossInstallations, attemptsFor } from "./ties.ts";

@@ -6,19 +6,19 @@ import { must } from "../../../base/assert.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { parseObjectReference } from "../../engine/file/references.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import { applicationOf, type Workload } from "../application.ts";
-import type { Subject } from "../input.ts";
+import { nameOf } from "../../objects/objects.ts";
+import { applicationOf, type Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { podWebhooksOf, webhooksOf } from "../input/routes.ts";
+import { withFinishingUpdates } from "../input/updates.ts";
+import { hasRollout } from "../input/workloads.ts";
 import { type Loss, targetOf } from "../losses.ts";
-import { podWebhooksOf, webhooksOf } from "../routes.ts";
 import type { Scene } from "../scene.ts";
-import { withFinishingUpdates } from "../updates.ts";
-import { hasRollout } from "../workloads.ts";
 import { clusterOfCopies, webhookCopyOf } from "./copies.ts";
 import { batchesOf, type RunPlan } from "./runner.ts";
 import type { SavedState } from "./saved_state.ts";
 
-export function webhookLossesOf({ given }: Subject, workloads: readonly Workload[]): Loss[] {
+export function webhookLossesOf({ given }: SurveySubject, workloads: readonly Workload[]): Loss[] {
   const webhooks = webhooksOf(given);
   return workloads.filter((each) => each.replicas && podWebhooksOf(each, webhooks).length > 0).map(({ name }) => (
     { name: `loss of all pods of ${name}`, kind: "webhook", place: "", workloads: [name] }
@@ -26,7 +26,11 @@ export function webhookLossesOf({ given }: Subject, workloads: readonly Workload
 }
 
 /** Whether anything but the size of stand-in nodes could keep a workload from its autoscaler's maximum. */
-export function mayNotScale(workload: Workload, { hasRealNodes }: Subject, state: SavedState | undefined): boolean {
+export function mayNotScale(
+  workload: Workload,
+  { hasRealNodes }: SurveySubject,
+  state: SavedState | undefined,
+): boolean {
   return hasRealNodes ||
     /"(requiredDuring\w+|hostPort|hostNetwork|persistentVolumeClaim|nodeName|DoNotSchedule)"/.test(
       sortedJson(workload.template),
@@ -54,7 +58,12 @@ export function isAtRiskInRollout(workload: Workload, lost: ReadonlySet<string>,
  * Returns the runs of a loss on some workloads.
  * @param state gives each run only the workloads that it needs. Without it, everything is installed anew.
  */
-export function plansOf(loss: Loss, workloads: readonly Workload[], subject: Subject, state?: SavedState): RunPlan[] {
+export function plansOf(
+  loss: Loss,
+  workloads: readonly Workload[],
+  subject: SurveySubject,
+  state?: SavedState,
+): RunPlan[] {
   if (workloads.length === 0) return [];
   if (loss.kind === "webhook") return [webhookPlanOf(loss, must(workloads[0], "it names one"), subject, state)];
   if (state !== undefined) {
@@ -72,7 +81,7 @@ export function plansOf(loss: Loss, workloads: readonly Workload[], subject: Sub
 }
 
 /** The webhooks are narrowed to the creation of pods. In a running cluster, the run has only a copy of their workload. */
-function webhookPlanOf(loss: Loss, workload: Workload, subject: Subject, state: SavedState | undefined): RunPlan {
+function webhookPlanOf(loss: Loss, workload: Workload, subject: SurveySubject, state: SavedState | undefined): RunPlan {
   const rules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }];
   const byConfiguration = Map.groupBy(podWebhooksOf(workload, webhooksOf(subject.given)), ({ from }) => from);
   const webhooks = [...byConfiguration].map(([{ object, file }, own]): ManifestObject => {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { hostLabel } from "../../bench/input/shapes.ts";
 import { apart } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, asManifests, Fixture, fixture, lossOf, quorum, service, webhook } from "../testing.ts";
 import { isAtRiskInRollout, mayNotScale, plansOf, webhookLossesOf } from "./timed_losses.ts";
 

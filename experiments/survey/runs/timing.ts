@@ -1,14 +1,14 @@
 /** Adds times and failed requests to what placement has found, with one run for each distinct kind of outage. */
 import { must } from "../../../base/assert.ts";
-import { nameOf } from "../../engine/input/objects.ts";
-import { applicationOf, type Fields, type Workload } from "../application.ts";
+import { nameOf } from "../../objects/objects.ts";
 import type { Evidence } from "../evidence.ts";
-import type { Subject } from "../input.ts";
+import { applicationOf, type Fields, type Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { cutContainerOf } from "../input/workloads.ts";
 import { followsRecovery, isOutage, losesControlPlane, type Loss, lossSteps, targetOf } from "../losses.ts";
-import { cutContainerOf } from "../workloads.ts";
 import { type Behaviour, behaviourOf, clusterOfCopies, copyOf, lostNode } from "./copies.ts";
 import type { RunEvidence } from "./recording.ts";
-import { batchesOf, routesByNode, type Runner, type RunResult } from "./runner.ts";
+import { batchesOf, type LossRunResult, routesByNode, type Runner } from "./runner.ts";
 import type { SavedState } from "./saved_state.ts";
 
 type Event = "kill" | "terminate" | "drain";
@@ -29,7 +29,7 @@ interface Need {
 export type CopyResults = Map<string, RunEvidence>;
 
 export interface TimingContext {
-  readonly subject: Subject;
+  readonly subject: SurveySubject;
   readonly runner: Runner;
   readonly state: SavedState | undefined;
   readonly copyResults: CopyResults;
@@ -152,7 +152,12 @@ export class Timing {
     this.#keep(result, workloads, needs, copyResults);
   }
 
-  #keep(result: RunResult | null, workloads: readonly Workload[], needs: readonly Need[], results: CopyResults): void {
+  #keep(
+    result: LossRunResult | null,
+    workloads: readonly Workload[],
+    needs: readonly Need[],
+    results: CopyResults,
+  ): void {
     for (const [i, { key, evidence: { loss } }] of result === null ? [] : needs.entries()) {
       const found = result?.evidence.find(({ workload }) => workload === workloads[i]);
       if (found !== undefined) results.set(key, found);

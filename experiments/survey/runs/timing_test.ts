@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { VirtualPool } from "../../engine/driver/virtual_pool.ts";
+import { VirtualPool } from "../../engine/run/virtual_pool.ts";
 import type { Evidence } from "../evidence.ts";
 import { allDown, app, asManifests, Fixture, fixture, lossOf, type Objects, service } from "../testing.ts";
 import { Runner, type RunPlan } from "./runner.ts";

@@ -1,11 +1,11 @@
 import { must } from "../../../base/assert.ts";
-import type { Variant } from "../../engine/file/types.ts";
-import * as limits from "../../engine/limits.ts";
-import type { Fields } from "../application.ts";
 import { ConfigBuilder, type DocumentNode, readDocuments } from "../../../cluster/compat/config/portable.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import { readSteps } from "../../engine/file/steps.ts";
 import { readTraffic } from "../../engine/file/traffic.ts";
+import type { Variant } from "../../engine/file/types.ts";
+import * as limits from "../../engine/limits.ts";
+import type { Fields } from "../input/application.ts";
 
 /** Reads the traffic and steps of a run. A large cluster has more of them than one file may, so they are read in parts. */
 export function variantOf(traffic: readonly Fields[], steps: readonly Fields[]): Variant {

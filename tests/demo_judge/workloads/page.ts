@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { Terminal } from "../../../experiments/demo/console/mod.ts";
 import { readSitePlan } from "../../../experiments/demo/site.ts";
-import { Session } from "../../../experiments/demo/virtual/session.ts";
+import { DemoSession } from "../../../experiments/demo/virtual/session.ts";
 import { answerOf, type Answers, isSteady, type Output, podStatesOf } from "./answers.ts";
 import { clientsCommand, type Sequence } from "./sequence.ts";
 
@@ -20,7 +20,7 @@ const settleMs = 100_000;
 export async function playOnPage(sequences: readonly Sequence[]): Promise<PageRound[][]> {
   const plan = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, () => {});
   const actions = [{ kind: "command", line: clientsCommand, atMs: 1 }] as const;
-  const session = await Session.start({ ...plan, objects: [], traffic: [] }, { seed: 1, step: -1, actions });
+  const session = await DemoSession.start({ ...plan, objects: [], traffic: [] }, { seed: 1, step: -1, actions });
   await session.advance(20_000);
   assert.equal(session.terminal[0]?.exitCode, 0, session.terminal[0]?.output ?? "");
   const { subject, story: { view }, model } = session;

@@ -3,7 +3,7 @@ import type { Node, PersistentVolumeClaimSpec, PodSpec, StorageClass } from "../
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
-import { ofKind } from "../../../experiments/engine/input/objects.ts";
+import { ofKind } from "../../../experiments/objects/objects.ts";
 import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
 import { diskDriver, hostDrivers, zoneLabel } from "./real_storage.ts";
 

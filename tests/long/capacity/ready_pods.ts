@@ -2,7 +2,7 @@
 import type { Pod, PodDisruptionBudget, Service } from "../../../api/gen/types.ts";
 import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isPodReady } from "../../../api/pods.ts";
-import { ofKind } from "../../../experiments/engine/input/objects.ts";
+import { ofKind } from "../../../experiments/objects/objects.ts";
 
 export interface ReadyCounts {
   readonly before: number;

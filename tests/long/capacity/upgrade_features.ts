@@ -3,7 +3,7 @@ import type { ContainerPort, PodSpec } from "../../../api/gen/types.ts";
 import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
-import { podPartOf } from "../../../experiments/engine/input/objects.ts";
+import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { hostLabel, pick } from "./random_cluster.ts";
 import { newVersion } from "./random_installation.ts";
 import { type ReleaseDraft, use } from "./release_draft.ts";

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { escapeHtml } from "../../../experiments/engine/common/page.ts";
 import { experimentHtml } from "../../../experiments/engine/report/html.ts";
 import { experimentJunit } from "../../../experiments/engine/report/junit.ts";
 import { experimentText } from "../../../experiments/engine/report/text.ts";
+import { escapeHtml } from "../../../experiments/report/page.ts";
 import { run } from "../../sim/virtual_experiment.ts";
 
 const testdata = "../tests/sim/testdata/";

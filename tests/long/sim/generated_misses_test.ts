@@ -5,9 +5,9 @@
 import assert from "node:assert/strict";
 import type { Pod, Service } from "../../../api/gen/types.ts";
 import { pods, services } from "../../../api/resources.ts";
-import { podPartOf } from "../../../experiments/engine/input/objects.ts";
-import { deployment, objectOf } from "../../../experiments/engine/input/testing.ts";
 import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
+import { deployment, objectOf } from "../../../experiments/input/testing.ts";
+import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { Draw } from "../../differential/decisions/draw.ts";
 import { run, steady } from "../../sim/scripted_client.ts";
 import { withManifest } from "../../sim/virtual_experiment.ts";

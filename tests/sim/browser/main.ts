@@ -5,7 +5,7 @@
 import process from "node:process";
 import { isDeepStrictEqual, parseArgs } from "node:util";
 import { buildWorker } from "../../../cluster/host/addons/mod.ts";
-import { tableText } from "../../../experiments/engine/report/text.ts";
+import { tableText } from "../../../experiments/report/text.ts";
 import { browserNames } from "./browsers.ts";
 import { type Measured, runInBrowser } from "./in_browser.ts";
 import { type Job, type Result, runJob } from "./job.ts";

@@ -1,15 +1,15 @@
 /** Lost machines in the full simulation, as the virtual demo runs it. The same code runs under Deno and in a browser. */
 import { type ManifestObject, timersOf } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import { startApplicationTraffic } from "../../../experiments/engine/driver/application_traffic.ts";
-import { ClusterView } from "../../../experiments/engine/driver/cluster_view.ts";
-import { startRegisterTraffic } from "../../../experiments/engine/driver/register_traffic.ts";
-import { ServiceModel } from "../../../experiments/engine/driver/service_model.ts";
-import { StepRunner } from "../../../experiments/engine/driver/steps.ts";
-import { Timeline } from "../../../experiments/engine/driver/timeline.ts";
-import type { TrafficSource } from "../../../experiments/engine/driver/traffic_source.ts";
 import type { Variant } from "../../../experiments/engine/file/types.ts";
+import { ClusterView } from "../../../experiments/engine/observers/cluster_view.ts";
+import { Timeline } from "../../../experiments/engine/observers/timeline.ts";
+import { StepRunner } from "../../../experiments/engine/steps/steps.ts";
 import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
+import { startApplicationTraffic } from "../../../experiments/engine/traffic/application_traffic.ts";
+import { startRegisterTraffic } from "../../../experiments/engine/traffic/register_traffic.ts";
+import { ServiceModel } from "../../../experiments/engine/traffic/service_model.ts";
+import type { TrafficSource } from "../../../experiments/engine/traffic/traffic_source.ts";
 import { sha256Hex } from "../../../platform/sha256.ts";
 
 /** It is plain JSON, so that it can be sent to a worker. */

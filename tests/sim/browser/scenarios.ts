@@ -1,13 +1,13 @@
 import { parseAllDocuments } from "yaml";
+import { must } from "../../../base/assert.ts";
 import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
 import { defaultCluster, readExperiment } from "../../../experiments/engine/file/read.ts";
-import { readObjects } from "../../../experiments/engine/input/mod.ts";
 import { prepareCluster } from "../../../experiments/engine/plan/prepare.ts";
-import { must } from "../../../base/assert.ts";
-import { programFile } from "../../../platform/program/mod.ts";
-import type { Scenario } from "./scenario.ts";
-import type { Job } from "./job.ts";
+import { readObjects } from "../../../experiments/input/mod.ts";
 import { plainCluster } from "../../../experiments/survey/of_files.ts";
+import { programFile } from "../../../platform/program/mod.ts";
+import type { Job } from "./job.ts";
+import type { Scenario } from "./scenario.ts";
 
 const application = programFile("examples/demo/app.yaml");
 const web = { service: "web", rate: "20rps" };

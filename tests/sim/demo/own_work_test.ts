@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { englishOf } from "../../../addons/dashboard/mod.ts";
 import { readSitePlan } from "../../../experiments/demo/site.ts";
-import { Session } from "../../../experiments/demo/virtual/session.ts";
+import { DemoSession } from "../../../experiments/demo/virtual/session.ts";
 import { programFile } from "../../../platform/program/mod.ts";
 import { Reader } from "./reader.ts";
 
@@ -108,7 +108,7 @@ Deno.test("vi and kubectl edit wait for the page's editor, and the rest of their
   assert.match(await edit(line, "replicas: 1", "replicas: -1"), /stored to "\/tmp\/[^]*invalid/);
   assert.match(await edit(line, "replicas: 1", "replicas: 2"), /deployment.apps\/e edited/);
   assert.equal(await reader.type("kubectl get deployment e -o jsonpath={.spec.replicas}"), "2");
-  const replay = await Session.start(plan, session.script);
+  const replay = await DemoSession.start(plan, session.script);
   await replay.advance(session.atMs);
   assert.deepEqual(replay.terminal, session.terminal);
 });

@@ -2,7 +2,7 @@
 import { type AccountLine, type Countdown, englishOf } from "../../../addons/dashboard/mod.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import type { SitePlan } from "../../../experiments/demo/plan.ts";
-import { Session } from "../../../experiments/demo/virtual/session.ts";
+import { DemoSession } from "../../../experiments/demo/virtual/session.ts";
 import { type Evidence, isTrue, linesOutOfOrder, type Request } from "./verdicts.ts";
 import { Witness } from "./witness.ts";
 
@@ -44,7 +44,7 @@ export async function pressAtRandom(plan: SitePlan, seed: number): Promise<Outco
   const nowMs = () => session.subject.platform.clock.monotonic();
   // The first press replaces this action, which only asks for the full simulation.
   const actions = [{ kind: "command", line: "chaos kill leader", atMs: Infinity }] as const;
-  const session: Session = await Session.start(plan, { seed, step, actions }, {
+  const session: DemoSession = await DemoSession.start(plan, { seed, step, actions }, {
     event() {},
     requests(name, rows) {
       const traffic = name === "api" ? "Kubernetes API" : name.replace("service/", "");

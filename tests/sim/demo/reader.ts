@@ -3,17 +3,17 @@ import assert from "node:assert/strict";
 import { englishOf, type Script, type StoryView } from "../../../addons/dashboard/mod.ts";
 import { must } from "../../../base/assert.ts";
 import type { SitePlan } from "../../../experiments/demo/plan.ts";
-import { Session } from "../../../experiments/demo/virtual/session.ts";
+import { DemoSession } from "../../../experiments/demo/virtual/session.ts";
 
 export class Reader {
-  readonly session: Session;
+  readonly session: DemoSession;
 
-  private constructor(session: Session) {
+  private constructor(session: DemoSession) {
     this.session = session;
   }
 
   static async open(plan: SitePlan, place: Pick<Script, "step" | "isCourse">): Promise<Reader> {
-    const reader = new Reader(await Session.start(plan, { seed: 1, actions: [], ...place }));
+    const reader = new Reader(await DemoSession.start(plan, { seed: 1, actions: [], ...place }));
     await reader.wait(1);
     return reader;
   }

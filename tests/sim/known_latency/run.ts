@@ -5,11 +5,12 @@ import { type Behaviour, startKnownScheduler } from "../../../bench/resolution/k
 import { createRestClient, type Transport } from "../../../client/mod.ts";
 import { silentLog } from "../../../client/testing.ts";
 import { benchUserAgent } from "../../../experiments/bench/analysis/pod_paths.ts";
-import { type FinishedRun, finishedRun } from "../../../experiments/bench/analysis/run_result.ts";
+import { type FinishedBenchRun, finishedRun } from "../../../experiments/bench/analysis/run_result.ts";
 import { paced } from "../../../experiments/bench/input/arrivals.ts";
-import { benchmarkPod, copiesOf, defaultNode, type Workload } from "../../../experiments/bench/input/workload.ts";
+import { benchmarkPod, type BenchWorkload, copiesOf } from "../../../experiments/bench/input/workload.ts";
 import { measureWorkload } from "../../../experiments/bench/live/measure.ts";
 import type { PodLog } from "../../../experiments/bench/pod_log.ts";
+import { defaultNode } from "../../../experiments/objects/shapes.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { testRandom, VirtualTime } from "../../../platform/testing.ts";
 import { createLocalStore, type LocalStore } from "../../../store/mod.ts";
@@ -30,7 +31,7 @@ export interface Planted {
 }
 
 export interface KnownRun {
-  readonly run: FinishedRun;
+  readonly run: FinishedBenchRun;
   readonly log: PodLog;
   readonly warnings: readonly string[];
   /** The time that the scheduler itself took for each pod, by the pod's name. */
@@ -109,7 +110,7 @@ export async function measureKnown(planted: Planted): Promise<KnownRun> {
     platform,
     onBinding: (name, { seenMs, sentMs }) => decisionsMs.set(name, sentMs - seenMs),
   }));
-  const workload: Workload = {
+  const workload: BenchWorkload = {
     name: "known",
     rate,
     operations: [

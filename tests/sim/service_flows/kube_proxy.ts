@@ -2,7 +2,7 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { endpointSlices, nodes, type ResourceInfo, serviceCidrs, services } from "../../../api/resources.ts";
 import { utf8 } from "../../../base/bytes.ts";
-import { Program } from "../../../experiments/engine/subjects/kubernetes_programs.ts";
+import { KubernetesProgram } from "../../../experiments/engine/subjects/kubernetes_programs.ts";
 import type { Objects } from "../../../proxy/testing/objects.ts";
 import { place } from "./history.ts";
 
@@ -43,7 +43,7 @@ export function startKubeProxy(objects: Objects): { stop(): Promise<void> } {
     { hostname: "127.0.0.1", port: 0, onListen() {} },
     (request) => respond(objects, request, stopped.signal),
   );
-  const program = new Program("kube-proxy", [
+  const program = new KubernetesProgram("kube-proxy", [
     `--master=http://127.0.0.1:${server.addr.port}`,
     `--hostname-override=${place.nodeName}`,
     "--proxy-mode=nftables",

@@ -1,7 +1,7 @@
 /** Builds sound manifests, into which the survey's tests plant one weakness each. */
-import { manifestText } from "../../../experiments/engine/input/testing.ts";
-import type { SurveyResult } from "../../../experiments/survey/survey.ts";
+import { manifestText } from "../../../experiments/input/testing.ts";
 import { survey, type SurveyOptions } from "../../../experiments/survey/of_files.ts";
+import type { SurveyResult } from "../../../experiments/survey/survey.ts";
 
 export const zoneKey = "topology.kubernetes.io/zone";
 export const hostKey = "kubernetes.io/hostname";

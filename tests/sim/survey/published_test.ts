@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployment } from "../../../experiments/engine/input/testing.ts";
+import { deployment } from "../../../experiments/input/testing.ts";
 import type { SurveyReport } from "../../../experiments/survey/survey.ts";
 import { surveyOf } from "./manifests.ts";
 

@@ -3,13 +3,13 @@ import { gzipSync } from "node:zlib";
 import fc from "fast-check";
 import { utf8 } from "../../../../base/bytes.ts";
 import { allocatableOf } from "../../../../scheduler/core/node_info.ts";
+import { generatedNodes } from "../../../objects/nodes.ts";
+import { demandOf } from "../../../objects/shapes.ts";
 import { readingHtml, readingText } from "../../report/reading.ts";
 import { parseColumnMapping } from "../columns.ts";
 import { readInput } from "../mod.ts";
 import { readNodeTable } from "../node_table.ts";
-import { generatedNodes } from "../nodes.ts";
 import type { InputOptions } from "../options.ts";
-import { demandOf } from "../shapes.ts";
 import { openTrace, type TraceOptions } from "../trace.ts";
 import { type PodList, podListsOf } from "../workload.ts";
 

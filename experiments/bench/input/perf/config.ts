@@ -16,8 +16,8 @@ import { resolveVersionSettings } from "../../../../cluster/options/mod.ts";
 import { CliError, readUserFile, usageError } from "../../../../cluster/system/mod.ts";
 import * as limits from "../../limits.ts";
 import { paced, type Pacing } from "../arrivals.ts";
-import { type Operation, type OperationOf, podListsOf, selects, type Workload } from "../workload.ts";
-import { readStep, type Step } from "./operations.ts";
+import { type BenchWorkload, type OperationOf, podListsOf, selects, type WorkloadOperation } from "../workload.ts";
+import { type PerfStep, readStep } from "./operations.ts";
 import { Templates, UnsupportedError } from "./templates.ts";
 
 export interface PerfOptions extends Pacing {
@@ -29,7 +29,7 @@ export interface PerfOptions extends Pacing {
 }
 
 export interface PerfWorkloads {
-  readonly workloads: Workload[];
+  readonly workloads: BenchWorkload[];
   readonly skipped: { readonly name: string; readonly reason: string }[];
   readonly notes: string[];
 }
@@ -69,8 +69,8 @@ export function isSelected(name: string, { only }: PerfOptions): boolean {
 }
 
 /** Returns the operations that create measured pods, judged by their first pod. */
-function measuredSteps(operations: readonly Operation[]): Set<Operation> {
-  const measured = new Set<Operation>();
+function measuredSteps(operations: readonly WorkloadOperation[]): Set<WorkloadOperation> {
+  const measured = new Set<WorkloadOperation>();
   let filter: OperationOf<"startCollectingMetrics"> | null = null;
   for (const each of operations) {
     if (each.opcode === "startCollectingMetrics") filter = each;
@@ -82,7 +82,7 @@ function measuredSteps(operations: readonly Operation[]): Set<Operation> {
 }
 
 /** Gives the measured pods a rate or lifetimes. */
-export function withPacing(workload: Workload, pacing: Pacing, seed: number): Workload {
+export function withPacing(workload: BenchWorkload, pacing: Pacing, seed: number): BenchWorkload {
   const measured = measuredSteps(workload.operations);
   const operations = workload.operations.map((each, i) =>
     each.opcode === "createPods" && measured.has(each)
@@ -194,12 +194,12 @@ function choose(file: string, entries: readonly Entry[], options: PerfOptions, n
 async function workloadOf(
   file: string,
   { name, testCase, own, gates }: Entry,
-  steps: readonly Step[],
+  steps: readonly PerfStep[],
   templates: Templates,
   note: (line: string) => void,
-): Promise<Workload> {
+): Promise<BenchWorkload> {
   const { defaultPodTemplatePath: defaultPod, schedulerConfigPath: configPath } = testCase;
-  const parts: Operation[][] = [];
+  const parts: WorkloadOperation[][] = [];
   for (const [index, step] of steps.entries()) parts.push(await step({ templates, defaultPod, index, note }));
   const operations = parts.flat();
   const [measurement] = operations.flatMap((each) =>
@@ -239,9 +239,9 @@ async function workloadOf(
 }
 
 /** @throws UnsupportedError */
-function checkRunnable(workload: Workload, { rate, lifetime }: Pacing): void {
+function checkRunnable(workload: BenchWorkload, { rate, lifetime }: Pacing): void {
   const { operations } = workload;
-  const countOf = (opcode: Operation["opcode"]) => operations.filter((each) => each.opcode === opcode).length;
+  const countOf = (opcode: WorkloadOperation["opcode"]) => operations.filter((each) => each.opcode === opcode).length;
   const pods = podListsOf(workload).reduce((sum, { count }) => sum + count, 0);
   const nodes = operations.reduce((sum, each) => sum + (each.opcode === "createNodes" ? each.count : 0), 0);
   if (pods === 0) throw new UnsupportedError("it creates no pods, and only pods are measured");

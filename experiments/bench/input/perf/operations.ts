@@ -2,7 +2,6 @@
 import type { CSINode, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../../api/gen/types.ts";
 import type { Labels } from "../../../../api/labels.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
-import { closestSpelling, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
 import {
   between,
   boolean,
@@ -16,14 +15,16 @@ import {
   type Shape,
   text,
 } from "../../../../base/validation/shapes.ts";
+import { closestSpelling, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode } from "../../../../cluster/compat/config/mod.ts";
+import type { TemplateData, TemplateValue } from "../../../input/go_template.ts";
+import { defaultNode } from "../../../objects/shapes.ts";
 import * as limits from "../../limits.ts";
 import { withDefaults } from "../manifests.ts";
-import { benchmarkPod, copiesOf, defaultNode, type Operation, type PodList } from "../workload.ts";
-import type { TemplateData, TemplateValue } from "./go_template.ts";
+import { benchmarkPod, copiesOf, type PodList, type WorkloadOperation } from "../workload.ts";
 import { type Templates, UnsupportedError } from "./templates.ts";
 
-export interface StepContext {
+export interface PerfStepContext {
   readonly templates: Templates;
   readonly defaultPod: string | undefined;
   /** The operation's position, which names its default namespace. */
@@ -32,7 +33,7 @@ export interface StepContext {
 }
 
 /** An operation whose fields are checked. Calling it reads its templates. @throws UnsupportedError */
-export type Step = (context: StepContext) => Operation[] | Promise<Operation[]>;
+export type PerfStep = (context: PerfStepContext) => WorkloadOperation[] | Promise<WorkloadOperation[]>;
 
 const count = between(0, limits.maxVirtualPods);
 const fewer = between(0, limits.maxNodes);
@@ -59,7 +60,7 @@ const nodeFields = object({ count: fewer }, {
   }),
 });
 
-const createNodes = converted(nodeFields, (fields): Step => async ({ templates, index, note }) => {
+const createNodes = converted(nodeFields, (fields): PerfStep => async ({ templates, index, note }) => {
   const { count, nodeTemplatePath: path, labelNodePrepareStrategy: shared, uniqueNodeLabelStrategy: unique } = fields;
   const { nodeAllocatable, csiNodeAllocatable, migratedPlugins = [] } = fields.nodeAllocatableStrategy ?? {};
   const finish = (node: Node): Node => {
@@ -102,7 +103,7 @@ const podFields = object({ count }, {
   signatureBatchSize: count,
 });
 
-const createPods = converted(podFields, (fields): Step => {
+const createPods = converted(podFields, (fields): PerfStep => {
   const { collectMetrics = false, skipWaitToCompletion = false, steadyState, templateParams: params } = fields;
   const { persistentVolumeTemplatePath: volumePath, persistentVolumeClaimTemplatePath: claimPath } = fields;
   const count = fields.count * (fields.countMultiplier ?? 1);
@@ -141,7 +142,7 @@ const createPods = converted(podFields, (fields): Step => {
 
 const objectFields = { opcode, namespace: text, count, countMultiplier: count, templateParams };
 
-const createAny = converted(object({ templatePath: text }, objectFields), (fields): Step => async (context) => {
+const createAny = converted(object({ templatePath: text }, objectFields), (fields): PerfStep => async (context) => {
   const { templatePath, namespace = "default", templateParams: params } = fields;
   const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
   if (count > limits.maxLivePods) throw new UnsupportedError(`it creates more than ${limits.maxLivePods} objects`);
@@ -164,21 +165,21 @@ function parseNamePattern(pattern: string): RegExp {
 
 const filterFields = { opcode, namespaces: list(text), labelSelector: labels };
 
-const stepReaders = new Map(Object.entries<Shape<Step>>({
+const stepReaders = new Map(Object.entries<Shape<PerfStep>>({
   createNodes,
   createPods,
   createAny,
   createResourceClaims: createAny,
   createNamespaces: converted(
     object({ count: fewer, prefix: text }, { opcode, namespaceTemplatePath: text }),
-    ({ count, prefix, namespaceTemplatePath: path }): Step => async ({ templates }) => {
+    ({ count, prefix, namespaceTemplatePath: path }): PerfStep => async ({ templates }) => {
       const template = path === undefined ? undefined : await templates.load(path, { count: 1, kind: "Namespace" });
       return [{ opcode: "createNamespaces", count, prefix, labels: template?.(0).metadata?.labels }];
     },
   ),
   createPodSets: converted(
     object({ count: fewer, namespacePrefix: text, createPodsOp: createPods }, { opcode }),
-    ({ count, namespacePrefix, createPodsOp }): Step => async (context) => {
+    ({ count, namespacePrefix, createPodsOp }): PerfStep => async (context) => {
       // The sets differ only in their namespace, so their templates are rendered once.
       const operations = await createPodsOp(context);
       const setAt = (i: number) => operations.map((each) => ({ ...each, namespace: `${namespacePrefix}-${i}` }));
@@ -187,7 +188,7 @@ const stepReaders = new Map(Object.entries<Shape<Step>>({
   ),
   updateAny: converted(
     object({ templatePath: text }, { ...objectFields, updatePerSecond: count, subresources: list(text) }),
-    (fields): Step => async ({ templates }) => {
+    (fields): PerfStep => async ({ templates }) => {
       const { namespace = "default", updatePerSecond: perSecond = 0, templateParams: params } = fields;
       const count = (fields.count ?? 1) * (fields.countMultiplier ?? 1);
       const template = await templates.load<KubeObject>(fields.templatePath, { count, params });
@@ -200,13 +201,13 @@ const stepReaders = new Map(Object.entries<Shape<Step>>({
       opcode,
       structuredParameters: ignored,
     }),
-    ({ driverName: driver, nodes, maxClaimsPerNode: devices }): Step => () => [
+    ({ driverName: driver, nodes, maxClaimsPerNode: devices }): PerfStep => () => [
       { opcode: "createResourceDriver", driver, nodes, devices },
     ],
   ),
   allocResourceClaims: converted(
     object({ namespace: text }, { opcode }),
-    ({ namespace }): Step => () => [{ opcode: "allocResourceClaims", namespace }],
+    ({ namespace }): PerfStep => () => [{ opcode: "allocResourceClaims", namespace }],
   ),
   churn: converted(
     object({ templatePaths: list(text) }, {
@@ -216,7 +217,7 @@ const stepReaders = new Map(Object.entries<Shape<Step>>({
       namespace: text,
       intervalMilliseconds: between(0, limits.maxLiveMs),
     }),
-    ({ templatePaths, mode = "create", number = 0, ...fields }): Step => async ({ templates, index }) => [{
+    ({ templatePaths, mode = "create", number = 0, ...fields }): PerfStep => async ({ templates, index }) => [{
       opcode: "churn",
       mode,
       number,
@@ -232,34 +233,35 @@ const stepReaders = new Map(Object.entries<Shape<Step>>({
       deletePodsPerSecond: count,
       skipWaitToCompletion: boolean,
     }),
-    ({ namespace, labelSelector: labels = {}, deletePodsPerSecond = 0, skipWaitToCompletion = false }): Step => () => [
+    ({ namespace, labelSelector: labels = {}, deletePodsPerSecond = 0, skipWaitToCompletion = false }): PerfStep =>
+    () => [
       { opcode: "deletePods", namespace, labels, perSecond: deletePodsPerSecond, skipWaitToCompletion },
     ],
   ),
   barrier: converted(
     object({}, { ...filterFields, stageRequirement: oneOf(["Scheduled", "Attempted"]) }),
-    ({ namespaces = [], labelSelector: labels, stageRequirement }): Step => () => [
+    ({ namespaces = [], labelSelector: labels, stageRequirement }): PerfStep => () => [
       { opcode: "barrier", namespaces, labels, untilAttempted: stageRequirement === "Attempted" },
     ],
   ),
   // Upstream waits for its scheduler's cache, which no API shows. The PodGroups exist once createAny has returned.
   waitForPodGroups: converted(
     object({ namespace: text }, { opcode, count }),
-    (): Step => () => [],
+    (): PerfStep => () => [],
   ),
   sleep: converted(
     object({ duration }, { opcode }),
-    ({ duration: ms }): Step => () => [{ opcode: "sleep", ms }],
+    ({ duration: ms }): PerfStep => () => [{ opcode: "sleep", ms }],
   ),
   startCollectingMetrics: converted(
     object({}, { ...filterFields, name: text, collectors: ignored }),
-    ({ namespaces = [], labelSelector: labels, name }): Step => () => [
+    ({ namespaces = [], labelSelector: labels, name }): PerfStep => () => [
       { opcode: "startCollectingMetrics", namespaces, labels, name },
     ],
   ),
   stopCollectingMetrics: converted(
     object({}, { opcode }),
-    (): Step => () => [{ opcode: "stopCollectingMetrics" }],
+    (): PerfStep => () => [{ opcode: "stopCollectingMetrics" }],
   ),
 }));
 
@@ -285,7 +287,7 @@ function withParams(tree: DocumentNode, params: Params, reading: ConfigReader): 
 }
 
 /** @returns undefined after a problem, which `reading` then has */
-export function readStep(tree: DocumentNode, params: Params, reading: ConfigReader): Step | undefined {
+export function readStep(tree: DocumentNode, params: Params, reading: ConfigReader): PerfStep | undefined {
   const name = reading.textOf(tree, "opcode");
   if (name === "") return void reading.refuse(tree, "needs an opcode");
   const read = stepReaders.get(name);

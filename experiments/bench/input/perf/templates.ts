@@ -9,9 +9,9 @@ import { type FieldType, schemaOf } from "../../../../api/schema.ts";
 import { ApiError } from "../../../../api/status.ts";
 import { ValueError } from "../../../../base/values/mod.ts";
 import { readUserFile } from "../../../../cluster/system/mod.ts";
+import { compileTemplate, type TemplateData } from "../../../input/go_template.ts";
 import * as limits from "../../limits.ts";
 import { resourceOfKind } from "../workload.ts";
-import { compileTemplate, type TemplateData } from "./go_template.ts";
 
 /** Says why a workload cannot run. It is skipped, and the file's others run. */
 export class UnsupportedError extends Error {}

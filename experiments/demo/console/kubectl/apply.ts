@@ -6,8 +6,8 @@ import { asRecord, equalJson } from "../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../api/meta.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
 import { applyManager } from "../../../../cluster/operations/lifecycle/apply_objects.ts";
-import { timedFor } from "../../../engine/driver/manifests.ts";
 import { defaultContainerTimes } from "../../../engine/limits.ts";
+import { timedFor } from "../../../engine/setup/manifests.ts";
 import { kubectlError } from "./errors.ts";
 import { filenameFlag, readManifests, requireFiles } from "./files.ts";
 import { lastApplied, withLastApplied } from "./last_applied.ts";
@@ -15,7 +15,7 @@ import { listOf } from "./output/printer.ts";
 import { reclaimFields } from "./ownership.ts";
 import { recordCommand, recordFlag } from "./record.ts";
 import { type Found, targetOf } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { patchTypeOf, threeWayPatch } from "./three_way_patch.ts";
 import { writeFlags, Writer } from "./writer.ts";
 
@@ -60,7 +60,7 @@ async function createApplied(writer: Writer, { info, object }: Found): Promise<R
 }
 
 async function applyPatch(
-  session: Session,
+  session: KubectlSession,
   writer: Writer,
   { info, object }: Found,
   current: KubeObject,
@@ -92,7 +92,7 @@ function parseSaved(text: string | undefined): unknown {
 }
 
 async function applyOnServer(
-  session: Session,
+  session: KubectlSession,
   writer: Writer,
   { info, object }: Found,
   current: KubeObject,

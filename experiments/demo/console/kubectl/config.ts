@@ -2,16 +2,16 @@
 import { balancerUrl } from "../../../../cluster/model/mod.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { kubectlError } from "./errors.ts";
-import { yamlText } from "./output/yaml.ts";
 import { outputFlags, printerOf } from "./output/printer.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import { yamlText } from "./output/yaml.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { columnsText } from "./table.ts";
 
-function contextName({ context }: Session): string {
+function contextName({ context }: KubectlSession): string {
   return `sauropod-${context.subject.cluster.spec.name}`;
 }
 
-export function serverUrl({ context }: Session): string {
+export function serverUrl({ context }: KubectlSession): string {
   return balancerUrl(context.subject.cluster.spec);
 }
 

@@ -1,5 +1,5 @@
-import { omitUndefined } from "../../../../base/objects.ts";
 import { pathOf } from "../../../../api/resources.ts";
+import { omitUndefined } from "../../../../base/objects.ts";
 import { nullIfNotFound } from "../../../../client/errors.ts";
 import { needsInstalledVersion } from "../types.ts";
 import { kindText } from "./discovery.ts";
@@ -13,7 +13,7 @@ import {
   selectObjects,
   targetOf,
 } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { dryRunFlag, Writer } from "./writer.ts";
 
 const forceWarning = "Immediate deletion does not wait for confirmation that the running resource has been " +
@@ -61,7 +61,7 @@ export const deleteCommand: KubectlCommand = {
 
 /** Deletes the objects, and waits until they are gone. */
 export async function deleteObjects(
-  session: Session,
+  session: KubectlSession,
   { dryRun, suffix }: Writer,
   chosen: readonly Found[],
   gracePeriodSeconds?: number,
@@ -101,7 +101,7 @@ export async function deleteObjects(
 }
 
 /** As in kubectl, only `--force` deletes at once, and a period of zero without it means one second. */
-function gracePeriodOf(session: Session): number | undefined {
+function gracePeriodOf(session: KubectlSession): number | undefined {
   const given = session.integer("gracePeriod") ?? -1;
   if (session.given.isSet("now") && given !== -1) {
     throw kubectlError("--now and --grace-period cannot be specified together");

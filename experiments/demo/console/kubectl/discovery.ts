@@ -1,7 +1,7 @@
 /** Finds resources by the names that kubectl accepts. */
 import { defineResource, type ResourceInfo } from "../../../../api/resources.ts";
 import { kubectlError } from "./errors.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 /** The parts of an APIGroupDiscoveryList that are used. A group's preferred version comes first. */
 interface GroupList {
@@ -25,7 +25,9 @@ interface Discovered {
 const accept = "application/json;g=apidiscovery.k8s.io;v=v2;as=APIGroupDiscoveryList";
 
 /** Returns all served resources, in the order in which kubectl prefers them. */
-export async function discover(session: Session): Promise<(ResourceInfo & { readonly verbs: readonly string[] })[]> {
+export async function discover(
+  session: KubectlSession,
+): Promise<(ResourceInfo & { readonly verbs: readonly string[] })[]> {
   const core = await session.request<GroupList>("GET", "/api", { accept });
   const others = await session.request<GroupList>("GET", "/apis", { accept });
   return [...core.items ?? [], ...others.items ?? []].flatMap(({ metadata, versions = [] }) =>

@@ -7,7 +7,7 @@ import { evictionRetryMs } from "../limits.ts";
 import { CommandError } from "../types.ts";
 import { selectNodes, setCordon } from "./nodes.ts";
 import { selectorFlag, targetOf } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 
 /** The pods that a drain refuses to touch without a flag, in the order in which kubectl tests them. */
 const obstacles = [{
@@ -68,7 +68,7 @@ function problemsText(problems: readonly string[]): string {
 }
 
 /** @returns why the node is not drained */
-async function drainNode(session: Session, node: string, timeoutMs: number): Promise<string[]> {
+async function drainNode(session: KubectlSession, node: string, timeoutMs: number): Promise<string[]> {
   const refused = new Map<string, string[]>();
   const warned = new Map<string, string[]>();
   function note(notes: Map<string, string[]>, text: string, { metadata }: Pod): void {
@@ -98,7 +98,7 @@ async function drainNode(session: Session, node: string, timeoutMs: number): Pro
 }
 
 /** Evicts the pods, retries those that a budget protects, and waits until all are gone. @returns the failures */
-async function evictAll(session: Session, leaving: readonly Pod[], timeoutMs: number): Promise<string[]> {
+async function evictAll(session: KubectlSession, leaving: readonly Pod[], timeoutMs: number): Promise<string[]> {
   const { clock } = session.context.subject.platform;
   /** The time of each pod's next eviction, or null once one was accepted. */
   const remaining = new Map<Pod, number | null>(leaving.map((pod) => [pod, -Infinity]));

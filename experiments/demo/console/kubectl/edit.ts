@@ -6,7 +6,7 @@ import { parseFiles } from "./files.ts";
 import { withoutManagedFields } from "./output/printer.ts";
 import { yamlText } from "./output/yaml.ts";
 import { type Found, selectObjects } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { patchTypeOf, threeWayPatch } from "./three_way_patch.ts";
 import { Writer } from "./writer.ts";
 
@@ -36,7 +36,11 @@ export const edit: KubectlCommand = {
   },
 };
 
-async function sendChanges(session: Session, found: Found, saved: readonly { object: KubeObject }[]): Promise<void> {
+async function sendChanges(
+  session: KubectlSession,
+  found: Found,
+  saved: readonly { object: KubeObject }[],
+): Promise<void> {
   const { info, object } = found;
   const edited = saved[0]?.object;
   if (edited === undefined) return session.printError("Edit cancelled, saved file was empty.");

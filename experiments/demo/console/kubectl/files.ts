@@ -10,7 +10,7 @@ import { CommandError } from "../types.ts";
 import { discover } from "./discovery.ts";
 import { kubectlError, requirePathSegment } from "./errors.ts";
 import type { Found } from "./found.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 export const filenameFlag = { filename: { short: "-f", value: "<file>|<directory>|-" } } as const;
 
@@ -21,7 +21,7 @@ interface FileObject {
 
 /** Returns the content of a file, or that of a directory's files, by their paths. Returns null if there is neither. */
 export async function readPath(
-  { context: { process: { host: { files }, cwd } } }: Session,
+  { context: { process: { host: { files }, cwd } } }: KubectlSession,
   path: string,
 ): Promise<Map<string, Uint8Array> | null> {
   const whole = files.resolvePath(cwd, path);
@@ -36,7 +36,7 @@ export async function readPath(
 }
 
 /** Reads the objects of `-f`. Nothing is changed if a file is missing or is no manifest. @throws CommandError */
-export async function readManifests(session: Session): Promise<(Found & FileObject)[]> {
+export async function readManifests(session: KubectlSession): Promise<(Found & FileObject)[]> {
   const { given, context: { files, stdin } } = session;
   const texts: [string, string][] = [];
   for (const path of given.all("filename").flatMap((each) => files.has(each) ? each : each.split(","))) {
@@ -62,7 +62,7 @@ export async function readManifests(session: Session): Promise<(Found & FileObje
 }
 
 /** Checks the arguments of a command that takes its objects from files alone. */
-export function requireFiles(session: Session): void {
+export function requireFiles(session: KubectlSession): void {
   const { given } = session;
   if (given.operands.length > 0) throw session.usageError(`Unexpected args: [${given.operands.join(" ")}]`);
   if (given.all("filename").length === 0) throw kubectlError("must specify one of -f and -k");
@@ -94,7 +94,7 @@ function missingFileError(file: string, names: readonly string[]): CommandError 
 }
 
 /** Returns a file's object with its resource, in the namespace that it goes to. @throws CommandError */
-function locate(session: Session, served: readonly ResourceInfo[], { file, object }: FileObject): Found {
+function locate(session: KubectlSession, served: readonly ResourceInfo[], { file, object }: FileObject): Found {
   const { namespace: ownNamespace, ...metadata } = asRecord(object.metadata);
   const name = text(metadata.name);
   const own = text(ownNamespace);

@@ -5,7 +5,7 @@ import { omitUndefined } from "../../../../base/objects.ts";
 import { CommandError, needsInstalledVersion } from "../types.ts";
 import { kubectlError } from "./errors.ts";
 import { filenameFlag } from "./files.ts";
-import { type Item, Listing, sorted } from "./output/listing.ts";
+import { type Item, ObjectListing, sorted } from "./output/listing.ts";
 import { outputFlags } from "./output/printer.ts";
 import {
   allNamespacesFlag,
@@ -15,7 +15,7 @@ import {
   selectorFlag,
   withKind,
 } from "./selection.ts";
-import { impersonationFlag, type KubectlCommand, type Session } from "./session.ts";
+import { impersonationFlag, type KubectlCommand, type KubectlSession } from "./session.ts";
 import type { ServerTable } from "./table.ts";
 import { watchObjects } from "./watch.ts";
 
@@ -59,7 +59,7 @@ export const get: KubectlCommand = {
       );
     }
     const references = await referencesOf(session, given.operands);
-    const listing = new Listing(session);
+    const listing = new ObjectListing(session);
     const accept = `application/json${listing.needsTables ? ";as=Table;v=v1;g=meta.k8s.io" : ""}`;
     if (given.isSet("watch")) return await watch(session, references, listing, accept);
     let items: Item[] = [];
@@ -92,7 +92,7 @@ export const get: KubectlCommand = {
   },
 };
 
-function queryOf({ given }: Session): URLSearchParams {
+function queryOf({ given }: KubectlSession): URLSearchParams {
   return new URLSearchParams(
     omitUndefined({
       labelSelector: given.text("selector"),
@@ -102,7 +102,7 @@ function queryOf({ given }: Session): URLSearchParams {
   );
 }
 
-async function read(session: Session, { info, name, namespace }: Reference, accept: string): Promise<Body> {
+async function read(session: KubectlSession, { info, name, namespace }: Reference, accept: string): Promise<Body> {
   const query = queryOf(session);
   try {
     return await session.request<Body>("GET", `${pathOf(info, namespace, name)}?${query}`, { accept });
@@ -124,9 +124,9 @@ function itemsOf(info: ResourceInfo, body: Body, columns = body.columnDefinition
 }
 
 async function watch(
-  session: Session,
+  session: KubectlSession,
   [reference, ...others]: readonly Reference[],
-  listing: Listing,
+  listing: ObjectListing,
   accept: string,
 ): Promise<void> {
   if (reference === undefined || others.length > 0) throw kubectlError("you may only specify a single resource type");

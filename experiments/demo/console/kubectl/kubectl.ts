@@ -6,7 +6,7 @@ import { CommandError, type ConsoleContext, needsInstalledVersion } from "../typ
 import { aliases, commands, missingCommands } from "./commands.ts";
 import { failureText, kubectlError, requirePathSegment } from "./errors.ts";
 import { isMissingFlag } from "./missing_flags.ts";
-import { type KubectlCommand, Session } from "./session.ts";
+import { type KubectlCommand, KubectlSession } from "./session.ts";
 
 const commonFlags = { namespace: { short: "-n", value: "<name>" }, help: { short: "-h" } } as const;
 
@@ -47,7 +47,7 @@ export async function runKubectl(words: readonly string[], context: ConsoleConte
     context.print([command && commandHelp(command), kubectlHelp(name)].filter(Boolean).join("\n"));
     return name === "" || given.isSet("help") ? 0 : 1;
   }
-  const session = new Session(fullName, given, context);
+  const session = new KubectlSession(fullName, given, context);
   let code = 1;
   try {
     checkArguments(session, command);
@@ -67,7 +67,7 @@ export async function runKubectl(words: readonly string[], context: ConsoleConte
   );
 }
 
-function checkArguments(session: Session, { flags, required = [], hasOperands = true }: KubectlCommand): void {
+function checkArguments(session: KubectlSession, { flags, required = [], hasOperands = true }: KubectlCommand): void {
   const { given } = session;
   for (const [name, { value, deprecation }] of Object.entries(flags)) {
     if (value === "<count>" || value === "<number>") session.integer(name);

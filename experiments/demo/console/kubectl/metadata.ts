@@ -4,7 +4,7 @@ import { kubectlError } from "./errors.ts";
 import { sortedEntries } from "./output/json.ts";
 import { changeCause } from "./record.ts";
 import { requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { splitPair } from "./values.ts";
 import { writeFlags, Writer } from "./writer.ts";
 
@@ -26,7 +26,7 @@ export const annotate: KubectlCommand = {
   run: (session) => changeMetadata(session, "annotation"),
 };
 
-async function changeMetadata(session: Session, noun: Noun): Promise<void> {
+async function changeMetadata(session: KubectlSession, noun: Noun): Promise<void> {
   const { given } = session;
   const writer = new Writer(session);
   const field = `${noun}s` as const;

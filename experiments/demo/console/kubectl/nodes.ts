@@ -7,13 +7,13 @@ import { zoneOfLabels } from "../../../../cluster/model/mod.ts";
 import { maxConflictRetries } from "../limits.ts";
 import { kubectlError } from "./errors.ts";
 import { selectObjects, selectorFlag, targetOf } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 
 /**
  * Reads the nodes that the words or the selector name. Beyond kubectl, a word may be a comma-separated list and may
  * name a zone as `zone=NAME`, as the targets of a tour's steps do.
  */
-export async function selectNodes(session: Session, words: readonly string[]): Promise<Node[]> {
+export async function selectNodes(session: KubectlSession, words: readonly string[]): Promise<Node[]> {
   const hasSelector = Boolean(session.given.text("selector")) || session.given.isSet("all");
   if (words.length === 0 && !hasSelector) {
     throw session.usageError(`USAGE: ${session.name.slice("kubectl ".length)} NODE [flags]`);
@@ -35,7 +35,7 @@ export async function selectNodes(session: Session, words: readonly string[]): P
   return found.map(({ object }) => object);
 }
 
-export async function setCordon(session: Session, node: Node, isCordoned: boolean): Promise<void> {
+export async function setCordon(session: KubectlSession, node: Node, isCordoned: boolean): Promise<void> {
   const { name } = targetOf(node);
   const state = isCordoned ? "cordoned" : "uncordoned";
   if ((node.spec?.unschedulable ?? false) === isCordoned) return session.print(`node/${name} already ${state}`);
@@ -84,7 +84,7 @@ export const taint: KubectlCommand = {
   },
 };
 
-function parseTaintChange(session: Session, word: string): TaintChange {
+function parseTaintChange(session: KubectlSession, word: string): TaintChange {
   const isRemoval = word.endsWith("-");
   const spec = isRemoval ? word.slice(0, -1) : word;
   const [, key = spec, value = "", effect = ""] = /^([^=:]*)(?:=([^=:]*))?:([^:]*)$/.exec(spec) ?? [];
@@ -98,7 +98,7 @@ function parseTaintChange(session: Session, word: string): TaintChange {
 }
 
 /** The list of taints is replaced as a whole, so the write is conditional, and keeps what a controller has just added. */
-async function changeTaints(session: Session, read: Node, changes: readonly TaintChange[]): Promise<void> {
+async function changeTaints(session: KubectlSession, read: Node, changes: readonly TaintChange[]): Promise<void> {
   const { client, given } = session;
   const { name } = targetOf(read);
   const overwrites = given.isSet("overwrite");

@@ -2,7 +2,7 @@ import type { Pod } from "../../../../api/gen/types.ts";
 import { getPath } from "../../../../api/json_value.ts";
 import { controllerOf } from "../../../../api/pods.ts";
 import type { Found } from "./selection.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 /** The components without which objects of these kinds, or Secrets of this type, have no effect. */
 const missingComponents = new Map<unknown, string>([
@@ -19,7 +19,7 @@ export function missingComponentOf({ info: { kind }, object }: Found): string | 
 }
 
 /** Warns in one line if the state of these pods or workloads rests on something that is not modelled. */
-export function warnOfMarkedPods(session: Session, shown: readonly Found[]): void {
+export function warnOfMarkedPods(session: KubectlSession, shown: readonly Found[]): void {
   const { model, view } = session.context;
   if (model === undefined) return;
   const keys = new Set(

@@ -8,7 +8,7 @@ import { asRecord, clone, equalJson, getPath } from "../../../../api/json_value.
 import { applyMergePatch } from "../../../../api/patch/merge_patch.ts";
 import { applyManager } from "../../../../cluster/operations/lifecycle/apply_objects.ts";
 import { type Found, targetOf } from "./selection.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 /** The manager of rollbacks and `set image`. What the student adds by `set env` or `patch` outlasts an apply. */
 export const reclaimedManager = "kubectl";
@@ -16,7 +16,7 @@ export const reclaimedManager = "kubectl";
 const strategyFields = { "f:type": {}, "f:rollingUpdate": { ".": {}, "f:maxSurge": {}, "f:maxUnavailable": {} } };
 
 /** Makes the manager of applies the only owner of those fields. No value changes. */
-export async function reclaimFields({ client }: Session, { info, object }: Found): Promise<void> {
+export async function reclaimFields({ client }: KubectlSession, { info, object }: Found): Promise<void> {
   if (info.group !== "apps") return;
   const before: readonly ManagedFieldsEntry[] = object.metadata?.managedFields ?? [];
   const managedFields = clone(before);

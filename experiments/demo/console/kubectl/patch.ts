@@ -9,7 +9,7 @@ import { intentOf } from "./apply.ts";
 import { kubectlError } from "./errors.ts";
 import { filenameFlag, readManifests, readPath } from "./files.ts";
 import { type Found, selectObjects } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { patchTypeOf } from "./three_way_patch.ts";
 import { writeFlags, Writer } from "./writer.ts";
 
@@ -48,7 +48,7 @@ export const patch: KubectlCommand = {
   },
 };
 
-async function readPatch(session: Session): Promise<object> {
+async function readPatch(session: KubectlSession): Promise<object> {
   const inline = session.given.text("patch");
   const file = session.given.text("patchFile");
   if (inline && file) throw kubectlError("cannot specify --patch and --patch-file together");

@@ -17,7 +17,7 @@ import { reclaimedManager } from "./ownership.ts";
 import { changeCause } from "./record.ts";
 import { daemonSetProgress, deploymentProgress, type Progress, statefulSetProgress } from "./rollout_progress.ts";
 import { type Found, nameText, selectObjects, selectorFlag, targetOf } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { Writer } from "./writer.ts";
 
 const progressByKind = new Map<string, (object: KubeObject) => Progress>([
@@ -36,7 +36,7 @@ function onWorkloads(
     readonly flags?: FlagForms;
     /** Returns the message for an object that has no rollouts. */
     unsupported(found: Found): string;
-    act(session: Session, found: Found): Promise<void>;
+    act(session: KubectlSession, found: Found): Promise<void>;
   },
 ): KubectlCommand {
   return {
@@ -131,7 +131,7 @@ export const rolloutHistoryCommand = onWorkloads({
   },
 });
 
-async function printRevision(session: Session, found: Found, wanted: number): Promise<void> {
+async function printRevision(session: KubectlSession, found: Found, wanted: number): Promise<void> {
   const record = (await recordsOf(session, found)).find((each) =>
     rolloutHistory(found.object.metadata?.uid ?? "", [each])[0]?.revision === wanted
   );
@@ -207,11 +207,11 @@ function restoredCause({ metadata }: KubeObject, { cause }: Rollout): object {
   };
 }
 
-async function historyOf(session: Session, found: Found): Promise<Rollout[]> {
+async function historyOf(session: KubectlSession, found: Found): Promise<Rollout[]> {
   return rolloutHistory(found.object.metadata?.uid ?? "", await recordsOf(session, found));
 }
 
-async function recordsOf({ client }: Session, { info, object }: Found): Promise<KubeObject[]> {
+async function recordsOf({ client }: KubectlSession, { info, object }: Found): Promise<KubeObject[]> {
   const records = info.kind === "Deployment" ? replicaSets : controllerRevisions;
   return (await client.list(records, { namespace: targetOf(object).namespace })).items;
 }

@@ -9,7 +9,7 @@ import { discover, findResource, findResources, kindText } from "./discovery.ts"
 import { kubectlError, requirePathSegment } from "./errors.ts";
 import { filenameFlag, readManifests } from "./files.ts";
 import type { Found } from "./found.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 export type { Found };
 
@@ -64,13 +64,13 @@ export function splitChanges(operands: readonly string[], noun: string): { targe
 
 const noTargetsText = "one or more resources must be specified as <resource> <name> or <resource>/<name>";
 
-export function requireTargets({ given }: Session, targets: readonly string[]): void {
+export function requireTargets({ given }: KubectlSession, targets: readonly string[]): void {
   if (targets.length === 0 && !given.text("filename")) throw kubectlError(noTargetsText);
 }
 
 /** Reads `KIND[,KIND] [NAME...]`, `KIND/NAME...` or the files of `-f`. @throws CommandError */
 export async function referencesOf(
-  session: Session,
+  session: KubectlSession,
   operands: readonly string[],
   { labelSelector = session.given.text("selector") }: SelectOptions = {},
 ): Promise<Reference[]> {
@@ -135,7 +135,7 @@ interface SelectOptions {
 
 /** Reads the objects that a command means. One that does not exist is noted as a failure. */
 export async function selectObjects<T extends KubeObject>(
-  session: Session,
+  session: KubectlSession,
   operands: readonly string[],
   options: SelectOptions = {},
 ): Promise<Found<T>[]> {

@@ -1,15 +1,15 @@
-import type { KubeObject } from "../../../../api/meta.ts";
 import { parseWithBigints } from "../../../../api/codec/json.ts";
 import { stringifyWithBigints } from "../../../../api/go_text.ts";
+import type { KubeObject } from "../../../../api/meta.ts";
+import type { ResourceInfo } from "../../../../api/resources.ts";
 import { ApiError, errorFromBody } from "../../../../api/status.ts";
-import { fromLatin1, fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { goDurationNanos } from "../../../../api/string_formats.ts";
+import { fromLatin1, fromUtf8, utf8 } from "../../../../base/bytes.ts";
 import { nullIfNotFound, TransportError } from "../../../../client/errors.ts";
 import { createRestClient } from "../../../../client/rest.ts";
 import type { RestClient, Transport } from "../../../../client/types.ts";
-import type { ResourceInfo } from "../../../../api/resources.ts";
 import { poll } from "../../../../platform/async/poll.ts";
-import type { Streams } from "../../shell/types.ts";
+import type { ShellStreams } from "../../shell/types.ts";
 import { type Arguments, type FlagForms, seeHelp } from "../arguments.ts";
 import { withDeadline } from "../deadline.ts";
 import { pollMs } from "../limits.ts";
@@ -26,7 +26,7 @@ export interface KubectlCommand {
   readonly required?: readonly string[];
   /** The default is true. */
   readonly hasOperands?: boolean;
-  run(session: Session): void | Promise<void>;
+  run(session: KubectlSession): void | Promise<void>;
 }
 
 /** Only a command that sends the same requests as kubectl may have this flag, since it needs the same rights. */
@@ -35,7 +35,7 @@ export const impersonationFlag = { as: { value: "<user>" } } as const;
 const userAgent = "kubectl";
 
 /** The state of one run of kubectl: its arguments, its connection, and the failures after which it goes on. */
-export class Session {
+export class KubectlSession {
   /** The command's name, such as `kubectl rollout undo`. */
   readonly name: string;
   readonly given: Arguments;
@@ -81,8 +81,8 @@ export class Session {
   }
 
   /** Returns a session for what this command does during a later line of the terminal, or after Ctrl-C. */
-  withStreams(streams: Streams): Session {
-    return new Session(this.name, this.given, {
+  withStreams(streams: ShellStreams): KubectlSession {
+    return new KubectlSession(this.name, this.given, {
       ...this.context,
       signal: streams.signal,
       write: (text) => streams.stdout(text),

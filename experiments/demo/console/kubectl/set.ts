@@ -7,7 +7,7 @@ import { reclaimedManager } from "./ownership.ts";
 import { podTemplateOf } from "./pod_template.ts";
 import { recordCommand, recordFlag } from "./record.ts";
 import { type Found, nameText, requireTargets, selectionFlags, selectObjects, splitChanges } from "./selection.ts";
-import type { KubectlCommand, Session } from "./session.ts";
+import type { KubectlCommand, KubectlSession } from "./session.ts";
 import { parseResources, splitPair } from "./values.ts";
 import { writeFlags, Writer } from "./writer.ts";
 
@@ -31,7 +31,7 @@ interface Targets {
 }
 
 /** kubectl reads the objects before it checks the changes, and changes none if one is missing. */
-async function readTargets(session: Session, words: readonly string[]): Promise<Targets> {
+async function readTargets(session: KubectlSession, words: readonly string[]): Promise<Targets> {
   const writer = new Writer(session);
   const chosen = await selectObjects(session, words);
   session.requireNoFailures();
@@ -40,7 +40,7 @@ async function readTargets(session: Session, words: readonly string[]): Promise<
 
 /** Lets `change` edit each object's pod spec. kubectl says nothing about an object that stays the same. */
 async function editPodSpecs(
-  session: Session,
+  session: KubectlSession,
   { writer, chosen }: Targets,
   what: "image" | "env" | "resources",
   change: (spec: PodSpec, found: Found) => void,
@@ -166,7 +166,7 @@ export const setEnv: KubectlCommand = {
   },
 };
 
-async function importedVariables(session: Session): Promise<EnvVar[]> {
+async function importedVariables(session: KubectlSession): Promise<EnvVar[]> {
   const from = session.given.text("from");
   const keys = session.given.list("keys");
   if (!from && keys.length > 0) {

@@ -1,11 +1,11 @@
 import { parseWithBigints } from "../../../../api/codec/json.ts";
 import { asRecord, type Json } from "../../../../api/json_value.ts";
 import { errorFromBody } from "../../../../api/status.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 
 /** Yields the object of each change until Ctrl-C. The typed client's watch cannot ask for tables. */
 export async function* watchObjects(
-  { context: { subject, signal }, identityHeaders }: Session,
+  { context: { subject, signal }, identityHeaders }: KubectlSession,
   path: string,
   accept: string,
 ): AsyncGenerator<Json> {

@@ -8,7 +8,7 @@ import { missingComponentOf } from "./not_modelled.ts";
 import { formatOf, outputFlags, type Printer, printerOf, withoutManagedFields } from "./output/printer.ts";
 import { podTemplateOf } from "./pod_template.ts";
 import { type Found, nameText, targetOf } from "./selection.ts";
-import type { Session } from "./session.ts";
+import type { KubectlSession } from "./session.ts";
 import { patchTypeOf, threeWayPatch } from "./three_way_patch.ts";
 
 export const dryRunFlag = { dryRun: { value: "=client|server", implied: "unchanged" } } as const;
@@ -31,10 +31,10 @@ interface WriteOptions {
 export class Writer {
   readonly dryRun: "none" | "client" | "server";
   readonly printer: Printer | null;
-  readonly #session: Session;
+  readonly #session: KubectlSession;
 
   /** @throws CommandError for a wrong flag, so that nothing is changed then */
-  constructor(session: Session) {
+  constructor(session: KubectlSession) {
     this.#session = session;
     const dryRun = session.given.text("dryRun") ?? "none";
     if (dryRun === "none" || dryRun === "client" || dryRun === "server") this.dryRun = dryRun;

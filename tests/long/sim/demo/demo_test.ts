@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { englishOf, type WorkerMessage } from "../../../../addons/dashboard/mod.ts";
 import { readSitePlan } from "../../../../experiments/demo/site.ts";
 import { Player } from "../../../../experiments/demo/virtual/player.ts";
-import { Session } from "../../../../experiments/demo/virtual/session.ts";
+import { DemoSession } from "../../../../experiments/demo/virtual/session.ts";
 import { programFile } from "../../../../platform/program/mod.ts";
 import { pressAtRandom } from "../../../sim/demo/presses.ts";
 
@@ -50,7 +50,7 @@ Deno.test("the demo counts the first requests beside a finished Job, and waits f
   const file = [programFile("tests/sim/demo/testdata/with_job.yaml")];
   const own = await readSitePlan({ file, tour: undefined, workers: 3 }, () => {});
   const actions = [{ kind: "command", line: "kubectl delete pods -l app=shop --wait=false", atMs: 1_000 }] as const;
-  const session = await Session.start(own, { seed: 1, step: -1, actions });
+  const session = await DemoSession.start(own, { seed: 1, step: -1, actions });
   await session.advance(20_000);
   const summary = session.story.narrator.lines.filter(({ isSummary }) => isSummary).map(englishOf).join(" ");
   assert.match(summary, /^shop: \d+ of \d+ requests failed, within \d+ s\. New pods that became ready: 1\.$/);
@@ -60,7 +60,7 @@ Deno.test("a step of a tour lets its own traffic succeed before its fault, so th
   const file = [programFile("tests/sim/demo/testdata/with_job.yaml")];
   const tour = programFile("tests/sim/demo/testdata/kill_at_once.yaml");
   const own = await readSitePlan({ file, tour, workers: 3 }, () => {});
-  const session = await Session.start({ ...own, traffic: [] }, { seed: 1, step: 0, actions: [] });
+  const session = await DemoSession.start({ ...own, traffic: [] }, { seed: 1, step: 0, actions: [] });
   await session.advance(25_000);
   assert.match(
     `${session.view().story?.tour?.conclusion.map(englishOf)}`,
@@ -71,7 +71,7 @@ Deno.test("a step of a tour lets its own traffic succeed before its fault, so th
 Deno.test("a step of a tour waits for an object's condition", async () => {
   const tour = programFile("tests/sim/demo/testdata/wait_for_condition.yaml");
   const own = await readSitePlan({ file: undefined, tour, workers: 3 }, () => {});
-  const session = await Session.start({ ...own, objects: [], traffic: [] }, { seed: 1, step: 0, actions: [] });
+  const session = await DemoSession.start({ ...own, objects: [], traffic: [] }, { seed: 1, step: 0, actions: [] });
   await session.advance(4_000);
   assert.match(`${session.story.narrator.lines.map(englishOf)}`, /kubectl uncordon worker-1/);
 });

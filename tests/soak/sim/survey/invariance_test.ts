@@ -5,7 +5,7 @@ import type { KubeObject } from "../../../../api/meta.ts";
 import { must } from "../../../../base/assert.ts";
 import { type Prng, prng } from "../../../../base/prng.ts";
 import { variedDump } from "../../../../bench/virtual/varied_dump.ts";
-import { kubectlGet, Scratch } from "../../../../experiments/engine/input/dumps/test_layouts.ts";
+import { kubectlGet, Scratch } from "../../../../experiments/input/dumps/test_layouts.ts";
 import type { Report } from "../../../long/capacity/survey_comparison.ts";
 import { inNamespace, surveyOf } from "../../../sim/survey/manifests.ts";
 import { planted } from "../../../sim/survey/planted.ts";

@@ -6,7 +6,7 @@ import { fromUtf8, utf8 } from "../../../../../base/bytes.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import { readPath } from "../files.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { splitPair, unlessEmpty } from "../values.ts";
 import { generatorCommand } from "./generator.ts";
 
@@ -115,7 +115,10 @@ async function dataOf(
 }
 
 /** @param order decides which of several mistakes is reported */
-async function* readSources(session: Session, order: readonly (keyof typeof sourceFlags)[]): AsyncGenerator<Entry> {
+async function* readSources(
+  session: KubectlSession,
+  order: readonly (keyof typeof sourceFlags)[],
+): AsyncGenerator<Entry> {
   const { given } = session;
   if (given.text("fromEnvFile") && (given.text("fromFile") || given.text("fromLiteral"))) {
     throw kubectlError("from-env-file cannot be combined with from-file or from-literal");
@@ -134,7 +137,7 @@ function literalEntry(source: string): Entry {
   return [key, utf8(value)];
 }
 
-async function fileEntries(session: Session, source: string): Promise<Entry[]> {
+async function fileEntries(session: KubectlSession, source: string): Promise<Entry[]> {
   const [key, path = source] = splitPair(source);
   if (key === "") throw kubectlError(`key name for file path ${path} missing`);
   if (path === "") throw kubectlError(`file path for key name ${key} missing`);

@@ -5,7 +5,7 @@ import { kubectlError } from "../errors.ts";
 import { filenameFlag } from "../files.ts";
 import { podTemplateOf } from "../pod_template.ts";
 import { type Found, selectObjects, targetOf } from "../selection.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { numberOrName, parseLabels, portNumber, unlessEmpty } from "../values.ts";
 import { writeFlags, Writer } from "../writer.ts";
 import { generated } from "./generator.ts";
@@ -65,7 +65,7 @@ function selectorOf({ info, object }: Found): Json {
   return asRecord(selector.matchLabels);
 }
 
-function portsOf({ given }: Session, { object }: Found): Json[] {
+function portsOf({ given }: KubectlSession, { object }: Found): Json[] {
   const declared = podTemplateOf(object)?.spec?.containers.flatMap(({ ports = [] }) => ports) ??
     items(getPath(object, "spec", "ports"));
   const known = declared.map(asRecord).map((each) => ({

@@ -4,7 +4,7 @@ import { apiVersionOf, type ResourceInfo } from "../../../../../api/resources.ts
 import { rewordAs } from "../errors.ts";
 import { withLastApplied } from "../last_applied.ts";
 import type { Found } from "../selection.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { writeFlags, Writer } from "../writer.ts";
 
 export interface Generator extends Omit<KubectlCommand, "run"> {
@@ -12,11 +12,11 @@ export interface Generator extends Omit<KubectlCommand, "run"> {
   /** The text that kubectl writes before the server's refusal, if it does not print that in the usual way. */
   readonly failure?: string;
   /** Returns the object without its kind and name. */
-  generate(session: Session, name: string): Json | Promise<Json>;
+  generate(session: KubectlSession, name: string): Json | Promise<Json>;
 }
 
 /** Completes a generated object, and drops its undefined fields. It names its namespace only if the command line does. */
-export function generated(session: Session, info: ResourceInfo, name: string, fields: Json): Found {
+export function generated(session: KubectlSession, info: ResourceInfo, name: string, fields: Json): Found {
   const namespace = info.namespaced && session.given.text("namespace") || undefined;
   const metadata = { name, namespace, ...asRecord(fields.metadata) };
   const object = JSON.parse(JSON.stringify({ apiVersion: apiVersionOf(info), kind: info.kind, ...fields, metadata }));

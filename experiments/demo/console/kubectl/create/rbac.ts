@@ -10,7 +10,7 @@ import { needsInstalledVersion } from "../../types.ts";
 import { standardVerbs } from "../auth.ts";
 import { discover, findResource } from "../discovery.ts";
 import { kubectlError } from "../errors.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { unlessEmpty } from "../values.ts";
 import { generatorCommand } from "./generator.ts";
 
@@ -27,7 +27,7 @@ function roleCommand(info: ResourceInfo): KubectlCommand {
 }
 
 /** Returns one rule for each API group. */
-async function rulesOf(session: Session, { namespaced }: ResourceInfo): Promise<object[]> {
+async function rulesOf(session: KubectlSession, { namespaced }: ResourceInfo): Promise<object[]> {
   const { given } = session;
   const verbs = given.list("verb").includes("*") ? ["*"] : [...new Set(given.list("verb"))];
   if (verbs.length === 0) throw kubectlError("at least one verb must be specified");

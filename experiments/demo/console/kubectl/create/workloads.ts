@@ -5,7 +5,7 @@ import { cronJobs, deployments, jobs } from "../../../../../api/resources.ts";
 import { CommandError } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import { selectObjects } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { unlessEmpty } from "../values.ts";
 import { generatorCommand } from "./generator.ts";
 
@@ -42,14 +42,14 @@ export const createDeployment = generatorCommand({
 });
 
 /** kubectl adds a random suffix to a name in which it has to replace characters. */
-function containerNameOf({ context: { subject: { platform } } }: Session, image: string): string {
+function containerNameOf({ context: { subject: { platform } } }: KubectlSession, image: string): string {
   const name = image.replace(/^.*\//, "").replace(/[:@].*/, "");
   return /[_.]/.test(name)
     ? generatedName(`${name.replace(/[_.]/g, "-")}-`, (bound) => Math.floor(platform.random.next() * bound))
     : name;
 }
 
-function jobSpec({ given }: Session, name: string, restartPolicy: string): Json {
+function jobSpec({ given }: KubectlSession, name: string, restartPolicy: string): Json {
   const containers = [{ name, image: given.text("image"), command: unlessEmpty(given.afterDashes), resources: {} }];
   return { template: { metadata: {}, spec: { containers, restartPolicy } } };
 }

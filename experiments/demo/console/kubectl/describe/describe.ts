@@ -16,7 +16,7 @@ import {
   selectorFlag,
   targetOf,
 } from "../selection.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { describeAutoscaler } from "./autoscaler.ts";
 import { describeConfigMap, describeSecret, describeServiceAccount } from "./data.ts";
 import { layOut, type Lines, section } from "./layout.ts";
@@ -36,7 +36,7 @@ import {
   describeStatefulSet,
 } from "./workloads.ts";
 
-const describers = new Map(Object.entries<(object: KubeObject, session: Session) => Lines | Promise<Lines>>({
+const describers = new Map(Object.entries<(object: KubeObject, session: KubectlSession) => Lines | Promise<Lines>>({
   pod: describePod,
   "deployment.apps": describeDeployment,
   "replicaset.apps": describeReplicaSet,
@@ -108,7 +108,7 @@ export const describe: KubectlCommand = {
   },
 };
 
-async function descriptionOf(session: Session, found: Found): Promise<string> {
+async function descriptionOf(session: KubectlSession, found: Found): Promise<string> {
   const { info, object } = found;
   const describer = describers.get(kindText(info));
   if (describer === undefined) {

@@ -4,7 +4,7 @@ import { formatQuantity, parseQuantity } from "../../../../../api/quantity.ts";
 import { limitRanges, resourceQuotas } from "../../../../../api/resources.ts";
 import { sortedEntries } from "../output/json.ts";
 import { targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { header, indented, labelsAndAnnotations, type Lines, names, notModelled } from "./layout.ts";
 
 function quotaRows({ status }: ResourceQuota): string[] {
@@ -36,7 +36,7 @@ export function describeLimitRange(range: LimitRange): Lines {
   return [names(range), limitTable([range])];
 }
 
-export async function describeNamespace(object: Namespace, { client }: Session): Promise<Lines> {
+export async function describeNamespace(object: Namespace, { client }: KubectlSession): Promise<Lines> {
   const namespace = targetOf(object).name;
   const { items: quotas } = await client.list<ResourceQuota>(resourceQuotas, { namespace });
   const { items: ranges } = await client.list<LimitRange>(limitRanges, { namespace });

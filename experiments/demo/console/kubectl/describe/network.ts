@@ -9,7 +9,7 @@ import type {
 import { endpointSlices, services } from "../../../../../api/resources.ts";
 import { nullIfNotFound } from "../../../../../client/errors.ts";
 import { targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import {
   annotationsText,
   fields,
@@ -25,7 +25,7 @@ import {
 
 const maxShownEndpoints = 3;
 
-export async function slicesOf({ client }: Session, service: Service): Promise<EndpointSlice[]> {
+export async function slicesOf({ client }: KubectlSession, service: Service): Promise<EndpointSlice[]> {
   const { name, namespace } = targetOf(service);
   return (await client.list<EndpointSlice>(endpointSlices, {
     namespace,
@@ -49,7 +49,7 @@ function endpointsText(slices: readonly EndpointSlice[], portName = ""): string 
   return all.slice(0, maxShownEndpoints).join(",") + (more > 0 ? ` + ${more} more...` : "");
 }
 
-export async function describeService(service: Service, session: Session): Promise<Lines> {
+export async function describeService(service: Service, session: KubectlSession): Promise<Lines> {
   const { spec = {}, status } = service;
   const slices = await slicesOf(session, service);
   return [
@@ -106,7 +106,7 @@ export function describeEndpoints(endpoints: Endpoints): Lines {
   return [names(endpoints), labelsAndAnnotations(endpoints), "Subsets:", subsets];
 }
 
-export async function describeIngress(ingress: Ingress, session: Session): Promise<Lines> {
+export async function describeIngress(ingress: Ingress, session: KubectlSession): Promise<Lines> {
   const { metadata, spec = {}, status } = ingress;
   async function backendText({ service: wanted }: IngressBackend): Promise<string> {
     if (wanted === undefined) return "(The description of this backend is not modelled.)";

@@ -11,12 +11,12 @@ import { leases, pods } from "../../../../../api/resources.ts";
 import { formatAge } from "../../../../../api/table/duration.ts";
 import { nullIfNotFound } from "../../../../../client/errors.ts";
 import { targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { quantityLines } from "./containers.ts";
 import { fields, header, indented, labelsAndAnnotations, type Lines, listed, section, timeText } from "./layout.ts";
 import { tolerationText } from "./pod.ts";
 
-export async function describeNode(node: Node, { client, now }: Session): Promise<Lines> {
+export async function describeNode(node: Node, { client, now }: KubectlSession): Promise<Lines> {
   const { metadata, spec = {}, status = {} } = node;
   const { name } = targetOf(node);
   const lease = (await client.get<Lease>(leases, name, "kube-node-lease").catch(nullIfNotFound))?.spec;

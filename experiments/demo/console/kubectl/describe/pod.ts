@@ -1,7 +1,7 @@
 import type { Container, Pod, PodSpec, PodTemplateSpec, Toleration } from "../../../../../api/gen/types.ts";
 import { compareStrings } from "../../../../../api/go_text.ts";
 import { isPodTerminal } from "../../../../../api/pods.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { containerLines } from "./containers.ts";
 import {
   annotationsText,
@@ -20,7 +20,7 @@ import {
 } from "./layout.ts";
 import { phaseText, volumeLines } from "./volumes.ts";
 
-export function describePod(pod: Pod, { now }: Session): Lines {
+export function describePod(pod: Pod, { now }: KubectlSession): Lines {
   const { metadata, spec = { containers: [] }, status = {} } = pod;
   const isEnding = metadata?.deletionTimestamp && !isPodTerminal(pod);
   const containers = (list?: readonly Container[]) =>

@@ -11,7 +11,7 @@ import { pods } from "../../../../../api/resources.ts";
 import { formatAge } from "../../../../../api/table/duration.ts";
 import { goText } from "../output/json.ts";
 import { targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import {
   fields,
   indented,
@@ -99,7 +99,7 @@ function modesText(modes: readonly string[] = []): string {
   return Object.entries(short).filter(([mode]) => modes.includes(mode)).map(([, text]) => text).join(",");
 }
 
-export async function describeClaim(claim: PersistentVolumeClaim, { client, now }: Session): Promise<Lines> {
+export async function describeClaim(claim: PersistentVolumeClaim, { client, now }: KubectlSession): Promise<Lines> {
   const { metadata, spec, status } = claim;
   const { name, namespace } = targetOf(claim);
   const users = (await client.list<Pod>(pods, { namespace })).items.filter((pod) =>
@@ -124,7 +124,7 @@ export async function describeClaim(claim: PersistentVolumeClaim, { client, now 
   ];
 }
 
-export function describeVolume(volume: PersistentVolume, { now }: Session): Lines {
+export function describeVolume(volume: PersistentVolume, { now }: KubectlSession): Lines {
   const { metadata, spec = {}, status } = volume;
   const { claimRef, hostPath, local, csi } = spec;
   const terms = spec.nodeAffinity?.required?.nodeSelectorTerms.map(({ matchExpressions }) =>

@@ -14,7 +14,7 @@ import { pods, replicaSets, type ResourceInfo } from "../../../../../api/resourc
 import { formatAge } from "../../../../../api/table/duration.ts";
 import { goText } from "../output/json.ts";
 import { targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import {
   controlledBy,
   fields,
@@ -31,7 +31,11 @@ import {
 import { templateLines } from "./pod.ts";
 
 /** Returns the objects from the oldest to the newest. */
-async function ownedBy<T extends KubeObject>({ client }: Session, owner: KubeObject, info: ResourceInfo): Promise<T[]> {
+async function ownedBy<T extends KubeObject>(
+  { client }: KubectlSession,
+  owner: KubeObject,
+  info: ResourceInfo,
+): Promise<T[]> {
   const { items } = await client.list<T>(info, { namespace: targetOf(owner).namespace });
   const createdMs = ({ metadata }: T) => Date.parse(metadata?.creationTimestamp ?? "");
   return items.filter(({ metadata }) => isControlledBy(metadata, owner.metadata?.uid)).sort((a, b) =>
@@ -53,7 +57,7 @@ function seconds(count: number | undefined): string | undefined {
   return count === undefined ? undefined : `${count}s`;
 }
 
-export async function describeDeployment(deployment: Deployment, session: Session): Promise<Lines> {
+export async function describeDeployment(deployment: Deployment, session: KubectlSession): Promise<Lines> {
   const { metadata, spec, status } = deployment;
   const { updatedReplicas = 0, replicas = 0, availableReplicas = 0, unavailableReplicas = 0 } = status ?? {};
   const rolling = spec?.strategy?.rollingUpdate;
@@ -88,7 +92,7 @@ export async function describeDeployment(deployment: Deployment, session: Sessio
   ];
 }
 
-async function podsStatusLine(set: KubeObject, session: Session): Promise<string> {
+async function podsStatusLine(set: KubeObject, session: KubectlSession): Promise<string> {
   const owned = await ownedBy<Pod>(session, set, pods);
   const count = (phase: string) => owned.filter(({ status }) => status?.phase === phase).length;
   return `Pods Status:\t${count("Running")} Running / ${count("Pending")} Waiting / ${count("Succeeded")} Succeeded / ${
@@ -96,7 +100,7 @@ async function podsStatusLine(set: KubeObject, session: Session): Promise<string
   } Failed`;
 }
 
-export async function describeStatefulSet(set: StatefulSet, session: Session): Promise<Lines> {
+export async function describeStatefulSet(set: StatefulSet, session: KubectlSession): Promise<Lines> {
   const { metadata, spec, status } = set;
   const claims = spec?.volumeClaimTemplates?.map((claim) =>
     fields({
@@ -124,7 +128,7 @@ export async function describeStatefulSet(set: StatefulSet, session: Session): P
   ];
 }
 
-export async function describeDaemonSet(set: DaemonSet, session: Session): Promise<Lines> {
+export async function describeDaemonSet(set: DaemonSet, session: KubectlSession): Promise<Lines> {
   const { spec, status } = set;
   return [
     names(set),
@@ -143,7 +147,7 @@ export async function describeDaemonSet(set: DaemonSet, session: Session): Promi
   ];
 }
 
-export async function describeReplicaSet(set: ReplicaSet, session: Session): Promise<Lines> {
+export async function describeReplicaSet(set: ReplicaSet, session: KubectlSession): Promise<Lines> {
   return [
     names(set),
     `Selector:\t${selectorText(set.spec?.selector)}`,

@@ -4,7 +4,7 @@
  */
 import { isRecord } from "../../../../../api/json_value.ts";
 import { ValueError } from "../../../../../base/values/mod.ts";
-import { piecesOf } from "../../../../bench/input/perf/go_template.ts";
+import { piecesOf } from "../../../../input/go_template.ts";
 import { fieldOf, goFunctions, isTrue, refuse } from "./go_functions.ts";
 import { goText, sortedEntries } from "./json.ts";
 import { maxTemplateDepth, TemplateOutput, unquote } from "./template_output.ts";

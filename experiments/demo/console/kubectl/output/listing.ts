@@ -1,13 +1,13 @@
 /** Prints what `kubectl get` has read: as the server's tables, as custom columns, or as objects. */
+import { compareStrings } from "../../../../../api/go_text.ts";
 import type { KubeObject } from "../../../../../api/meta.ts";
 import { compareQuantities, tryParseQuantity } from "../../../../../api/quantity.ts";
 import type { ResourceInfo } from "../../../../../api/resources.ts";
-import { compareStrings } from "../../../../../api/go_text.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import { warnOfMarkedPods } from "../not_modelled.ts";
 import { nameText } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { cellText, columnsText, type ServerTable, tableRows } from "../table.ts";
 import { goText } from "./json.ts";
 import { compileRelaxedPath } from "./json_path.ts";
@@ -26,16 +26,16 @@ interface CustomColumn {
   query(object: KubeObject): unknown[];
 }
 
-export class Listing {
+export class ObjectListing {
   readonly needsTables: boolean;
-  readonly #session: Session;
+  readonly #session: KubectlSession;
   readonly #format: string;
   readonly #printer: Printer | null;
   readonly #custom: readonly CustomColumn[] | null;
   /** The widths of the columns printed so far, which later rows of a watch keep. */
   readonly #widths = new Map<ResourceInfo | null, number[]>();
 
-  constructor(session: Session) {
+  constructor(session: KubectlSession) {
     const { format, template } = formatOf(session);
     this.#session = session;
     this.#format = format;

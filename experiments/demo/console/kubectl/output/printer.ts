@@ -3,7 +3,7 @@ import { sortKeys } from "../../../../../api/json_value.ts";
 import type { KubeObject } from "../../../../../api/meta.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { compileGoTemplate } from "./go_template.ts";
 import { jsonText } from "./json.ts";
 import { compileJsonPath } from "./json_path.ts";
@@ -20,7 +20,7 @@ const formats =
 
 export type Printer = (value: object) => void;
 
-export function formatOf({ given }: Session): { format: string; template: string } {
+export function formatOf({ given }: KubectlSession): { format: string; template: string } {
   const flag = given.text("template");
   const [format = "", ...rest] = (given.text("output") || (flag ? "go-template" : "")).split("=");
   return { format: /^(yaml|json)$/i.test(format) ? format.toLowerCase() : format, template: flag || rest.join("=") };
@@ -30,7 +30,7 @@ export function formatOf({ given }: Session): { format: string; template: string
  * Returns null for the default format and for `name`, which each command prints in its own way.
  * @param otherFormats what else the real command has
  */
-export function printerOf(session: Session, otherFormats: readonly string[] = []): Printer | null {
+export function printerOf(session: KubectlSession, otherFormats: readonly string[] = []): Printer | null {
   const { format, template } = formatOf(session);
   if (format === "" || format === "name") return null;
   if (format === "json") return (value) => session.print(jsonText(value, 4));

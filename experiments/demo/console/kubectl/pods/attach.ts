@@ -7,7 +7,7 @@ import { containerStatus } from "../container_status.ts";
 import { deleteObjects } from "../delete.ts";
 import { kubectlError } from "../errors.ts";
 import { type Found, targetOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { Writer } from "../writer.ts";
 import { modelOf } from "./container.ts";
 import { enterShell } from "./interactive.ts";
@@ -16,9 +16,9 @@ import { enterShell } from "./interactive.ts";
 const podTimeoutMs = 60_000;
 
 /** @param others the objects that `--rm` deletes with the pod */
-export async function attachToNewPod(session: Session, created: Found, others: readonly Found[]): Promise<void> {
+export async function attachToNewPod(session: KubectlSession, created: Found, others: readonly Found[]): Promise<void> {
   const { name } = targetOf(created.object);
-  async function remove(current: Session): Promise<void> {
+  async function remove(current: KubectlSession): Promise<void> {
     if (current.given.isSet("rm")) await deleteObjects(current, new Writer(current), [created, ...others]);
   }
   let isOpen = false;
@@ -53,7 +53,7 @@ export async function attachToNewPod(session: Session, created: Found, others: r
   }
 }
 
-async function awaitPod(session: Session, { object }: Found, holds: (pod: Pod) => boolean): Promise<Pod> {
+async function awaitPod(session: KubectlSession, { object }: Found, holds: (pod: Pod) => boolean): Promise<Pod> {
   const { name, namespace } = targetOf(object);
   let pod: Pod = object;
   if (
@@ -63,7 +63,7 @@ async function awaitPod(session: Session, { object }: Found, holds: (pod: Pod) =
 }
 
 /** kubectl exits with the container's code only if that is not restarted. */
-async function requireSuccess(session: Session, created: Found): Promise<void> {
+async function requireSuccess(session: KubectlSession, created: Found): Promise<void> {
   if (session.given.text("restart") !== "Never") return;
   const { name, namespace } = targetOf(created.object);
   const pod = await awaitPod(session, created, isPodTerminal);

@@ -5,12 +5,12 @@ import { formatSelector, selectorFromObject } from "../../../../../api/labels.ts
 import { allContainers, isPodReady, isPodTerminal, podCondition } from "../../../../../api/pods.ts";
 import { pods } from "../../../../../api/resources.ts";
 import { badRequest } from "../../../../../api/status.ts";
-import type { ContainerHandle, Model } from "../../../model/types.ts";
+import type { ContainerHandle, Model } from "../../../images/types.ts";
 import { CommandError, needsInstalledVersion } from "../../types.ts";
 import { containerStatus } from "../container_status.ts";
 import { kubectlError } from "../errors.ts";
 import { type Found, referencesOf } from "../selection.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 
 export const containerFlag = { container: { short: "-c", value: "<name>" } } as const;
 
@@ -18,14 +18,14 @@ export const containerFlag = { container: { short: "-c", value: "<name>" } } as 
 const firstPodTimeoutMs = 20_000;
 
 /** Reads `POD` or `KIND/NAME`. @throws ApiError */
-export async function readTarget(session: Session, word: string): Promise<Found> {
+export async function readTarget(session: KubectlSession, word: string): Promise<Found> {
   const [{ info = pods, name = "" } = {}] = await referencesOf(session, word.includes("/") ? [word] : ["pods", word]);
   return { info, object: await session.client.get(info, name, session.namespace) };
 }
 
 /** Chooses the pod that has been ready for longest. @param action what cannot be done if the kind has no pods */
 export async function podOf(
-  session: Session,
+  session: KubectlSession,
   { info, object }: Found,
   action: string,
 ): Promise<{ pod: Pod; count: number }> {
@@ -56,7 +56,7 @@ export async function podOf(
 
 /** Returns the container of `--container`, which may not exist, or the default one. */
 export function containerName(
-  session: Session,
+  session: KubectlSession,
   { metadata, spec }: Pod,
   given = session.given.text("container"),
 ): string {
@@ -73,7 +73,7 @@ export function containerName(
 }
 
 /** @param pod a pod whose kubelet the command needs */
-export function modelOf({ context: { model }, name }: Session, pod?: Pod): Model {
+export function modelOf({ context: { model }, name }: KubectlSession, pod?: Pod): Model {
   if (model === undefined) throw needsInstalledVersion(`The command ${name}`);
   if (pod !== undefined && !model.isReachable(pod.spec?.nodeName ?? "")) {
     throw new CommandError(
@@ -84,7 +84,7 @@ export function modelOf({ context: { model }, name }: Session, pod?: Pod): Model
 }
 
 /** Returns the container in which `exec` and `cp` run their commands. */
-export function runningContainer(session: Session, pod: Pod): ContainerHandle {
+export function runningContainer(session: KubectlSession, pod: Pod): ContainerHandle {
   if (isPodTerminal(pod)) {
     throw kubectlError(`cannot exec into a container in a completed pod; current phase is ${pod.status?.phase}`);
   }

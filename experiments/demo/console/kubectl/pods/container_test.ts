@@ -1,7 +1,7 @@
 import { strictEqual as equal } from "node:assert/strict";
 import type { Pod } from "../../../../../api/gen/types.ts";
 import { services } from "../../../../../api/resources.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { podOf } from "./container.ts";
 
 function pod(nodeName: string, phase: string, ready: string, second: number): Pod {
@@ -23,7 +23,7 @@ Deno.test("podOf() prefers a pod that has a node, runs, and has been ready for l
     const session = {
       client: { list: async () => ({ items: bestFirst.slice(i).reverse() }) },
       until: (_ms: number, check: () => unknown) => check(),
-    } as unknown as Session;
+    } as unknown as KubectlSession;
     equal((await podOf(session, { info: services, object }, "attach to")).pod, best);
   }
 });

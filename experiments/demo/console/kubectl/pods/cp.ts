@@ -2,7 +2,7 @@
 import type { Pod } from "../../../../../api/gen/types.ts";
 import { pods } from "../../../../../api/resources.ts";
 import { errorMessage } from "../../../../../base/errors.ts";
-import { resolvePath } from "../../../model/storage.ts";
+import { resolvePath } from "../../../images/storage.ts";
 import { CommandError, needsInstalledVersion } from "../../types.ts";
 import { kubectlError, requirePathSegment } from "../errors.ts";
 import { readPath } from "../files.ts";

@@ -1,16 +1,16 @@
 /** Connects the terminal to a shell in a container. */
-import type { ContainerShell } from "../../../model/types.ts";
+import type { ContainerShell } from "../../../images/types.ts";
 import { CommandError } from "../../types.ts";
 import { failureText } from "../errors.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 
 export const interactiveFlags = { stdin: { short: "-i" }, tty: { short: "-t" }, quiet: { short: "-q" } } as const;
 
 /** Returns at once. `onExit` gets the shell's exit code, and a session on the streams of the line that ended it. */
 export function enterShell(
-  session: Session,
+  session: KubectlSession,
   shell: ContainerShell,
-  onExit: (code: number, later: Session) => void | Promise<void>,
+  onExit: (code: number, later: KubectlSession) => void | Promise<void>,
 ): void {
   let code = 0;
   session.context.enter({

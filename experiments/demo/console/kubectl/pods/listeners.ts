@@ -1,6 +1,6 @@
-import type { HttpRequest, HttpResult } from "../../../model/types.ts";
+import type { HttpRequest, HttpResult } from "../../../images/types.ts";
 import { kubectlError } from "../errors.ts";
-import type { Session } from "../session.ts";
+import type { KubectlSession } from "../session.ts";
 import { modelOf } from "./container.ts";
 
 export interface Listener {
@@ -12,7 +12,7 @@ export interface Listener {
 }
 
 /** Serves ports of the terminal's localhost until Ctrl-C. The terminal takes further commands meanwhile. */
-export async function serve(session: Session, listeners: readonly Listener[]): Promise<void> {
+export async function serve(session: KubectlSession, listeners: readonly Listener[]): Promise<void> {
   const { signal } = session.context;
   const ended = Promise.withResolvers<void>();
   const onAbort = () => ended.resolve();

@@ -2,11 +2,11 @@ import type { Pod } from "../../../../../api/gen/types.ts";
 import { allContainers } from "../../../../../api/pods.ts";
 import { badRequest } from "../../../../../api/status.ts";
 import { isNotFound } from "../../../../../client/errors.ts";
-import type { ContainerHandle, LogLine } from "../../../model/types.ts";
+import type { ContainerHandle, ContainerLogLine } from "../../../images/types.ts";
 import { containerStatus } from "../container_status.ts";
 import { kubectlError } from "../errors.ts";
 import { selectObjects, selectorFlag } from "../selection.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { containerFlag, containerName, modelOf, podOf, readTarget } from "./container.ts";
 
 /** These are kubectl's defaults. */
@@ -52,7 +52,7 @@ export const logs: KubectlCommand = {
     const opened = sources.map(({ pod, name }) => {
       const container = instanceOf(session, pod, name);
       const prefix = given.isSet("prefix") ? `[pod/${pod.metadata?.name}/${name}] ` : "";
-      const write = ({ atMs, text }: LogLine) =>
+      const write = ({ atMs, text }: ContainerLogLine) =>
         session.write(
           prefix + (given.isSet("timestamps") ? new Date(atMs).toISOString().replace("Z", "000000Z ") : "") + text,
         );
@@ -65,7 +65,7 @@ export const logs: KubectlCommand = {
   },
 };
 
-async function choosePods(session: Session): Promise<Pod[]> {
+async function choosePods(session: KubectlSession): Promise<Pod[]> {
   const { given, namespace } = session;
   const [word] = given.operands;
   if (given.text("selector")) {
@@ -90,7 +90,7 @@ async function choosePods(session: Session): Promise<Pod[]> {
 }
 
 /** Chooses the instance as the kubelet does. A pod without a node has no log, which is no error. */
-function instanceOf(session: Session, pod: Pod, name: string): ContainerHandle | undefined {
+function instanceOf(session: KubectlSession, pod: Pod, name: string): ContainerHandle | undefined {
   if (!allContainers(pod.spec).some((each) => each.name === name)) {
     throw kubectlError(`container ${name} is not valid for pod ${pod.metadata?.name}`);
   }

@@ -1,5 +1,5 @@
 import { deepStrictEqual as equal, match } from "node:assert/strict";
-import { ModelConsole, pod, script } from "../../../model/testing.ts";
+import { ModelConsole, pod, script } from "../../../images/testing.ts";
 
 function shopTest(name: string, story: (shell: ModelConsole) => Promise<void>, isAbridged = true): void {
   Deno.test(name, () =>

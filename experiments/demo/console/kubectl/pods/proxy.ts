@@ -1,15 +1,15 @@
 import { parseWithBigints } from "../../../../../api/codec/json.ts";
-import { stringifyWithBigints } from "../../../../../api/go_text.ts";
 import type { Pod, Service } from "../../../../../api/gen/types.ts";
+import { stringifyWithBigints } from "../../../../../api/go_text.ts";
 import { portNumberProblems } from "../../../../../api/names.ts";
 import { pods, services } from "../../../../../api/resources.ts";
 import { ApiError, badRequest, serviceUnavailable } from "../../../../../api/status.ts";
 import { utf8 } from "../../../../../base/bytes.ts";
-import type { HttpRequest, HttpResult } from "../../../model/types.ts";
+import type { HttpRequest, HttpResult } from "../../../images/types.ts";
 import { needsInstalledVersion } from "../../types.ts";
 import { slicesOf } from "../describe/network.ts";
 import { failureText } from "../errors.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { modelOf } from "./container.ts";
 import { serve } from "./listeners.ts";
 
@@ -35,7 +35,7 @@ export const proxy: KubectlCommand = {
 };
 
 /** Sends a request to the API. The simulated apiserver has no connection to pods, so those to them go to the model. */
-async function requestApi(session: Session, request: HttpRequest): Promise<HttpResult> {
+async function requestApi(session: KubectlSession, request: HttpRequest): Promise<HttpResult> {
   const { method, path, headers, body } = request;
   const [, namespace = "", kind, name = "", port = "", rest = ""] =
     /^\/api\/v1\/namespaces\/([\w-]+)\/(pods|services)\/(?:http:)?(\w[\w.-]*)(?::([\w-]*))?\/proxy(\/.*)$/s.exec(
@@ -80,7 +80,7 @@ async function requestApi(session: Session, request: HttpRequest): Promise<HttpR
 
 type Target = Readonly<Record<"namespace" | "name" | "port", string>>;
 
-async function podAddress({ client }: Session, { namespace, name, port }: Target): Promise<[string, number]> {
+async function podAddress({ client }: KubectlSession, { namespace, name, port }: Target): Promise<[string, number]> {
   const { spec, status } = await client.get<Pod>(pods, name, namespace);
   if (!status?.podIP) throw badRequest("address not allowed");
   return [
@@ -90,7 +90,7 @@ async function podAddress({ client }: Session, { namespace, name, port }: Target
 }
 
 async function endpointAddress(
-  session: Session,
+  session: KubectlSession,
   { namespace, name, port }: Target,
 ): Promise<[string, number]> {
   const service = await session.client.get<Service>(services, name, namespace);

@@ -1,4 +1,4 @@
-import type { ContainerHandle, ContainerShell } from "../../../model/types.ts";
+import type { ContainerHandle, ContainerShell } from "../../../images/types.ts";
 import { needsInstalledVersion } from "../../types.ts";
 
 /** Returns the prompt of redis-cli. Each line has a connection of its own, so a password would not last. */

@@ -6,7 +6,7 @@ import { generated } from "../create/generator.ts";
 import { kubectlError } from "../errors.ts";
 import { formatOf } from "../output/printer.ts";
 import type { Found } from "../selection.ts";
-import type { KubectlCommand, Session } from "../session.ts";
+import type { KubectlCommand, KubectlSession } from "../session.ts";
 import { parseLabels, portNumber, splitPair, unlessEmpty } from "../values.ts";
 import { writeFlags, Writer } from "../writer.ts";
 import { attachToNewPod } from "./attach.ts";
@@ -66,7 +66,7 @@ export const run: KubectlCommand = {
   },
 };
 
-function validate(session: Session, attaches: boolean, { dryRun }: Writer): void {
+function validate(session: KubectlSession, attaches: boolean, { dryRun }: Writer): void {
   const { given } = session;
   const [image = "", restart, pullPolicy] = ["image", "restart", "imagePullPolicy"].map((flag) => given.text(flag));
   if (parseImage(image) === null) throw kubectlError(`Invalid image name "${image}": invalid reference format`);
@@ -91,7 +91,7 @@ function validate(session: Session, attaches: boolean, { dryRun }: Writer): void
   }
 }
 
-function containerOf({ given }: Session, name: string): Json {
+function containerOf({ given }: KubectlSession, name: string): Json {
   const env = given.all("env").map((pair) => {
     const [name, value] = splitPair(pair);
     if (name === "" || value === undefined) throw kubectlError(`invalid env: ${pair}`);

@@ -1,0 +1,57 @@
+/** Waits for the workloads before the first step, and names at once those that cannot start. */
+import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
+import { timerText } from "../analysis/causes.ts";
+import type { ObjectName } from "../file/types.ts";
+import type { ClusterView } from "../observers/cluster_view.ts";
+import { obstaclesOf } from "../observers/obstacles.ts";
+import type { StepRunner } from "../steps/steps.ts";
+import type { Subject } from "../subjects/subject.ts";
+
+/** An obstacle that two checks this far apart both find does not go away by itself among simulated pods. */
+const checkMs = 10_000;
+const namedMax = 10;
+/** No Job or operator can give a machine what it lacks. */
+const incurable = /crash-test volumes need /;
+
+interface StartContext {
+  readonly subject: Subject;
+  readonly view: ClusterView;
+  readonly steps: StepRunner;
+  readonly onWaiting?: (what: string) => void;
+}
+
+/** @throws CliError that says what each workload lacks */
+export async function awaitStart(
+  workloads: readonly ObjectName[],
+  timeoutMs: number,
+  context: StartContext,
+): Promise<void> {
+  const { subject, steps, onWaiting } = context;
+  let earlier: ReadonlyMap<string, string> = new Map();
+  for (let waitedMs = checkMs;; waitedMs += checkMs) {
+    try {
+      return await steps.awaitReady(workloads, checkMs);
+    } catch (error) {
+      if (!(error instanceof CliError)) throw error;
+      const isLast = waitedMs >= timeoutMs;
+      const obstacles = await obstaclesOf(workloads, context);
+      // With real containers, a Job or an operator may still create what is missing.
+      const lasting = [...obstacles].filter(([name, why]) =>
+        isLast || incurable.test(why) || subject.dial === null && earlier.get(name) === why
+      );
+      earlier = obstacles;
+      if (lasting.length > 0) {
+        const sentences = lasting.slice(0, namedMax).map(([name, why]) => `${name} cannot start: ${why}`);
+        const more = lasting.length > namedMax ? [`and ${lasting.length - namedMax} more`] : [];
+        throw notReadyError([...sentences, ...more].join("; "));
+      }
+      if (isLast) {
+        throw notReadyError(error.message.replace(`after ${timerText(checkMs)}`, `after ${timerText(timeoutMs)}`));
+      }
+      const [first] = obstacles;
+      onWaiting?.(
+        first?.join(": ") ?? error.message.replace(` is not ready after ${timerText(checkMs)}`, " to be ready"),
+      );
+    }
+  }
+}

@@ -1,0 +1,58 @@
+import type { Endpoint, Pod, ServiceSpec } from "../../../api/gen/types.ts";
+import { endpointSlices, pods, type ResourceInfo, services } from "../../../api/resources.ts";
+import { createFakeApi, silentLog, testRandom, VirtualTime } from "../../../client/testing.ts";
+import { ClusterView } from "../observers/cluster_view.ts";
+import type { Subject } from "../subjects/subject.ts";
+
+/** A cluster without controllers or kubelets, in which the test writes every object and moves the clock. */
+export class ScriptedCluster implements Disposable {
+  readonly time = new VirtualTime();
+  readonly api = createFakeApi(this.time);
+  /** The cast is safe for code that only uses the API and the clock. */
+  readonly subject = {
+    client: this.api.client,
+    platform: { clock: this.time, timers: this.time, log: silentLog, random: testRandom(1) },
+    cluster: { spec: {}, instances: [] },
+    isSimulated: () => true,
+  } as unknown as Subject;
+  readonly view = new ClusterView(this.subject);
+
+  static async start(): Promise<ScriptedCluster> {
+    const cluster = new ScriptedCluster();
+    await Promise.all([cluster.view.start(), cluster.time.advance(0)]);
+    return cluster;
+  }
+
+  /** Creates or patches an object, and lets the view see it. @param key `NAME` or `NAMESPACE/NAME` */
+  async put(info: ResourceInfo, key: string, fields: { metadata?: object; [name: string]: unknown }): Promise<void> {
+    const [name = "", namespace = "default"] = key.split("/").reverse();
+    const target = { name, ...info.namespaced && { namespace } };
+    const { client } = this.api;
+    await client.patch(info, target, "merge", fields)
+      .catch(() => client.create(info, { ...fields, metadata: { ...fields.metadata, ...target } }));
+    await this.time.advance(0);
+  }
+
+  putService(key: string, spec: ServiceSpec = {}): Promise<void> {
+    const ports = [{ name: "http", port: 80, protocol: "TCP" }];
+    return this.put(services, key, { spec: { clusterIP: "10.96.0.9", ports, ...spec } });
+  }
+
+  putEndpoints(key: string, endpoints: readonly Endpoint[]): Promise<void> {
+    const metadata = { labels: { "kubernetes.io/service-name": key.split("/").at(-1) } };
+    const ports = [{ name: "http", port: 8080, protocol: "TCP" }];
+    return this.put(endpointSlices, key, { metadata, addressType: "IPv4", ports, endpoints });
+  }
+
+  /** Writes a pod with a running container. @returns its endpoint */
+  async putServer(name: string, ip: string, nodeName = "n1"): Promise<Endpoint> {
+    const spec: Pod["spec"] = { nodeName, containers: [{ name: "main", ports: [{ containerPort: 8080 }] }] };
+    const containerStatuses = [{ name: "main", containerID: name, state: { running: {} } }];
+    await this.put(pods, name, { spec, status: { podIP: ip, containerStatuses } });
+    return { addresses: [ip], nodeName, targetRef: { name } };
+  }
+
+  [Symbol.dispose](): void {
+    this.view[Symbol.dispose]();
+  }
+}

@@ -1,0 +1,247 @@
+/** Records when each fault of a run took effect, and watches the election that follows it. */
+import { parseTime } from "../../../api/time.ts";
+import {
+  type ComponentState,
+  type Fault,
+  faultKinds,
+  type FaultRequest,
+  wordsKeyOf,
+} from "../../../cluster/host/faults/mod.ts";
+import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
+import { poll } from "../../../platform/async/mod.ts";
+import { ofStoreElection } from "../analysis/causes.ts";
+import type { FaultSpan } from "../analysis/lanes.ts";
+import { leaderPollMs, recoveryMaxMs } from "../clients/limits.ts";
+import { rolePeriodMs } from "../limits.ts";
+import type { ClusterView } from "../observers/cluster_view.ts";
+import { storeStates } from "../observers/recovery.ts";
+import type { Timeline } from "../observers/timeline.ts";
+import type { FaultRecord } from "../recording/rows.ts";
+import { componentsOf, type Subject } from "../subjects/subject.ts";
+import type { StepTarget } from "./step_targets.ts";
+
+/** Polling costs the simulator more than it would gain in resolution. */
+const virtualPollMs = 25;
+const abridgedElectionTimeouts = 6;
+
+const pastTenses: Readonly<Record<string, string>> = {
+  kill: "killed",
+  pause: "paused",
+  partition: "partitioned",
+  delay: "delayed",
+  starve: "starved",
+};
+
+type OpenRecord = { -readonly [Field in keyof FaultRecord]: FaultRecord[Field] };
+
+/** A fault that is about to be injected. */
+export interface ComingFault {
+  /** The leader of the store, if the fault reaches one of its members. */
+  readonly storeLeader: ComponentState | undefined;
+  /** Is called once the fault is in effect. @param appliedAtMs since when, on the wall clock, if the subject says */
+  injected(appliedAtMs: number | undefined): void;
+}
+
+export class FaultLog {
+  readonly #subject: Subject;
+  readonly #view: ClusterView;
+  readonly #timeline: Timeline;
+  readonly #signal: AbortSignal;
+  readonly records: OpenRecord[] = [];
+  /** The faults by the components that they are aimed at. `key` is that of the fault's words. */
+  readonly spans: (Omit<FaultSpan, "toMs"> & { toMs: number; readonly key: string })[] = [];
+  /** Is called with the states of the members, as often as they are read while an election is watched. */
+  onStates: (states: readonly ComponentState[]) => void = () => {};
+  /** Is called when a fault has taken effect. */
+  onInjected: () => void = () => {};
+  /** The last fault of the store, until the members' logs have been read for it. */
+  #unread: { readonly record: OpenRecord; readonly wallMs: number } | undefined;
+  #storeWatch = new AbortController();
+  readonly #end = new AbortController();
+  /** The watch of the election that the kill of a leader makes certain. */
+  #certainElection: Promise<unknown> = Promise.resolve();
+  #healedAtMs = -Infinity;
+  /** The place among the store's members of a leader that is cut off from the others, and may still answer reads. */
+  doubtedMember: number | undefined;
+
+  constructor(
+    { subject, view, timeline, signal }: {
+      subject: Subject;
+      view: ClusterView;
+      timeline: Timeline;
+      signal: AbortSignal;
+    },
+  ) {
+    this.#signal = signal;
+    this.#subject = subject;
+    this.#view = view;
+    this.#timeline = timeline;
+  }
+
+  /** Notes the state before a fault, so that nothing slow comes between the fault and its watch. */
+  async expect({ verb }: FaultRequest, faults: readonly Fault[], targets: readonly StepTarget[]): Promise<ComingFault> {
+    const { cluster, platform: { clock } } = this.#subject;
+    await this.#readNotes();
+    const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const members = cluster.instances.filter(({ kind }) => kind === "store");
+    const hitsStore = members.some(({ name }) => reached.has(name));
+    const storeLeader = hitsStore ? (await storeStates(cluster)).find(({ role }) => role === "leader") : undefined;
+    const named = aimedAt(verb, faults, targets);
+    const instances = named.flatMap((each) => each.instances);
+    const hitsLeader = instances.some(({ name }) => name === storeLeader?.name);
+    const holder = instances.find((each) => this.#holderOf(each) === each.name);
+    // A paused leader is doubted only with a planted bug, so that a comparison with etcd has equal load.
+    const isDoubted = verb === "partition" || verb === "pause" && cluster.spec.bug !== undefined;
+    if (hitsLeader && isDoubted) this.doubtedMember = members.findIndex(({ name }) => name === storeLeader?.name);
+    return {
+      storeLeader,
+      injected: (appliedAtMs) => {
+        const wallMs = appliedAtMs ?? clock.now();
+        const at = clock.monotonic() - Math.max(0, clock.now() - wallMs);
+        const target = named.map(({ name }) => name).join(", ");
+        const record: OpenRecord = { target, at, newLeader: null, notes: [], hasSettled: false };
+        this.records.push(record);
+        for (const fault of faults) this.#openSpan(fault, named, at);
+        this.onInjected();
+        if (hitsStore) this.#unread = { record, wallMs };
+        const closesConnections = verb === "kill" && named.some(({ kind }) => kind === "component");
+        const watch = hitsStore
+          ? this.#watchStore(record, storeLeader, { closesConnections, hitsLeader })
+          : holder && this.#watchLease(record, holder, wallMs);
+        const ended = watch?.catch(() => {});
+        if (verb === "kill" && ended && (hitsLeader || !hitsStore)) this.#certainElection = ended;
+      },
+    };
+  }
+
+  #openSpan(fault: Fault, named: readonly StepTarget[], fromMs: number): void {
+    const own = named.filter(({ name }) => fault.targets.includes(name));
+    const components = own.flatMap(({ instances }) => instances.map(({ name }) => name));
+    if (components.length === 0) return;
+    const isOff = fault.outages?.some(({ state }) => state === "off");
+    const what = isOff ? "off" : pastTenses[fault.verb] ?? fault.verb;
+    const stopped = [
+      ...(fault.outages ?? []).filter(({ scope, state }) => scope === "component" && state !== "starved").map((
+        { name },
+      ) => name),
+      ...(fault.disks ?? []).filter(({ full, stalled }) => full || stalled).map(({ component }) => component),
+    ];
+    const cuts = (fault.links ?? []).filter(({ cut, lossRate }) => cut || lossRate >= 1);
+    this.spans.push({
+      key: wordsKeyOf(fault),
+      components,
+      what,
+      stopped,
+      cuts,
+      fromMs,
+      toMs: fault.forMs === 0 ? fromMs : Infinity,
+    });
+  }
+
+  noteHealing(faults: readonly Fault[]): void {
+    this.#healedAtMs = this.#subject.platform.clock.monotonic();
+    const keys = new Set(faults.map(wordsKeyOf));
+    for (const span of this.spans) if (span.toMs === Infinity && keys.has(span.key)) span.toMs = this.#healedAtMs;
+    this.doubtedMember = undefined;
+  }
+
+  /** Waits until a killed leader has a successor, or the watch for it has given up. */
+  async awaitElection(): Promise<void> {
+    await this.#certainElection;
+  }
+
+  noteSettled(): void {
+    const last = this.records.at(-1);
+    if (last !== undefined) last.hasSettled = true;
+  }
+
+  endWatches(): void {
+    this.#end.abort();
+  }
+
+  async finish(): Promise<readonly FaultRecord[]> {
+    this.endWatches();
+    await this.#readNotes();
+    return this.records;
+  }
+
+  async #readNotes(): Promise<void> {
+    if (this.#unread === undefined) return;
+    const { record, wallMs } = this.#unread;
+    this.#unread = undefined;
+    record.notes = await this.#subject.memberLog?.(wallMs) ?? [];
+  }
+
+  #polling(...signals: AbortSignal[]) {
+    const intervalMs = this.#subject.system === "live" ? leaderPollMs : virtualPollMs;
+    return {
+      timeoutMs: recoveryMaxMs,
+      intervalMs,
+      signal: AbortSignal.any([this.#signal, this.#end.signal, ...signals]),
+    };
+  }
+
+  /** An election belongs to the last fault of the store before it, so this ends the watch of an earlier one. */
+  async #watchStore(
+    record: OpenRecord,
+    before: ComponentState | undefined,
+    { closesConnections, hitsLeader }: { readonly closesConnections: boolean; readonly hitsLeader: boolean },
+  ): Promise<void> {
+    const { platform, cluster } = this.#subject;
+    this.#storeWatch.abort();
+    this.#storeWatch = new AbortController();
+    const polling = this.#polling(this.#storeWatch.signal);
+    // A fault that spares the leader seldom causes an election, and fast polling would disturb the run for its whole length.
+    if (!hitsLeader && this.#subject.system !== "virtual") polling.intervalMs = rolePeriodMs;
+    // An abridged store keeps its quorum, so it elects a leader soon or not at all.
+    const { tickMs, electionTicks } = timersOf(cluster.spec.timers, cluster.spec.timerOverrides).store;
+    if (this.#subject.isAbridged) polling.timeoutMs = abridgedElectionTimeouts * tickMs * electionTicks;
+    let wasVacant = false;
+    const leader = await poll(platform, polling, async () => {
+      const states = await storeStates(cluster);
+      this.onStates(states);
+      const leaders = states.filter(({ role }) => role === "leader");
+      // A paused or cut-off leader still claims its role.
+      const found = leaders.find(({ name, pid }) => name !== before?.name || pid !== before.pid || wasVacant);
+      wasVacant ||= leaders.length === 0;
+      return found;
+    });
+    if (leader === undefined || polling.signal.aborted) return;
+    const at = platform.clock.monotonic();
+    record.newLeader = { at, name: leader.name };
+    const evidence = { waitedMs: at - record.at, closesConnections, sinceHealMs: at - this.#healedAtMs };
+    const timers = timersOf(cluster.spec.timers, cluster.spec.timerOverrides);
+    this.#timeline.add("leader elected", leader.name, ofStoreElection(timers, evidence));
+  }
+
+  /** The timeline sees this election in the Lease by itself. The successor may be the restarted target. */
+  async #watchLease(record: OpenRecord, holder: Instance, sinceWallMs: number): Promise<void> {
+    const { platform } = this.#subject;
+    const name = await poll(platform, this.#polling(), () => this.#holderOf(holder, sinceWallMs));
+    if (name !== undefined) record.newLeader = { at: platform.clock.monotonic(), name };
+  }
+
+  /** Returns who holds the Lease of an instance's kind, and has renewed it since a time of the wall clock. */
+  #holderOf({ kind }: Instance, sinceWallMs = 0): string | undefined {
+    const leases = (components[kind].leases ?? []).map((name) => this.#view.leases.get(`kube-system/${name}`)?.spec);
+    const isRenewed = (renewTime = "") => (parseTime(renewTime) ?? 0) > sinceWallMs;
+    const isOwn = (holder?: string) => this.#subject.cluster.instances.some(({ name }) => name === holder);
+    return leases.find((lease) => isOwn(lease?.holderIdentity) && isRenewed(lease?.renewTime))?.holderIdentity;
+  }
+}
+
+/** Returns the targets that a fault is aimed at, among all that its words can mean. */
+function aimedAt(
+  verb: FaultRequest["verb"],
+  faults: readonly Fault[],
+  targets: readonly StepTarget[],
+): readonly StepTarget[] {
+  // In `kill: scheduler`, the plan has chosen one instance of the kind.
+  if (faultKinds[verb].takes === "targets") {
+    const chosen = new Set(faults.flatMap((fault) => fault.targets));
+    return targets.filter(({ name }) => chosen.has(name));
+  }
+  // In `partition: [leader, store]`, the kind only stands for the others.
+  const named = targets.filter(({ isOfKind }) => !isOfKind);
+  return named.length > 0 ? named : targets;
+}

@@ -1,0 +1,38 @@
+import { deepStrictEqual as equal } from "node:assert/strict";
+import { endpointLagMs } from "../limits.ts";
+import { ScriptedCluster } from "../run/testing.ts";
+import { ServiceModel } from "./service_model.ts";
+
+Deno.test("a change of endpoints reaches clients after a lag, and an earlier lookup keeps its answer", async () => {
+  using cluster = await ScriptedCluster.start();
+  const model = new ServiceModel(cluster.view, cluster.subject.platform);
+  const podsAt = (atMs?: number) => model.frontend("default", "web", undefined, atMs)?.backends.map(({ pod }) => pod);
+  await cluster.putService("web");
+  await cluster.putEndpoints("web", [await cluster.putServer("a", "10.64.1.2")]);
+  equal(podsAt(), ["a"]);
+  await cluster.putEndpoints("web", [await cluster.putServer("b", "10.64.1.3")]);
+  await cluster.time.advance(endpointLagMs - 1);
+  equal(podsAt(), ["a"]);
+  await cluster.time.advance(1);
+  equal([podsAt(endpointLagMs - 1), podsAt(endpointLagMs)], [["a"], ["b"]]);
+});
+
+Deno.test("a proxy falls back on terminating pods, and the DNS of a headless Service does not", async () => {
+  for (const [clusterIP, readiness] of [["10.96.0.9", [false]], ["None", []]] as const) {
+    using cluster = await ScriptedCluster.start();
+    const conditions = { ready: false, serving: true, terminating: true };
+    await cluster.putService("web", { clusterIP });
+    await cluster.putEndpoints("web", [{ ...await cluster.putServer("a", "10.64.1.2"), conditions }]);
+    const frontend = new ServiceModel(cluster.view, cluster.subject.platform).frontend("default", "web", "http");
+    equal(frontend?.backends.map(({ isReady }) => isReady), readiness);
+  }
+});
+
+Deno.test("a port is chosen by its name or number, and is by default the first TCP port", async () => {
+  using cluster = await ScriptedCluster.start();
+  const ports = [{ name: "dns", port: 53, protocol: "UDP" }, { name: "http", port: 80, protocol: "TCP" }];
+  await cluster.putService("web", { ports });
+  const model = new ServiceModel(cluster.view, cluster.subject.platform);
+  const chosen = [undefined, "dns", "53", "54"].map((port) => model.frontend("default", "web", port)?.port);
+  equal(chosen, [80, 53, 53, undefined]);
+});

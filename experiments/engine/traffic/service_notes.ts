@@ -1,0 +1,38 @@
+import type { Service } from "../../../api/gen/types.ts";
+import { objectText } from "../../objects/objects.ts";
+import type { ApplicationTraffic } from "../file/types.ts";
+
+const topologyAnnotations = ["service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints"];
+
+interface NodeSetting {
+  readonly text: string;
+  /** The clients whose requests it affects. */
+  readonly via: NonNullable<ApplicationTraffic["via"]>;
+}
+
+/** Returns the settings of a Service by which a request's endpoints depend on the node where it arrives. */
+export function nodeSettingsOf({ metadata, spec = {} }: Readonly<Service>): NodeSetting[] {
+  const internal = [
+    ...spec.internalTrafficPolicy === "Local" ? ["internalTrafficPolicy: Local"] : [],
+    ...spec.trafficDistribution ? [`trafficDistribution: ${spec.trafficDistribution}`] : [],
+    ...topologyAnnotations.filter((key) => /^auto$/i.test(metadata?.annotations?.[key] ?? "")),
+  ];
+  return [
+    ...internal.map((text): NodeSetting => ({ text, via: "nodes" })),
+    ...spec.externalTrafficPolicy === "Local"
+      ? [{ text: "externalTrafficPolicy: Local", via: "load-balancer" } as const]
+      : [],
+  ];
+}
+
+/** Says which settings of a Service the traffic does not follow, because it does not arrive in the way that they affect. */
+export function ignoredSettingsOf(service: Readonly<Service>, { via }: ApplicationTraffic): string[] {
+  const reasons = {
+    "nodes":
+      "the requests came from outside the nodes, while a client in a pod may be limited to the endpoints near it",
+    "load-balancer": "the requests went to its cluster IP, and through no node port or load balancer",
+  };
+  return nodeSettingsOf(service).filter((setting) => setting.via !== via).map((setting) =>
+    `${objectText("service", service.metadata)} has ${setting.text}, which was not measured: ${reasons[setting.via]}.`
+  );
+}

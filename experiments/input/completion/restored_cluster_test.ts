@@ -1,0 +1,95 @@
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { diskAnnotation } from "../../../api/volume_binding.ts";
+import { assumedIn, deployment, fieldOf, namesIn, objectOf, uncheckedInput } from "../testing.ts";
+import { restoredCluster } from "./restored_cluster.ts";
+
+Deno.test("each restored object keeps the file and the line that it has in the dump", () => {
+  const objects = [
+    { object: { apiVersion: "v1", kind: "Node", metadata: { name: "n" } }, file: "nodes.json", line: 4 },
+    { object: deployment("api", {}, { namespace: "default" }), file: "apps.json", line: 5 },
+    { object: deployment("web", {}, { namespace: "default" }), file: "apps.json", line: 60 },
+  ];
+  const places = restoredCluster({ objects, assumptions: [] }).objects.map(({ file, line }) => `${file}:${line}`);
+  assert.deepEqual(places, ["nodes.json:4", "apps.json:5", "apps.json:60"]);
+});
+
+const node = (name: string, fields: object = {}) => objectOf("v1", "Node", name, fields);
+const restored = (...objects: KubeObject[]) => restoredCluster(uncheckedInput([node("n"), ...objects]));
+
+function pod(name: string, spec: object = {}, metadata: object = {}): KubeObject {
+  return objectOf("v1", "Pod", name, {
+    metadata: { namespace: "default", ...metadata },
+    spec: { nodeName: "n", containers: [{ name: "c", image: "a" }], ...spec },
+  });
+}
+
+Deno.test("a node that is not Ready is restored as cordoned, and without the taints of its conditions", () => {
+  const status = (ready: string) => ({
+    conditions: [{ type: "PIDPressure", status: "False" }, { type: "Ready", status: ready }],
+  });
+  const taints = ["own", "node.kubernetes.io/disk-pressure", "node.kubernetes.io/unschedulable"].map((key) => ({
+    key,
+    effect: "NoSchedule",
+  }));
+  const result = restored(
+    node("up", { status: status("True"), spec: { taints } }),
+    node("down", { status: status("Unknown") }),
+  );
+  assert.deepEqual(namesIn(result).map((name) => fieldOf(result, name, "spec")), [{}, {}, { unschedulable: true }]);
+  assert.deepEqual(result.nodes[1]?.taints, taints.slice(0, 1));
+  assert.deepEqual(assumedIn(result), ["node/up taints", "node/down conditions"]);
+});
+
+Deno.test("what has ended or is in every cluster is left out silently, and any other loss is stated", () => {
+  const result = restored(
+    objectOf("v1", "Service", "kubernetes"),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "system-node-critical"),
+    pod("leaving", {}, { deletionTimestamp: "2026-01-01T00:00:00Z" }),
+    objectOf("batch/v1", "Job", "a"),
+    objectOf("policy/v1beta1", "PodDisruptionBudget", "a"),
+    pod("elsewhere", { nodeName: "gone" }),
+    pod("invalid", { dnsPolicy: "Future" }),
+  );
+  assert.deepEqual(namesIn(result), ["node/n", "pod/invalid"]);
+  assert.deepEqual(assumedIn(result), ["Job", "policy/v1beta1 PodDisruptionBudget", "pod/elsewhere", "pod/invalid"]);
+});
+
+Deno.test("a restored CSI volume is a disk, unless its driver or its pods show that nodes share it", () => {
+  const size = { storage: "1Gi" };
+  const accessModes = ["ReadWriteOnce"];
+  function isDisk(driver: string, ...hosts: string[]): boolean {
+    const volumes = [{ name: "a", persistentVolumeClaim: { claimName: "a" } }];
+    const result = restored(
+      node("m"),
+      objectOf("v1", "PersistentVolume", "a", {
+        spec: { accessModes, capacity: size, csi: { driver, volumeHandle: "1" } },
+      }),
+      objectOf("v1", "PersistentVolumeClaim", "a", {
+        metadata: { namespace: "default" },
+        spec: { accessModes, volumeName: "a", resources: { requests: size } },
+      }),
+      ...hosts.map((nodeName) => pod(nodeName, { nodeName, volumes })),
+    );
+    return JSON.stringify(fieldOf(result, "persistentvolume/a", "metadata")).includes(diskAnnotation);
+  }
+  assert.deepEqual([isDisk("disk", "n"), isDisk("nfs", "n"), isDisk("disk", "n", "m")], [true, false, false]);
+});
+
+Deno.test("a restored Service loses its address, and a headless one stays headless", () => {
+  for (const [clusterIP, expected] of [["192.0.2.1", undefined], ["None", "None"]]) {
+    const service = objectOf("v1", "Service", "a", { spec: { clusterIP, ports: [{ port: 80 }] } });
+    assert.equal(fieldOf(restored(service), "service/a", "spec.clusterIP"), expected);
+  }
+});
+
+Deno.test("a restored pod for Windows gets the settings from which Pod Security has exempted it", () => {
+  const result = restored(pod("a", { os: { name: "windows" } }), pod("b", { os: { name: "linux" } }));
+  const securityContext = {
+    allowPrivilegeEscalation: false,
+    capabilities: { drop: ["ALL"] },
+    seccompProfile: { type: "RuntimeDefault" },
+  };
+  assert.partialDeepStrictEqual(fieldOf(result, "pod/a", "spec"), { containers: [{ securityContext }] });
+  assert.doesNotMatch(JSON.stringify(fieldOf(result, "pod/b", "spec")), /seccompProfile/);
+});

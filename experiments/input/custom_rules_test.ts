@@ -1,0 +1,38 @@
+import assert from "node:assert/strict";
+import type { CustomResourceDefinition } from "../../api/gen/types.ts";
+import { defaultFeatures } from "../../api/versions/mod.ts";
+import { CustomRules } from "./custom_rules.ts";
+import { objectOf } from "./testing.ts";
+
+const schema = { openAPIV3Schema: { type: "object", properties: { size: { type: "integer" } } } };
+const definition: CustomResourceDefinition = {
+  metadata: { name: "widgets.example.com" },
+  spec: {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Widget", plural: "widgets" },
+    versions: [{ name: "v1", served: true, storage: true, schema }, {
+      name: "v2",
+      served: false,
+      storage: false,
+      schema,
+    }],
+  },
+};
+
+Deno.test("a custom resource needs a served version and valid fields, and its unknown or null ones are doubtful", async () => {
+  const rules = await CustomRules.load(defaultFeatures);
+  const cases = [
+    ["v1", { size: 1 }, undefined, []],
+    ["v2", {}, "its CRD does not serve example.com/v2", []],
+    ["v1", { size: "hunter2" }, "size: Invalid value", []],
+    ["v1", { sise: 1 }, undefined, ["sise"]],
+    ["v1", { size: null }, undefined, ["size"]],
+  ] as const;
+  for (const [version, fields, error, doubtfulFields] of cases) {
+    assert.deepEqual(rules.check(objectOf(`example.com/${version}`, "Widget", "a", fields), definition), {
+      error,
+      doubtfulFields,
+    });
+  }
+});

@@ -1,0 +1,131 @@
+/** Keeps some facts of an object's managed fields and last applied manifest, both of which the reader removes. */
+import {
+  difference,
+  type FieldSet,
+  type FieldsV1,
+  fromFieldsV1,
+  toFieldsV1,
+  union,
+} from "../../api/apply/field_set.ts";
+import { fieldSetOf } from "../../api/apply/mod.ts";
+import { asRecord, getPath, items } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { tryParseJson } from "../../base/json.ts";
+import { ValueError } from "../../base/values/mod.ts";
+import { isBuiltIn } from "../objects/objects.ts";
+import { defaultRules } from "./api_rules.ts";
+import { compareKeys, withEnclosingMaps } from "./atomic_maps.ts";
+import { markPodEdits } from "./pod_edits.ts";
+
+const classAnnotation = "sauropod.dev/class-origin";
+const pinAnnotation = "sauropod.dev/pinned-by-creator";
+export const editsAnnotation = "sauropod.dev/edited-fields";
+/** The API assigns these fields or `kubectl rollout restart` sets them, so they are no sign of an edit. */
+const unstatedFields: ReadonlySet<string> = new Set([
+  "annotations",
+  "clusterIP",
+  "clusterIPs",
+  "healthCheckNodePort",
+  "ipFamilies",
+  "ipFamilyPolicy",
+  "nodePort",
+]);
+
+/** Returns whether a claim's manifest named its class or the cluster gave it one, if the dump shows that. */
+export function classOriginOf({ metadata }: KubeObject): "manifest" | "default" | undefined {
+  const origin = metadata?.annotations?.[classAnnotation];
+  return origin === "manifest" || origin === "default" ? origin : undefined;
+}
+
+/** Returns the fields that others than the manager of its manifest have set, and whether that uses server-side apply. */
+export function editsOf({ metadata }: KubeObject): { readonly fields: FieldSet; readonly isApplied: boolean } | null {
+  const edits = tryParseJson(metadata?.annotations?.[editsAnnotation] ?? "");
+  const fields = items(getPath(edits, "fields")).flatMap((each) => fromFieldsV1(each) ?? []);
+  return fields.length === 0 ? null : { fields: fields.reduce(union), isApplied: getPath(edits, "isApplied") === true };
+}
+
+/** Returns whether the dump shows that a pod's creator has set its `nodeName`, which no binding records as a field. */
+export function isPinnedByCreator({ metadata }: KubeObject): boolean {
+  return metadata?.annotations?.[pinAnnotation] === "true";
+}
+
+/** Annotates an object of a cluster for the functions above, in place. */
+export function markFieldOrigins(object: KubeObject): void {
+  if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
+  if (object.kind === "Pod") markPodEdits(object);
+  const { metadata = {} } = object;
+  const setsNode = (entry: unknown) =>
+    !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
+  if (object.kind === "Pod" && metadata.ownerReferences?.length && items(metadata.managedFields).some(setsNode)) {
+    metadata.annotations = { ...metadata.annotations, [pinAnnotation]: "true" };
+  }
+  markEdits(object);
+}
+
+/** Whether an update loses the fields that it leaves out. Other kinds keep theirs, as a claim must keep its volume. */
+export function followsManifest(object: KubeObject): boolean {
+  return /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Service|PodDisruptionBudget|ResourceQuota)$/.test(
+    object.kind ?? "",
+  ) && isBuiltIn(object);
+}
+
+function markEdits(object: KubeObject): void {
+  const { metadata = {} } = object;
+  const managers = items(metadata.managedFields);
+  const helm = managers.filter((each) => getPath(each, "manager") === "helm");
+  if (helm.length === 0 && !followsManifest(object)) return;
+  const isApply = (entry: unknown) => getPath(entry, "operation") === "Apply";
+  // A manifest has a selector or a quota's limits, whereas a controller applies single fields.
+  const isWhole = (entry: unknown) =>
+    ["f:selector", "f:hard"].some((name) => getPath(entry, "fieldsV1", "f:spec", name));
+  const own = helm.length > 0 ? helm : managers.filter((each) => isApply(each) && isWhole(each));
+  const sets = own.length > 0
+    ? managers.filter((each) => !own.includes(each)).map((each) => getPath(each, "fieldsV1"))
+    : [editsSinceLastApply(object)];
+  const fields = sets.flatMap((each) => {
+    const { "f:metadata": _metadata, "f:status": _status, ...contents } = asRecord(each);
+    return Object.keys(contents).length === 0 ? [] : contents;
+  });
+  if (fields.length === 0) return;
+  const isApplied = own.some(isApply);
+  // A published dump must not show the names of the annotations that it leaves out.
+  const text = JSON.stringify({ isApplied, fields }, (key, value) => key === "f:annotations" ? undefined : value);
+  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: text };
+}
+
+/** Returns the fields that come neither from the manifest of the last `kubectl apply` nor from the API. */
+function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
+  const text = object.metadata?.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
+  const spec = typeof text === "string" ? getPath(tryParseJson(text), "spec") : undefined;
+  if (spec === undefined) return undefined;
+  const rules = defaultRules();
+  const comparable = (given: unknown) => {
+    const plain = JSON.stringify(
+      { apiVersion: object.apiVersion, kind: object.kind, spec: given },
+      (key, value) => unstatedFields.has(key) || typeof value === "bigint" ? undefined : value,
+    );
+    return rules.decode(JSON.parse(plain)).object;
+  };
+  try {
+    const applied = comparable(spec);
+    const live = comparable(getPath(object, "spec"));
+    const { modified } = rules.compare(applied, live);
+    const added = withEnclosingMaps(compareKeys(applied, live).added, modified);
+    return toFieldsV1(union(added, difference(modified, fieldSetOf({ spec }, rules.applyTypeOf(object)))));
+  } catch (error) {
+    if (error instanceof ValueError) return undefined;
+    throw error;
+  }
+}
+
+function markClassOrigin({ metadata = {} }: KubeObject): void {
+  const applied = metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
+  // Every manifest of a claim has access modes, whereas a controller that assigns a class later does not own them.
+  const manifests = items(metadata.managedFields).map((each) => getPath(each, "fieldsV1", "f:spec"))
+    .filter((spec) => getPath(spec, "f:accessModes") !== undefined);
+  if (typeof applied !== "string" && manifests.length === 0) return;
+  const isStated = typeof applied === "string"
+    ? /"storageClassName":\s*"/.test(applied)
+    : manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
+  metadata.annotations = { ...metadata.annotations, [classAnnotation]: isStated ? "manifest" : "default" };
+}

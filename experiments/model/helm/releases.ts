@@ -1,0 +1,137 @@
+/** Finds the release of Helm that an application is, and knows how Helm marks the objects of one. */
+import type { KubeObject } from "../../../api/meta.ts";
+import type { ManifestObject } from "../../../cluster/model/mod.ts";
+import type { AcceptedInput } from "../../input/manifests.ts";
+import { nameOf, namespaceOf } from "../../input/mod.ts";
+import { podPartOf } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
+import type { ClusterContents } from "../contents.ts";
+import type { QuestionOptions } from "../question_options.ts";
+import { type Remark, remarkOn } from "../remark.ts";
+import { isHook } from "./hooks.ts";
+
+export interface Release {
+  /** It is undefined if Helm's output does not show it. */
+  readonly name: string | undefined;
+  readonly namespace: string;
+  /** Whether a chart was given. Helm's output may be only a part of the release, or may go to kubectl. */
+  readonly isRendered: boolean;
+  readonly isUpgrade: boolean;
+  /** Whether it is an upgrade of a release that the cluster has or may have, and not of another's workloads. */
+  readonly isInstalled: boolean;
+  /** Whether the labels of the cluster's workloads fail to show that they come from this version of the chart. */
+  readonly changesChart: boolean;
+  /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
+  readonly objects: ReadonlySet<KubeObject>;
+  /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
+  readonly skippedIfPresent: ReadonlySet<KubeObject>;
+  /** The names of the cluster's objects that an upgrade deletes, because the chart no longer has them. */
+  readonly deleted: ReadonlySet<string>;
+}
+
+/** It is an upgrade if the cluster has an object of that release, or one of its workloads. */
+export function releaseIn(
+  { objects: read, fromHelm = new Map() }: AcceptedInput,
+  options: QuestionOptions,
+  cluster: readonly KubeObject[],
+  { pods }: ClusterContents,
+): Release {
+  const given = read.map(({ object }) => object);
+  const objects = given.filter((each) => fromHelm.has(each) || isRenderedByHelm(each) || isHook(each));
+  const isRendered = fromHelm.values().some((origin) => origin === "chart");
+  const workloads = given.filter((each) => podPartOf(each) !== undefined && !isHook(each));
+  const byName = new Map(cluster.map((each) => [nameOf(each), each]));
+  const [holder] = workloads.flatMap((each) => ownerOf(byName.get(nameOf(each)) ?? {}) ?? []);
+  const name = isRendered
+    ? options.releaseName ?? "release"
+    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name;
+  const namespace = options.namespace ??
+    (isRendered ? "default" : holder?.namespace ?? namespaceOf(workloads[0] ?? objects[0] ?? {}));
+  // A ReplicaSet has a copy of its Deployment's annotations.
+  const installed = objects.every(isHook) ? [] : cluster.filter((each) => {
+    const owner = ownerOf(each);
+    return owner?.namespace === namespace && owner.name === name && !each.metadata?.ownerReferences?.length;
+  });
+  const running = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
+  const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
+  const skipped = read.filter(({ object, isTemplate }) =>
+    object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
+  );
+  const isSameChart = (object: KubeObject) =>
+    chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
+  return {
+    name,
+    namespace,
+    isRendered,
+    // An uninstallation leaves the objects that are to be kept.
+    isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
+    isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
+    changesChart: workloads.length === 0 || !workloads.every(isSameChart),
+    objects: new Set(objects),
+    skippedIfPresent: new Set(skipped.map(({ object }) => object)),
+    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
+  };
+}
+
+/** Returns the release that has installed an object of the cluster. */
+export function ownerOf({ metadata }: KubeObject): { readonly name: string; readonly namespace: string } | undefined {
+  const name = metadata?.annotations?.["meta.helm.sh/release-name"];
+  const namespace = metadata?.annotations?.["meta.helm.sh/release-namespace"] ?? "";
+  return name === undefined ? undefined : { name, namespace };
+}
+
+export function hasHelmLabel({ metadata }: KubeObject): boolean {
+  return metadata?.labels?.["app.kubernetes.io/managed-by"] === "Helm";
+}
+
+/** Returns the release that an object's labels name, if Helm manages it. */
+export function managingReleaseOf(object: KubeObject): string | undefined {
+  return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
+}
+
+/** A chart labels its objects, and Helm annotates them only when it installs them. */
+function isRenderedByHelm(object: KubeObject): boolean {
+  return managingReleaseOf(object) !== undefined && ownerOf(object) === undefined;
+}
+
+/** Helm stores each revision of a release in a new Secret, which counts against the namespace's quota. */
+export function releaseSecretOf({ namespace }: Release): ManifestObject {
+  const metadata = { namespace, name: "sh.helm.release.v1.new-1" };
+  return { file: "", object: { apiVersion: "v1", kind: "Secret", metadata } };
+}
+
+/** Names the releases that the namespace has of an added chart, since the user may have meant to upgrade one. */
+export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+  const own = given.flatMap((each) => releaseOf(each) ?? []);
+  const charts = new Set(own.map(({ chart }) => chart));
+  const names = new Set(own.map(({ name }) => name));
+  const present = cluster.flatMap((each) => {
+    const release = releaseOf(each);
+    return release !== undefined && charts.has(release.chart) ? [{ object: nameOf(each), item: release.name }] : [];
+  });
+  return remarkOn("fits", "second-installation", present.some(({ item }) => names.has(item)) ? [] : present);
+}
+
+/** Returns the releases of the application's chart that the cluster has in any namespace, besides its own. */
+export function siblingsOf({ name, namespace, objects }: Release, cluster: readonly KubeObject[]) {
+  const charts = new Set([...objects].flatMap((each) => releaseOf(each)?.chart.split("/")[1] ?? []));
+  const owners = cluster.filter((each) => charts.has(releaseOf(each)?.chart.split("/")[1] ?? "")).map(ownerOf);
+  return owners.filter((owner) => owner !== undefined)
+    .filter((owner) => owner.name !== name || owner.namespace !== namespace);
+}
+
+/** Returns the name and version of an object's chart. */
+function chartOf({ metadata }: KubeObject): string | undefined {
+  return metadata?.labels?.["helm.sh/chart"] ?? metadata?.labels?.["chart"];
+}
+
+/** Reads a workload's labels, in Helm's present or earlier convention. A chart is named with its namespace. */
+function releaseOf(object: KubeObject): { readonly chart: string; readonly name: string } | undefined {
+  const { labels = {} } = object.metadata ?? {};
+  const chart = chartOf(object)?.replace(/-v?\d+\.\d+.*/, "") ??
+    labels["app.kubernetes.io/name"];
+  const name = labels["app.kubernetes.io/instance"] ?? labels["release"];
+  const isKnown = podPartOf(object) !== undefined && chart !== undefined && name !== undefined;
+  return isKnown ? { chart: `${namespaceOf(object)}/${chart}`, name } : undefined;
+}

@@ -1,0 +1,336 @@
+/** A script stands in for Helm here, and prints given objects. `tests/soak/installation_test.ts` has the real one. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import type { BenchOptions } from "../../bench/pipeline.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+import { Redactor } from "../../input/redact.ts";
+
+interface Chart {
+  readonly templates: readonly object[];
+  readonly crds?: readonly object[];
+  /** The chart has these only if `.Capabilities` has widgets. */
+  readonly optional?: readonly object[];
+}
+
+async function add(
+  cluster: readonly object[],
+  chart: Chart,
+  options: BenchOptions = {},
+  values?: string,
+): Promise<string> {
+  const print = (directory: string, objects: readonly object[] = []) =>
+    objects.map((each) => `printf '%s\\n' --- '# Source: a/${directory}/a.yaml' '${JSON.stringify(each)}'\n`).join("");
+  const script = `#!/bin/sh\n${print("crds", chart.crds)}${print("templates", chart.templates)}` +
+    `case "$*" in *example.com/v1/Widget*) ${print("templates", chart.optional)};; esac\n`;
+  const root = await Deno.makeTempDir();
+  const path = Deno.env.get("PATH") ?? "";
+  try {
+    await Deno.writeTextFile(`${root}/Chart.yaml`, "");
+    await Deno.writeTextFile(`${root}/given.yaml`, values ?? "");
+    await Deno.writeTextFile(`${root}/helm`, script, { mode: 0o755 });
+    Deno.env.set("PATH", `${root}:${path}`);
+    const given = {
+      add: [root],
+      releaseName: "a",
+      ...values !== undefined && { values: [`${root}/given.yaml`] },
+      ...options,
+    };
+    const { verdict, summary } = answerIn(await benchOn([node("n0"), node("n1"), ...cluster], given));
+    return `${verdict}: ${summary}`;
+  } finally {
+    Deno.env.set("PATH", path);
+    await Deno.remove(root, { recursive: true });
+  }
+}
+
+function withMetadata(object: KubeObject, more: object): KubeObject {
+  return { ...object, metadata: { ...object.metadata, ...more } };
+}
+
+function ownedBy(name: string, object: KubeObject, namespace = "default"): KubeObject {
+  const annotations = { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace };
+  return withMetadata(object, { uid: "a", annotations });
+}
+
+function webOf(cpu: number, version = "1.0.0", more: object = {}): KubeObject {
+  const labels = { "helm.sh/chart": `a-${version}`, "app.kubernetes.io/instance": "a" };
+  return withMetadata(workload("Deployment", "web", 1, requesting(cpu), more), { labels });
+}
+
+const web = webOf(1);
+const installed = [ownedBy("a", web), ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+const reset = { resetValues: true };
+
+function definitionOf(maximum: number, more: object = {}, name = "v1"): KubeObject {
+  const size = { type: "integer", "x-kubernetes-validations": [{ rule: `self <= ${maximum}` }] };
+  const spec = { type: "object", properties: { size, ...more } };
+  const schema = { openAPIV3Schema: { type: "object", properties: { spec } } };
+  const versions = [{ name, served: true, storage: true, schema }];
+  const fields = {
+    spec: { group: "example.com", scope: "Namespaced", names: { plural: "widgets", kind: "Widget" }, versions },
+    // Many generated CRDs have such a status.
+    status: { acceptedNames: { kind: "", plural: "" }, storedVersions: [name] },
+  };
+  const metadata = { name: "widgets.example.com" };
+  return { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata, ...fields };
+}
+
+const widget = (spec: object) => ({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec });
+
+Deno.test("an upgrade without values is doubted, unless the cluster's workloads are those of the defaults", async () => {
+  assert.match(await add(installed, { templates: [web] }), /^fits.*helm get values a -n default/);
+  for (const cpu of [2, 9]) {
+    assert.match(await add(installed, { templates: [webOf(cpu)] }), /^unknown: .*--reset-values/);
+  }
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "# None.\n"), /^unknown/);
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "null\n"), /^fits/);
+  assert.match(await add(installed, { templates: [webOf(9)] }, reset), /^does not fit/);
+  assert.match(await add([], { templates: [webOf(9)] }), /^does not fit/);
+  assert.match(await add([ownedBy("b", web)], { templates: [webOf(2)] }), /^does not fit: Helm would refuse/);
+});
+
+Deno.test("a cluster-wide object is named without Helm's label, and doubted beside a release of its chart", async () => {
+  const role = (name: string) => ({
+    apiVersion: "rbac.authorization.k8s.io/v1",
+    kind: "ClusterRole",
+    metadata: { name },
+  });
+  const sibling = ownedBy("b", withMetadata(web, { namespace: "other" }), "other");
+  assert.match(await add([], { templates: [web, role("reader")] }), /^fits.*taken to be new: clusterrole\/reader/);
+  assert.match(
+    await add([sibling], { templates: [web, role("reader")] }),
+    /^unknown: The release b .*clusterrole\/reader/,
+  );
+  assert.match(await add([sibling], { templates: [web, role("a-reader")] }), /^fits.*clusterrole\/a-reader/);
+  assert.match(await add([sibling, role("view")], { templates: [web, role("reader")] }), /^fits/);
+});
+
+Deno.test("a custom resource is checked against the CRD that will be in force", async () => {
+  const old = definitionOf(3);
+  const crds = [definitionOf(9, { colour: { type: "string" } })];
+  const chartWith = (spec: object) => ({ crds, templates: [webOf(1, "2.0.0"), widget(spec)] });
+  assert.match(await add([], chartWith({ size: 5 })), /^fits.*may keep older ones: Widget/);
+  assert.match(await add([], chartWith({ size: 10 })), /^does not fit.*widget\/a \(spec.size: Invalid value\)/);
+  assert.match(await add([], chartWith({ colour: null })), /^unknown.*spec.colour of widget\/a/);
+  assert.match(await add([old], chartWith({ size: 5 })), /^unknown: The API may refuse/);
+  assert.match(await add([old], chartWith({ size: 1 })), /^unknown: CRDs that differ/);
+  assert.match(await add(crds, chartWith({ size: 1 })), /^fits/);
+  assert.match(await add([old, ...installed], chartWith({ size: 1 }), reset), /^fits/);
+  assert.match(await add([old, ...installed], chartWith({ size: 5 }), reset), /^does not fit.*helm upgrade keeps/);
+  assert.match(await add([old, ...installed], chartWith({ colour: "red" }), reset), /^unknown.*spec.colour/);
+  assert.match(await add(installed, chartWith({ size: 1 }), reset), /^unknown.*add crd to the dump/);
+  assert.match(await add(installed, { crds, templates: [web, widget({})] }, reset), /^fits.*Widget/);
+  assert.match(
+    await add([definitionOf(3, {}, "v2")], { templates: [web, widget({})] }),
+    /^does not fit.*does not serve/,
+  );
+});
+
+Deno.test("a CRD does not fit if it is invalid, or drops a version that is stored", async () => {
+  assert.match(await add([], { templates: [web, definitionOf(3, { untyped: {} })] }), /^does not fit.*Required value/);
+  const cluster = [ownedBy("a", definitionOf(3)), ...installed];
+  assert.match(await add(cluster, { templates: [web, definitionOf(9)] }, reset), /^fits/);
+  assert.match(
+    await add(cluster, { templates: [web, definitionOf(3, {}, "v2")] }, reset),
+    /^does not fit.*storedVersions/,
+  );
+});
+
+Deno.test("a chart's capabilities have the CRDs of the cluster, and in an installation its own", async () => {
+  const chart = { templates: [web], optional: [workload("Deployment", "large", 1, requesting(9))] };
+  assert.match(await add([], chart), /^fits/);
+  assert.match(await add([definitionOf(3)], chart), /^does not fit/);
+  assert.match(await add([], { ...chart, crds: [definitionOf(3)] }), /^does not fit/);
+});
+
+Deno.test("a change to Recreate is doubted while the Deployment has the defaults of a rolling update", async () => {
+  const recreating = webOf(1, "2.0.0", { strategy: { type: "Recreate" } });
+  assert.match(await add(installed, { templates: [recreating] }, reset), /^unknown: Server-side apply/);
+  assert.match(await add([ownedBy("a", recreating)], { templates: [recreating] }, reset), /^fits/);
+});
+
+Deno.test("Helm cannot delete a hook's claim while a finished pod has it", async () => {
+  const hook = (policy: string) => ({
+    name: "a",
+    annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy },
+  });
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: hook("hook-succeeded"), spec };
+  const volumes = [{ name: "a", persistentVolumeClaim: { claimName: "a" } }];
+  const task = (policy: string) => (
+    { apiVersion: "v1", kind: "Pod", metadata: hook(policy), spec: requesting(1, { volumes, restartPolicy: "Never" }) }
+  );
+  assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^unknown: With --wait/);
+  assert.match(await add([], { templates: [web, claim, task("hook-succeeded")] }), /^fits/);
+});
+
+Deno.test("a variable that is set twice is doubted", async () => {
+  const env = [{ name: "A", value: "1" }, { name: "A", value: "2" }];
+  const repeating = workload("Deployment", "web", 1, { containers: [{ name: "c", image: "app", env }] });
+  assert.match(await add([], { templates: [repeating] }), /^unknown: Lists with a repeated.*env of deployment\/web/);
+});
+
+Deno.test("an upgrade cannot change an IngressClass's controller, and names the class if the dump lacks it", async () => {
+  const classOf = (controller: string) => (
+    { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", metadata: { name: "web" }, spec: { controller } }
+  );
+  const chart = { templates: [web, classOf("example.com/b")] };
+  assert.match(await add(installed, chart, reset), /^fits.*immutable fields are not checked: ingressclass\/web/);
+  assert.match(
+    await add(installed, chart, reset),
+    /not compared with the cluster's: ingressclass\/web.*--dry-run=server/,
+  );
+  assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
+});
+
+Deno.test("pods keep the account that a manifest no longer names, so an upgrade must not delete it", async () => {
+  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "own" } };
+  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "own" }));
+  const cluster = [ownedBy("a", named), ownedBy("a", account), ...installed.slice(1)];
+  assert.match(await add(cluster, { templates: [web] }, reset), /^does not fit.*serviceaccount\/own/);
+  assert.match(await add(cluster, { templates: [web, account] }, reset), /^fits/);
+  assert.match(await add(cluster.toSpliced(1, 1), { templates: [web] }, reset), /^unknown.*serviceaccount\/own/);
+});
+
+Deno.test("the annotations of a StatefulSet's claim templates are doubted if they change", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const setWith = (annotations: object) =>
+    workload("StatefulSet", "db", 0, requesting(1), {
+      volumeClaimTemplates: [{ metadata: { name: "data", annotations }, spec }],
+    });
+  const upgrade = (before: object, after: object) =>
+    add([...installed, ownedBy("a", setWith(before))], { templates: [web, setWith(after)] }, reset);
+  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*claim templates have other annotations/);
+  assert.match(await upgrade({ a: "1", b: "2" }, { b: "2", a: "1" }), /^fits/);
+  const recorded = new Redactor().published(ownedBy("a", setWith({ a: "1" })));
+  assert.match(
+    await add([...installed, recorded], { templates: [web, setWith({})] }, reset),
+    /^unknown.*claim templates/,
+  );
+});
+
+Deno.test("values that are an empty mapping are no values", async () => {
+  assert.match(await add(installed, { templates: [webOf(2)] }, {}, "{}\n"), /^unknown.*reuses the release's/);
+});
+
+Deno.test("an upgrade that leaves out an immutable field is doubted, and a headless Service keeps its type", async () => {
+  const objectOf = (kind: string, spec: object) => ({ apiVersion: "v1", kind, metadata: { name: "b" }, spec });
+  const upgrade = (kind: string, shared: object, before: object, after: object = {}, cluster: object[] = []) =>
+    add([...installed, ...cluster, ownedBy("a", objectOf(kind, { ...shared, ...before }))], {
+      templates: [web, objectOf(kind, { ...shared, ...after })],
+    }, reset);
+  const ports = [{ port: 80 }];
+  const balanced = { ports, type: "LoadBalancer" };
+  assert.match(await upgrade("Service", balanced, { loadBalancerClass: "a.io/b" }), /^unknown.*loadBalancerClass/);
+  assert.match(await upgrade("Service", { ports }, { clusterIP: "None" }, balanced), /^does not fit.*headless/);
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const metadata = { name: "usual", annotations };
+  const classes = [{ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, provisioner: "a.io/b" }];
+  const inClass = (storageClassName: string) =>
+    upgrade("PersistentVolumeClaim", claim, { storageClassName }, {}, classes);
+  assert.match(await inClass("fast"), /^unknown.*storageClassName of persistentvolumeclaim\/b/);
+  const boundWith = (annotations: object) =>
+    add(
+      [
+        ...installed,
+        withMetadata(ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, volumeName: "v" })), {
+          annotations: {
+            ...ownedBy("a", {}).metadata?.annotations,
+            "pv.kubernetes.io/bind-completed": "yes",
+            ...annotations,
+          },
+        }),
+      ],
+      { templates: [web, objectOf("PersistentVolumeClaim", claim)] },
+      reset,
+    );
+  assert.match(await boundWith({}), /^unknown.*volumeName of persistentvolumeclaim\/b/);
+  assert.doesNotMatch(await boundWith({ "pv.kubernetes.io/bound-by-controller": "yes" }), /volumeName/);
+  assert.match(await inClass("usual"), /^unknown.*--show-managed-fields.*storageClassName/);
+  const managing = (fields: object) => {
+    const managedFields = [{ manager: "helm", fieldsV1: { "f:spec": { "f:accessModes": {}, ...fields } } }];
+    const present = ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, storageClassName: "usual" }));
+    const recorded = new Redactor().published(withMetadata(present, { managedFields }));
+    return add([...installed, recorded], { templates: [web, objectOf("PersistentVolumeClaim", claim)] }, reset);
+  };
+  assert.match(await managing({}), /^fits/);
+  assert.match(await managing({ "f:storageClassName": {} }), /^unknown.*storageClassName/);
+});
+
+Deno.test("a chart is doubted if the cluster lacks a namespace of it other than the release's", async () => {
+  const namespaces = [{ apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } }];
+  const chart = { templates: [withMetadata(web, { namespace: "absent" })] };
+  assert.match(await add(namespaces, chart), /^unknown.*namespace\/absent/);
+  assert.match(await add(namespaces, chart, { namespace: "absent" }), /^fits.*namespace\/absent/);
+});
+
+Deno.test("what an upgrade deletes frees its quota for the controllers, but not for Helm, which creates first", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claimOf = (name: string) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec });
+  const hard = { persistentvolumeclaims: "1" };
+  const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard } };
+  const cluster = [...installed, quota, ownedBy("a", claimOf("old"))];
+  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
+  const database = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
+  assert.match(await add(cluster, { templates: [web, database] }, reset), /^fits/);
+  assert.match(await add(cluster, { templates: [web, claimOf("new")] }, reset), /^does not fit.*exceeded quota/);
+  const volumes = [{ name: "old", persistentVolumeClaim: { claimName: "old" } }];
+  const holder = { metadata: { name: "backup" }, spec: requesting(1, { volumes, nodeName: "n0" }) };
+  const finished = { apiVersion: "v1", kind: "Pod", ...holder, status: { phase: "Succeeded" } };
+  assert.match(await add([...cluster, finished], { templates: [web, database] }, reset), /^does not fit/);
+});
+
+Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or added", async () => {
+  const upgrade = (operation: string, edited: KubeObject, spec: object) => {
+    const managedFields = [{ manager: "helm", operation }, { manager: "kubectl", fieldsV1: { "f:spec": spec } }];
+    const recorded = new Redactor().published(withMetadata(ownedBy("a", edited), { managedFields }));
+    return add([recorded, ...installed.slice(1)], { templates: [web] }, reset);
+  };
+  const scaled = webOf(1, "1.0.0", { replicas: 2 });
+  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*force-conflicts: spec.replicas/);
+  assert.match(await upgrade("Update", scaled, { "f:replicas": {} }), /^fits/);
+  assert.match(await upgrade("Apply", web, { "f:replicas": {} }), /^fits/);
+  const pinned = workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } }));
+  const selector = { "f:template": { "f:spec": { "f:nodeSelector": {} } } };
+  assert.match(await upgrade("Update", pinned, selector), /^unknown.*have added.*nodeSelector/);
+});
+
+Deno.test("an upgrade is doubted if kubectl has changed a ConfigMap of Helm 4's", async () => {
+  const mapWith = (a: string) => ({ apiVersion: "v1", kind: "ConfigMap", metadata: { name: "a" }, data: { a } });
+  const upgrade = (...others: object[]) => {
+    const managedFields = [{ manager: "helm", operation: "Apply" }, ...others];
+    return add([...installed, withMetadata(ownedBy("a", mapWith("1")), { managedFields })], {
+      templates: [web, mapWith("2")],
+    }, reset);
+  };
+  assert.match(
+    await upgrade({ manager: "kubectl", fieldsV1: { "f:data": { "f:a": {} } } }),
+    /^unknown.*data.a of configmap/,
+  );
+  assert.match(await upgrade(), /^fits.*conflicts with edited labels/);
+});
+
+Deno.test("an upgrade does not fit if it deletes the account of another's workload", async () => {
+  const account = ownedBy("a", { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "shared" } });
+  const other = workload("Deployment", "other", 1, requesting(1, { serviceAccountName: "shared" }));
+  const upgrade = (user: KubeObject) => add([...installed, account, user], { templates: [web] }, reset);
+  assert.match(await upgrade(other), /^does not fit.*serviceaccount\/shared/);
+  assert.match(await upgrade(ownedBy("a", other)), /^fits/);
+  assert.match(await upgrade({ ...other, kind: "ReplicaSet" }), /^does not fit.*shared of replicaset\/other/);
+  const template = { spec: requesting(0, { serviceAccountName: "shared", restartPolicy: "Never" }) };
+  const batch = (kind: string, fields: object) => ({
+    apiVersion: "batch/v1",
+    kind,
+    metadata: { name: "b" },
+    ...fields,
+  });
+  const job = (status: object) => batch("Job", { spec: { template }, status });
+  assert.match(await upgrade(job({ failed: 1 })), /^does not fit.*shared of job\/b/);
+  assert.match(await upgrade(job({ conditions: [{ type: "Complete", status: "True" }] })), /^fits/);
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "1", controller: true }];
+  const scheduled = batch("CronJob", { spec: { schedule: "@daily", jobTemplate: { spec: { template } } } });
+  assert.match(await upgrade(withMetadata(scheduled, { ownerReferences })), /^unknown.*shared of cronjob\/b/);
+  const [operated = {}] = podsOf("Database", "db", ["n0"], requesting(0, { serviceAccountName: "shared" }));
+  assert.match(await upgrade(operated), /^unknown.*serviceaccount\/shared/);
+});

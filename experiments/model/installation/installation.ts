@@ -1,0 +1,217 @@
+/** Installs the application of `--add` into a cluster's contents, and says what that takes for granted. */
+import type { Pod } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
+import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
+import { ApiRules } from "../../input/api_rules.ts";
+import { complete, type Input, nameOf, namespaceOf } from "../../input/mod.ts";
+import { objectText, ofKind } from "../../objects/objects.ts";
+import { Owners, ownerText } from "../../objects/owners.ts";
+import { suspensionsOf } from "../../objects/workloads.ts";
+import type { ClusterContents } from "../contents.ts";
+import { isHook, stepsOf } from "../helm/hooks.ts";
+import { ownershipRemarks } from "../helm/ownership.ts";
+import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
+import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
+import { reusedValuesRemarks } from "../helm/reused_values.ts";
+import type { RolloutPlan } from "../placement/rollouts.ts";
+import type { QuestionOptions } from "../question_options.ts";
+import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { standInClass } from "../volumes.ts";
+import { conflictsOf, updateRemarks } from "../writes/conflicts.ts";
+import { customResourceRemarks } from "../writes/custom_resources.ts";
+import { keptReplicasRemarks } from "../writes/kept_fields.ts";
+import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
+import { withSteps } from "./hook_stages.ts";
+import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
+import { admissionRemarks } from "./unmodelled_admission.ts";
+import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
+import { resourcesDecidingOn } from "./unread_kinds.ts";
+import { unservedRemarks } from "./unserved.ts";
+
+export interface QuestionSetup {
+  readonly version: VersionSettings;
+  /** The profiles of the schedulers that are asked. */
+  readonly schedulerNames: readonly string[];
+}
+
+export interface Installation {
+  readonly contents: ClusterContents;
+  /** The names of the application's objects. Their pods must have nodes, even those that were pending before. */
+  readonly applied: ReadonlySet<string>;
+  readonly rollouts: RolloutPlan;
+  readonly remarks: readonly Remark[];
+  readonly decidingResources: ReadonlySet<string>;
+}
+
+const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
+
+/** @param cluster the input from which the contents were made @throws CliError for bad input */
+export async function install(
+  cluster: Input,
+  contents: ClusterContents,
+  options: QuestionOptions,
+  setup: QuestionSetup,
+): Promise<Installation> {
+  const read = await readRelease(cluster.objects.map(({ object }) => object), contents, options, setup.version);
+  requireApplication(read.application, options.add ?? []);
+  return await installApplication(read, cluster, contents, options, setup);
+}
+
+/** Installs an application that has been read already. @throws CliError for bad input */
+export async function installApplication(
+  { application, release }: ReadRelease,
+  cluster: Input,
+  contents: ClusterContents,
+  options: QuestionOptions,
+  { version, schedulerNames }: QuestionSetup,
+): Promise<Installation> {
+  const present = cluster.objects.map(({ object }) => object);
+  const secret = releaseSecretOf(release);
+  // Helm's output may go to kubectl, so its Secret must not take the quota of another object.
+  const last = application.fromHelm?.size ? [secret] : [];
+  const read = {
+    ...application,
+    objects: release.isRendered ? [secret, ...application.objects] : [...application.objects, ...last],
+  };
+  const given = read.objects.map(({ object }) => object);
+  const existing = [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)];
+  const completed = complete(read, existing, {
+    schedulerNames,
+    listedKinds: contents.listedKinds,
+    sharedClassName: standInClass.metadata?.name ?? "",
+    keepsStorage: true,
+  });
+  const names = new Set(given.map(nameOf));
+  const all = completed.objects.map(({ object }) => object);
+  const standIns = all.filter((each) => !names.has(nameOf(each)));
+  // These kinds decide whether a container starts, and a dump seldom has them. The summary names the missing ones.
+  const assumptions = [...suspensionsOf(given), ...completed.assumptions].filter(({ object }) =>
+    !/^(secret|configmap|serviceaccount|service|node)\//.test(object)
+  );
+  const rules = new ApiRules(featuresOf(version));
+  const objects = all.filter((each) => each.kind !== "ServiceAccount" || names.has(nameOf(each)));
+  const inRelease = new Set([...release.objects, ...release.isRendered ? [] : [secret.object]].map(nameOf));
+  const unchanged = unchangedWorkloadsOf(given, cluster);
+  const whole = withSteps(
+    { ...contents, assumptions },
+    stepsOf(objects, release.isUpgrade),
+    (each) => !inRelease.has(nameOf(each)),
+    {
+      names,
+      rules,
+      unchanged,
+      statedReplicas: new Map(
+        given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
+      ),
+      deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
+    },
+  );
+  const { doubtful = [], certain = [] } = Object.groupBy(
+    whole.refusals.entries().map(([object, reason]) => ({ object, reason })),
+    ({ object }) => !release.isRendered && object === nameOf(secret.object) ? "doubtful" : "certain",
+  );
+  const conflicts = conflictsOf(given, cluster, rules, release);
+  const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
+  const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
+  const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
+    .filter((name) => release.deleted.has(name) && !names.has(name));
+  const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
+    cluster,
+    before: contents,
+    after: whole.contents,
+    unchanged,
+    playsRollouts: !options.fewestNodes,
+  });
+  // Helm can create the release's own namespace.
+  const knowsNamespaces = release.isRendered && contents.listedKinds.has("Namespace");
+  const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
+    .filter(({ metadata }) => metadata?.name !== release.namespace);
+  const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
+  // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
+  const ending = contents.pods.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
+  const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf))
+    .intersection(new Set(ending.map(({ pod }) => namespaceOf(pod))));
+  const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
+  const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
+  const isRefused = added.some(({ refusal }) => refusal !== undefined);
+  return {
+    // The assumptions about the application come first, since the text shows only some.
+    contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
+    applied: names,
+    rollouts: { workloads: updates.rollouts, earlier: contents.objects, successors: whole.successors },
+    decidingResources: resourcesDecidingOn(given, release, contents),
+    remarks: [
+      ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
+      ...keptReplicasRemarks(given, existing),
+      ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
+      ...refusalRemarks([...conflicts.refusals, ...certain]),
+      ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
+      ...remarkOn("unknown", "release-secret-refused", doubtful),
+      ...prerequisiteRemarks(release, given, contents, present),
+      ...remarkOn("fits", "deleted-keeps-room", lingering),
+      ...remarkOn("unknown", "quota-before-deletion", earlyPods.map(nameOf)),
+      ...conflicts.remarks,
+      ...remarkOn(
+        "unknown",
+        "namespace-lacking",
+        unseen(lackedNamespaces, contents),
+      ),
+      ...otherReleasesOf(given, contents.objects),
+      ...isRefused ? [] : remarkOn("fits", "taken-to-exist", unseen(standIns, contents)),
+      ...updates.remarks,
+      ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
+      ...schedulerRemarks(given, contents, schedulerNames),
+      ...storageRemarks(given, standIns, contents, whole.contents.objects),
+      ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
+      ...await customResourceRemarks(given, release, present, rules.features, lacksDefinitions),
+      ...updateRemarks(application, release, present),
+      ...release.isRendered ? uncheckedOf(release, present) : [],
+    ],
+  };
+}
+
+/** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
+function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
+  const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
+  const isLate = objects.values().some(isOwnNamespace) && !cluster.some(isOwnNamespace);
+  return [
+    ...remarkOn(
+      "fits",
+      "namespace-too-late",
+      isLate ? [{ object: objectText("namespace", { name: namespace }), item: namespace }] : [],
+    ),
+    { code: "helm-partly-checked", verdict: "fits", about: [], facts: { isUpgrade } },
+  ];
+}
+
+/** A claim is not deleted while a finished pod with a node has it, unless that goes with its owner. */
+function heldByFinishedPods(cluster: readonly KubeObject[], { deleted }: Release): Set<string> {
+  const owners = new Owners(cluster);
+  const finished = ofKind<Pod>(cluster, "Pod")
+    .filter((pod) => isPodTerminal(pod) && pod.spec?.nodeName && !deleted.has(ownerText(owners.of(pod))));
+  return new Set(finished.flatMap(namesUsedBy).filter((name) => name.startsWith("persistentvolumeclaim/")));
+}
+
+/** Returns each workload of which the input has only the pods, with their number as its replicas. */
+function unreadWorkloadsOf({ pods }: ClusterContents): KubeObject[] {
+  const unread = pods.filter(({ owner, pod }) =>
+    owner.object === undefined && owner.managedBy === "controller" && replicatedKinds.includes(owner.kind) &&
+    (owner.kind === "StatefulSet" || pod.metadata?.deletionTimestamp === undefined)
+  );
+  return [...Map.groupBy(unread, ({ owner }) => owner)].map(([{ kind, namespace, name }, { length }]) => (
+    { apiVersion: "apps/v1", kind, metadata: { namespace, name }, spec: { replicas: length } }
+  ));
+}
+
+/** The refusals keep their order, because the first may be the cause of the others. */
+function refusalRemarks(about: readonly Mention[]): Remark[] {
+  return about.length === 0 ? [] : [{ code: "refused", verdict: "does not fit", about }];
+}
+
+/** Returns the names of the stand-ins, except those whose originals a running pod proves to exist. */
+function unseen(standIns: readonly KubeObject[], { pods }: ClusterContents): string[] {
+  const used = namesInUse(pods);
+  return standIns.map(nameOf).filter((name) => !used.has(name));
+}

@@ -1,0 +1,70 @@
+/** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
+import type { PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { claimsOf, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { grants } from "../../objects/rights.ts";
+import { replicasOf } from "../../objects/workloads.ts";
+import type { ClusterContents } from "../contents.ts";
+import { type Remark, remarkOn } from "../remark.ts";
+
+/** @param known the names of the profiles that are asked */
+export function schedulerRemarks(
+  given: readonly KubeObject[],
+  { pods }: ClusterContents,
+  known: readonly string[],
+): Remark[] {
+  const workloads = given.filter((each) => podPartOf(each) !== undefined && replicasOf(each) > 0);
+  const others = workloads.flatMap((each) => {
+    const item = podPartOf(each)?.pod.spec.schedulerName ?? "default-scheduler";
+    return item === "default-scheduler" || known.includes(item) ? [] : [{ object: nameOf(each), item }];
+  });
+  const bindings = ["RoleBinding", "ClusterRoleBinding"].flatMap((kind) => ofKind<RoleBinding>(given, kind));
+  const bringsScheduler = ["pods/binding", "bindings"].some((resource) => grants(given, "create", resource)) ||
+    bindings.some(({ roleRef }) => roleRef.name === "system:kube-scheduler");
+  const active = new Set(pods.flatMap(({ pod, from }) => from === null ? [] : pod.spec?.schedulerName ?? []));
+  const { seen = [], unseen = [] } = Object.groupBy(
+    others,
+    ({ item }) => bringsScheduler || active.has(item) ? "seen" : "unseen",
+  );
+  const gated = workloads.filter((each) => podPartOf(each)?.pod.spec.schedulingGates?.length);
+  return [
+    ...remarkOn("unknown", "scheduler-unseen", unseen),
+    ...remarkOn("unknown", "scheduling-gates", gated.map(nameOf)),
+    ...remarkOn(
+      "fits",
+      "scheduler-not-run",
+      seen,
+    ),
+  ];
+}
+
+/** @param after the cluster's objects with those of the application, its claims and its stand-ins */
+export function storageRemarks(
+  given: readonly KubeObject[],
+  standIns: readonly KubeObject[],
+  { objects, listedKinds }: ClusterContents,
+  after: readonly KubeObject[],
+): Remark[] {
+  const present = new Set([...objects, ...standIns].map(nameOf));
+  const hasClasses = listedKinds.has("StorageClass") || ofKind(given, "StorageClass").length > 0;
+  const bound = new Set(
+    ofKind<PersistentVolumeClaim>(after, "PersistentVolumeClaim").filter(({ spec }) => spec?.volumeName).map(nameOf),
+  );
+  const withoutClass = hasClasses ? [] : ofKind(after, "PersistentVolumeClaim").map(nameOf)
+    .filter((name) => !present.has(name) && !bound.has(name));
+  const hasVolumes = listedKinds.has("PersistentVolume") || ofKind(given, "PersistentVolume").length > 0;
+  const withoutVolume = hasVolumes ? [] : given.filter((each) =>
+    !present.has(nameOf(each)) &&
+    claimsOf(each).some(({ spec }) => spec?.volumeName || spec?.selector || spec?.storageClassName === "")
+  );
+  // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
+  const verdict = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount") ? "unknown" : "fits";
+  return [
+    ...remarkOn(verdict, "storage-class-lacking", withoutClass),
+    ...remarkOn(
+      verdict,
+      "volume-lacking",
+      withoutVolume.map(nameOf),
+    ),
+  ];
+}

@@ -1,0 +1,49 @@
+/** A remark is what the model has to say besides the fate of the pods. `remark_sentences.ts` puts it into words. */
+import type { CapacityAnswer } from "./answer_types.ts";
+import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./remark_sentences.ts";
+
+export type { Mention };
+
+interface CommonFields {
+  /** The best verdict that an answer with this remark can have. */
+  readonly verdict: CapacityAnswer["verdict"];
+  /** It has every object, although a sentence names only a few. It is empty for a remark on the whole input. */
+  readonly about: readonly Mention[];
+  /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
+  readonly doubtsRefusal?: boolean;
+  /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
+  readonly mayShrink?: ReadonlySet<string>;
+}
+
+type RemarkOf<Code extends keyof FactsByCode> = {
+  [Each in Code]: CommonFields & { readonly code: Each; readonly facts: FactsByCode[Each] };
+}[Code];
+
+export type Remark = CommonFields & { readonly code: keyof typeof plainSentences } | RemarkOf<keyof FactsByCode>;
+
+/** Returns one remark about some objects, or none if there are none. A string is the name of an object. */
+export function remarkOn<Code extends Remark["code"]>(
+  verdict: Remark["verdict"],
+  code: Code,
+  objects: Iterable<string | Mention>,
+  ...[facts]: Code extends keyof FactsByCode ? [FactsByCode[Code]] : []
+): Remark[] {
+  const keyOf = ({ object, item }: Mention) => item === undefined ? object : `${item} ${object}`;
+  const about = Array.from(objects, (each) => typeof each === "string" ? { object: each } : each)
+    .sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
+  // The cast is safe, because the signature ties the facts to the code.
+  return about.length === 0 ? [] : [{ code, verdict, about, ...facts && { facts } } as Remark];
+}
+
+/** Returns the names of the objects that a remark is about, and then those of the workloads that own or need them. */
+export function objectsOf({ about }: Remark): string[] {
+  return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
+}
+
+export function sentenceOf(remark: Remark): string {
+  return "facts" in remark ? sentenceWithFacts(remark) : plainSentences[remark.code](remark);
+}
+
+function sentenceWithFacts<Code extends keyof FactsByCode>(remark: RemarkOf<Code>): string {
+  return sentencesWithFacts[remark.code](remark);
+}

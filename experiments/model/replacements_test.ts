@@ -1,0 +1,154 @@
+import assert from "node:assert/strict";
+import type { Pod } from "../../api/gen/types.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../bench/test_cluster.ts";
+
+/** Returns the verdict and the reasons after the loss of `n0`. */
+async function lose(...objects: object[]): Promise<string> {
+  const { verdict, workloads } = answerIn(
+    await benchOn([node("n0"), node("n1"), ...objects], { withoutNodes: ["n0"] }),
+  );
+  return `${verdict}: ${workloads.flatMap(({ reason }) => reason ?? [])}`;
+}
+
+function objectOf(kind: string, name: string, fields: object = {}): object {
+  return { apiVersion: "v1", kind, metadata: { name }, ...fields };
+}
+
+function withMetadata(pods: readonly Pod[], more: object): Pod[] {
+  return pods.map((pod) => ({ ...pod, metadata: { ...pod.metadata, ...more } }));
+}
+
+function quotaOf(hard: object, used: object = {}): object {
+  return objectOf("ResourceQuota", "q", { spec: { hard }, status: { hard, used } });
+}
+
+Deno.test("a replacement is admitted by the namespace's present rules", async () => {
+  const pods = podsOf(
+    "Deployment",
+    "web",
+    ["n0", "n1"],
+    requesting(1, { serviceAccountName: "a", priorityClassName: "b", priority: 1 }),
+  );
+  const quota = (count: number) => quotaOf({ pods: `${count}` });
+  const range = (limit: object) => objectOf("LimitRange", "l", { spec: { limits: [{ type: "Container", ...limit }] } });
+  const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+  const systemClass = { apiVersion: "scheduling.k8s.io/v1", value: 2_000_001_000 };
+  assert.match(await lose(...pods, quota(2), range({ min: { cpu: "1" } })), /^fits/);
+  assert.match(await lose(...pods, quota(1)), /^does not fit.*exceeded quota/);
+  assert.match(
+    await lose(
+      ...pods,
+      range({ defaultRequest: { memory: "20Gi" } }),
+      ...podsOf("Deployment", "b", ["n0"], requesting(1)),
+    ),
+    /^does.*memory/,
+  );
+  assert.match(
+    await lose(...pods, objectOf("Namespace", "", { metadata: { name: "default", labels } })),
+    /^does.*PodSecurity/,
+  );
+  assert.match(await lose(...pods, objectOf("ServiceAccount", "default")), /^does not fit.*"a" not found/);
+  assert.match(
+    await lose(...pods, objectOf("PriorityClass", "system-node-critical", systemClass)),
+    /^does.*no PriorityClass/,
+  );
+});
+
+Deno.test("a StatefulSet replaces an outdated pod from its present template, except below its partition", async () => {
+  const pods = podsOf("StatefulSet", "db", ["n0"], requesting(1)).map((pod): Pod => (
+    { ...pod, metadata: { ...pod.metadata, labels: { app: "db", "controller-revision-hash": "db-1" } } }
+  ));
+  const set = (updateRevision: string, updateStrategy: object) => {
+    const made = workload("StatefulSet", "db", 1, requesting(9), { updateStrategy });
+    return { ...made, metadata: { ...made.metadata, uid: "uid-db" }, status: { updateRevision } };
+  };
+  assert.match(await lose(...pods, set("db-2", { type: "OnDelete" })), /^does not fit.*Insufficient cpu/);
+  assert.match(await lose(...pods, set("db-2", { rollingUpdate: { partition: 1 } })), /^fits/);
+  assert.match(await lose(...pods, set("db-1", { type: "OnDelete" })), /^fits/);
+});
+
+Deno.test("a Job replaces no pod once the lost ones exceed its backoffLimit, unless it ignores disruptions", async () => {
+  const pods = podsOf("Job", "a", ["n0", "n0"], requesting(1));
+  const job = (spec: object) =>
+    objectOf("Job", "a", { apiVersion: "batch/v1", spec: { template: { spec: requesting(1) }, ...spec } });
+  const podFailurePolicy = { rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }] };
+  assert.match(await lose(...pods, job({ backoffLimit: 2 })), /^fits/);
+  assert.match(await lose(...pods, job({ backoffLimit: 1 })), /^does not fit.*backoffLimit of 1/);
+  assert.match(await lose(...pods, job({ backoffLimit: 0, podFailurePolicy })), /^fits/);
+});
+
+Deno.test("a terminating pod takes no quota from a replacement", async () => {
+  const pods = podsOf("Deployment", "web", ["n0", "n1"], requesting(1));
+  for (const name of ["n0", "n1"]) {
+    const stuck = withMetadata(podsOf("Deployment", "old", [name], requesting(1)), {
+      deletionTimestamp: "2020-01-01T00:00:00Z",
+      deletionGracePeriodSeconds: 30,
+    });
+    assert.match(await lose(...pods, ...stuck, quotaOf({ pods: "2" }, { pods: "2" })), /^fits/);
+  }
+});
+
+Deno.test("all pods of the removed nodes give back their quota before the first is replaced", async () => {
+  const pods = [
+    ...podsOf("Deployment", "web", ["n0", "n0", "n0"], requesting(1)),
+    ...podsOf("DaemonSet", "agent", ["n0", "n1"], requesting(1)),
+  ];
+  assert.match(await lose(...pods, quotaOf({ pods: "4" }, { pods: "5" })), /^fits/);
+  assert.match(await lose(...pods, quotaOf({ pods: "3" }, { pods: "5" })), /^does not fit.*exceeded quota/);
+});
+
+Deno.test("a running pod's ServiceAccount is not missing from a dump that lists none", async () => {
+  const pods = podsOf("Deployment", "web", ["n0"], requesting(1, { serviceAccountName: "a" }));
+  const added = [objectOf("ServiceAccount", "default"), workload("Deployment", "new", 1, requesting(1))];
+  const outcome = await benchOn(
+    [node("n0"), node("n1"), ...pods],
+    (directory) => ({ withoutNodes: ["n0"], add: [`${directory}/app.yaml`] }),
+    { "app.yaml": added },
+  );
+  assert.equal(answerIn(outcome).verdict, "fits");
+  const namespaces = ["default", "kube-system", "kube-public", "kube-node-lease"].map((each) =>
+    objectOf("Namespace", each)
+  );
+  assert.doesNotMatch(await lose(...withMetadata(pods, { namespace: "shop" }), ...namespaces), /not found/);
+});
+
+Deno.test("a replacement gets a LimitRange's present default in place of the earlier one", async () => {
+  const annotations = {
+    "kubernetes.io/limit-ranger": `LimitRanger plugin set: cpu request for container ${
+      requesting(1).containers[0]?.name
+    }`,
+  };
+  const pods = withMetadata(podsOf("StatefulSet", "db", ["n0"], requesting(1)), { annotations });
+  const containers = requesting(1).containers.map((each) => ({ ...each, resources: {} }));
+  const made = workload("StatefulSet", "db", 1, { containers });
+  const set = { ...made, metadata: { ...made.metadata, uid: "uid-db" } };
+  const range = (cpu: string) =>
+    objectOf("LimitRange", "l", { spec: { limits: [{ type: "Container", defaultRequest: { cpu } }] } });
+  assert.match(await lose(...pods, set, range("1")), /^fits/);
+  assert.match(await lose(...pods, set, range("9")), /^does not fit.*Insufficient cpu/);
+});
+
+Deno.test("an index that has used its retries is not run again", async () => {
+  const spec = {
+    template: { spec: requesting(1) },
+    completionMode: "Indexed",
+    completions: 1,
+    backoffLimitPerIndex: 1,
+  };
+  const job = objectOf("Job", "a", { apiVersion: "batch/v1", spec });
+  const podsAfter = (failures: string) =>
+    withMetadata(podsOf("Job", "a", ["n0"], requesting(1)), {
+      annotations: { "batch.kubernetes.io/job-index-failure-count": failures },
+    });
+  assert.match(await lose(...podsAfter("0"), job), /^fits/);
+  assert.match(await lose(...podsAfter("1"), job), /^does not fit.*backoffLimitPerIndex of 1/);
+});
+
+Deno.test("a replacement needs quota for its ephemeral claim", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "data", ephemeral: { volumeClaimTemplate: { spec } } }];
+  const pods = podsOf("Deployment", "web", ["n0", "n1"], requesting(1, { volumes }));
+  const quota = (count: string) => quotaOf({ persistentvolumeclaims: count }, { persistentvolumeclaims: "2" });
+  assert.doesNotMatch(await lose(...pods, quota("2")), /exceeded quota/);
+  assert.match(await lose(...pods, quota("1")), /^does not fit.*exceeded quota/);
+});

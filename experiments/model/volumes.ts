@@ -1,0 +1,189 @@
+/** Supplies the claims and volumes that a dump lacks, and leaves new claims as the volume controller does. */
+import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
+import type { Labels } from "../../api/labels.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import {
+  bestVolume,
+  claimKeysOf,
+  defaultClassAnnotations,
+  storageClassNameOf,
+  waitsForConsumer,
+} from "../../api/volume_binding.ts";
+import { keyOf, splitKey } from "../../client/cache.ts";
+import { nodeAffinityFor } from "../../controllers/core/storage/topology.ts";
+import { labelOf } from "../../scheduler/core/node_info.ts";
+import type { Assumption } from "../input/mod.ts";
+import { assumption } from "../objects/assumption.ts";
+import { ofKind } from "../objects/objects.ts";
+import { zoneLabel } from "../objects/shapes.ts";
+
+type Claim = Readonly<PersistentVolumeClaim>;
+
+export interface KnownObjects {
+  /** The objects other than nodes and pods, with the stand-ins for those that the input lacks. */
+  readonly objects: readonly KubeObject[];
+  /** The kinds of which the input has an object, or which were listed and have none. */
+  readonly listedKinds: ReadonlySet<string>;
+}
+
+export interface StandIns {
+  readonly objects: readonly KubeObject[];
+  readonly assumptions: readonly Assumption[];
+}
+
+/** The class of the claims whose own is unknown, or binds at once. Its volumes are made in the zone of their first pod. */
+export const standInClass: StorageClass = {
+  apiVersion: "storage.k8s.io/v1",
+  kind: "StorageClass",
+  metadata: { name: "sauropod-stand-in" },
+  provisioner: "sauropod.dev/stand-in",
+  volumeBindingMode: "WaitForFirstConsumer",
+};
+
+/** Indexes objects of one kind. Of two with the same key the later one wins, as a stand-in must. */
+export function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, T> {
+  return new Map(objects.map((each) => [keyOf(each), each]));
+}
+
+/** A class that binds at once is replaced by one that waits for the first pod, whose name has this suffix. */
+const waitingSuffix = ".stand-in";
+
+export function originalClassName(storageClass: Readonly<StorageClass>): string {
+  const name = keyOf(storageClass);
+  return name.endsWith(waitingSuffix) ? name.slice(0, -waitingSuffix.length) : name;
+}
+
+export function isShared({ spec }: Claim | Readonly<PersistentVolume>): boolean {
+  return spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
+}
+
+/** Returns a claim and a volume, bound to each other. */
+export function bound(claim: Claim, volume: Readonly<PersistentVolume>): KubeObject[] {
+  const claimRef = { kind: "PersistentVolumeClaim", ...splitKey(keyOf(claim)) };
+  const status = { phase: "Bound" };
+  const boundClaim = { ...claim, spec: { ...claim.spec, volumeName: volume.metadata?.name ?? "" }, status };
+  const boundVolume = { ...volume, spec: { ...volume.spec, claimRef }, status };
+  return [boundClaim, boundVolume];
+}
+
+export function newVolume(claim: Claim, topology: Labels, driver: string): PersistentVolume {
+  const name = claim.spec?.volumeName || `pv-${keyOf(claim).replace("/", ".")}`;
+  const spec = { csi: { driver, volumeHandle: name }, ...nodeAffinityFor([topology]) };
+  return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec };
+}
+
+function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
+  const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
+  const metadata = { ...splitKey(keyOf(claim)) };
+  return { ...claim, metadata, spec: { ...spec, storageClassName: storageClass.metadata?.name ?? "" }, status: {} };
+}
+
+/** Returns the claims, volumes and classes that a dump of only some kinds lacks for its pods. */
+export function standInsForStorage(
+  pods: readonly Pod[],
+  nodes: readonly Node[],
+  given: readonly KubeObject[],
+  listedKinds: ReadonlySet<string>,
+): StandIns {
+  const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
+  const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
+  const nodesByName = byKey(nodes);
+  const users = new Map<string, Node[]>([...claims.keys()].map((key) => [key, []]));
+  for (const pod of pods) {
+    const node = nodesByName.get(pod.spec?.nodeName ?? "");
+    for (const key of claimKeysOf(pod)) users.getOrInsert(key, []).push(...node ? [node] : []);
+  }
+  const objects: KubeObject[] = [standInClass];
+  const assumptions: Assumption[] = [];
+  for (const [key, [node, ...others]] of users) {
+    const known = claims.get(key);
+    // If the dump has claims, one that a pending pod lacks is the reason why it is pending.
+    if (known === undefined && node === undefined && listedKinds.has("PersistentVolumeClaim")) continue;
+    const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
+    const volume = volumes.get(claim.spec?.volumeName ?? "");
+    if (volume !== undefined) {
+      // Files that are written by hand have no status.
+      if (claim.status?.phase !== "Lost") objects.push(...bound(claim, volume));
+      continue;
+    }
+    if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
+      continue;
+    }
+    const lacks = `The input lacks ${
+      known === undefined ? "the claim" : claim.spec?.volumeName ? "its volume" : "its class"
+    }`;
+    if (node === undefined) {
+      objects.push(ofClass(claim, standInClass));
+      assumptions.push(assumption(claim, "", `${lacks}, so its volume is taken to be in the zone of its first pod.`));
+      continue;
+    }
+    const zone = labelOf(node, zoneLabel);
+    const isZonal = zone !== undefined && !isShared(claim) && others.every((each) => labelOf(each, zoneLabel) === zone);
+    objects.push(...bound(claim, newVolume(claim, isZonal ? { [zoneLabel]: zone } : {}, standInClass.provisioner)));
+    const place = isZonal ? `in ${zone}, where its pod runs` : "accessible from every node";
+    assumptions.push(assumption(claim, "", `${lacks}, so the volume is taken to be ${place}.`));
+  }
+  return { objects, assumptions };
+}
+
+/** Returns a function that gives a claim without a class the one that it has in the cluster, or else the default one. */
+export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim, present?: string) => Claim {
+  const [defaultClass] = ofKind<StorageClass>(objects, "StorageClass")
+    .filter(({ metadata }) => defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true"))
+    // The newest wins, and a class of the manifests has no time yet.
+    .sort((a, b) => (b.metadata?.creationTimestamp ?? "9").localeCompare(a.metadata?.creationTimestamp ?? "9"));
+  return (claim, present) => {
+    const storageClassName = storageClassNameOf(claim) ?? present ?? defaultClass?.metadata?.name ?? "";
+    return { ...claim, apiVersion: "v1", kind: "PersistentVolumeClaim", spec: { ...claim.spec, storageClassName } };
+  };
+}
+
+/** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
+export function createClaims(
+  claims: readonly Claim[],
+  { objects, listedKinds }: KnownObjects,
+): StandIns {
+  const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
+  const withClass = classDefaulterOf(objects);
+  const free = new Set(
+    byKey(ofKind<PersistentVolume>(objects, "PersistentVolume")).values().filter(({ status }) =>
+      status?.phase !== "Bound"
+    )
+      .map((volume) => ({ ...volume, status: { phase: "Available", ...volume.status } })),
+  );
+  const created: KubeObject[] = [];
+  const assumptions: Assumption[] = [];
+  for (const given of claims) {
+    // The controller offers the volumes without a class to a waiting claim before it gives it a new default class.
+    const isServed = given.status?.phase === "Pending" && bestVolume(given, free, null) !== undefined;
+    const claim = isServed && storageClassNameOf(given) === undefined ? given : withClass(given);
+    const name = storageClassNameOf(claim);
+    const storageClass = classes.find(({ metadata }) => metadata?.name === name);
+    const volumeName = claim.spec?.volumeName;
+    const volume = volumeName
+      ? free.values().find((each) => keyOf(each) === volumeName)
+      : bestVolume(claim, free, waitsForConsumer(storageClass) ? "later" : null);
+    const isProvisioned = storageClass?.provisioner.startsWith("kubernetes.io/no-provisioner") === false;
+    if (volume !== undefined) {
+      for (const each of free) if (each === volume) free.delete(each);
+      created.push(...bound(claim, volume));
+    } else if (volumeName) {
+      created.push(claim);
+    } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
+      const waiting = {
+        ...storageClass,
+        metadata: { name: `${name}${waitingSuffix}` },
+        volumeBindingMode: "WaitForFirstConsumer",
+      };
+      created.push(waiting, ofClass(claim, waiting));
+      const assumed = `The driver of ${name} chooses a zone before the pod is scheduled. It is taken to suit the pod.`;
+      assumptions.push(assumption(claim, "spec.storageClassName", assumed));
+    } else if (storageClass === undefined && classes.length === 0 && !listedKinds.has("StorageClass")) {
+      created.push(ofClass(claim, standInClass));
+      assumptions.push(
+        assumption(claim, "", "The input has no StorageClass, so a volume is made in the zone of its pod."),
+      );
+    } else created.push(claim);
+  }
+  return { objects: created, assumptions };
+}

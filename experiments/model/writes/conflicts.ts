@@ -1,0 +1,167 @@
+/** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
+import type { Job, Pod, StorageClass } from "../../../api/gen/types.ts";
+import { asRecord, getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import type { ApiRules } from "../../input/api_rules.ts";
+import { type Input, nameOf } from "../../input/mod.ts";
+import { isBuiltIn, ofKind } from "../../objects/objects.ts";
+import { requestsOf } from "../amounts.ts";
+import { isHook } from "../helm/hooks.ts";
+import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
+import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { byKey } from "../volumes.ts";
+import { droppedFieldRemarks, editedFieldRemarks, headlessErrorOf, type ObjectUpdate } from "./kept_fields.ts";
+import { serviceRemarks, takenAllocationsOf } from "./services.ts";
+import { changedValueOf, changesClaimAnnotations, comparable, keepsBarePod, keepsValues } from "./template_changes.ts";
+
+/** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
+const completedKinds: readonly string[] = ["Service", "PersistentVolumeClaim", "PersistentVolume"];
+
+export interface Conflicts {
+  /** Each has an object, and the API's reason. */
+  readonly refusals: readonly Mention[];
+  readonly remarks: readonly Remark[];
+}
+
+export function conflictsOf(given: readonly KubeObject[], input: Input, rules: ApiRules, release: Release): Conflicts {
+  const cluster = input.objects.map(({ object }) => object);
+  const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
+  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
+  const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
+  const recreated: string[] = [];
+  const staying: string[] = [];
+  const unproven: string[] = [];
+  const sketched: string[] = [];
+  const taken: Mention[] = [];
+  const switched: KubeObject[] = [];
+  const updates: ObjectUpdate[] = [];
+  for (const object of given) {
+    const before = byName.get(nameOf(object));
+    // Helm deletes a hook before it creates it again.
+    if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) continue;
+    // `custom_resources.ts` knows which CRDs are updated.
+    if (object.kind === "CustomResourceDefinition") continue;
+    const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
+    if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
+      taken.push({ object: nameOf(object), reason: holder });
+    }
+    const hashes = input.valueHashes?.get(nameOf(object));
+    updates.push({ object, before, hashes });
+    if (keepsRollingUpdate(object, before)) switched.push(object);
+    const isFixed = object.kind === "Pod" || object.kind === "Job";
+    const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
+    const reason = changed !== undefined
+      ? `an update cannot change ${changed}`
+      : object.kind === "Pod"
+      ? changedRequestsOf(object as Pod, before as Pod)
+      : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
+        growthErrorOf(object, before, classes) ?? headlessErrorOf({ object, before });
+    if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
+    else if (reason !== undefined) {
+      refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
+    } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
+    else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) staying.push(nameOf(object));
+    else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
+  }
+
+  // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
+  const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.objects.has(object);
+  const remarks = [
+    ...remarkOn("unknown", "strategy-keeps-settings", switched.filter(isDoubtful).map(nameOf)),
+    ...remarkOn("fits", "strategy-keeps-settings", switched.filter((each) => !isDoubtful(each)).map(nameOf)),
+    ...remarkOn("unknown", "labelled-as-other-release", taken),
+    ...remarkOn(
+      release.objects.size > 0 ? "unknown" : "fits",
+      "unappliable-list",
+      given.flatMap((each) => rules.unappliablePaths(each).map((item) => ({ object: nameOf(each), item }))),
+    ),
+    ...remarkOn(
+      "unknown",
+      "claim-annotations-change",
+      updates.filter(({ object, before }) => changesClaimAnnotations(object, before))
+        .map(({ object }) => nameOf(object)),
+    ),
+    ...droppedFieldRemarks(updates),
+    ...editedFieldRemarks(updates, rules, release),
+    ...serviceRemarks(given, cluster),
+    ...remarkOn(
+      "unknown",
+      "job-may-change",
+      unproven,
+    ),
+    ...remarkOn("fits", "recreated", recreated),
+    ...remarkOn("fits", "pod-stays", staying),
+    ...remarkOn("fits", "incomplete-in-input", sketched),
+  ];
+  return { refusals, remarks };
+}
+
+/** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
+export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluster: readonly KubeObject[]): Remark[] {
+  const given = objects.map(({ object }) => object).filter((each) => !isHook(each));
+  const names = new Set(cluster.map(nameOf));
+  if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
+  // The reader removes the contents of these kinds, and of custom resources.
+  const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
+  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
+  return [
+    { code: "omitted-fields-removed", verdict: "fits", about: [] },
+    { code: "update-partly-checked", verdict: "fits", about: others.map((object) => ({ object })) },
+  ];
+}
+
+/** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */
+function keepsRollingUpdate(object: KubeObject, before: KubeObject): boolean {
+  const field = object.kind === "Deployment" ? "strategy" : "updateStrategy";
+  const { maxSurge, maxUnavailable, partition } = asRecord(getPath(before, "spec", field, "rollingUpdate"));
+  const type = getPath(object, "spec", field, "type");
+  if (object.kind === "StatefulSet") return type === "OnDelete" && partition === 0;
+  return type === "Recreate" && (maxSurge === "25%" || maxUnavailable === "25%");
+}
+
+/** Returns whether an object was written by hand, and so briefly that no cluster can hold it as it is. */
+function isSketch(object: KubeObject, rules: ApiRules): boolean {
+  if (object.metadata?.uid !== undefined) return false;
+  try {
+    rules.validate(object);
+    return false;
+  } catch (error) {
+    if (error instanceof ValueError) return true;
+    throw error;
+  }
+}
+
+/** Returns the object that applying a manifest leads to, as far as a check of the update can tell the difference. */
+function applied(object: KubeObject, before: KubeObject): KubeObject {
+  const fields = { ...object, metadata: before.metadata ?? {} };
+  const spec = asRecord(getPath(object, "spec"));
+  if (object.kind === "Job") {
+    const { selector, template } = (before as Job).spec ?? {};
+    const own = (object as Job).spec?.template;
+    const metadata = { ...own?.metadata, labels: { ...template?.metadata?.labels, ...own?.metadata?.labels } };
+    return Object.assign(fields, { spec: { selector, ...spec, template: { ...own, metadata } } });
+  }
+  const isCompleted = completedKinds.includes(object.kind ?? "");
+  return isCompleted ? Object.assign(fields, { spec: { ...asRecord(getPath(before, "spec")), ...spec } }) : fields;
+}
+
+/** Admission has added to a running pod, so only the requests that the manifest states are compared. */
+function changedRequestsOf(pod: Pod, before: Pod): string | undefined {
+  const present = requestsOf(before);
+  const isChanged = Object.entries(requestsOf(pod)).some(([name, amount]) => amount > 0 && amount !== present[name]);
+  return isChanged && before.spec?.overhead === undefined ? "an update cannot change a pod's requests" : undefined;
+}
+
+function growthErrorOf(
+  object: KubeObject,
+  before: KubeObject,
+  classes: ReadonlyMap<string, StorageClass>,
+): string | undefined {
+  if (object.kind !== "PersistentVolumeClaim") return undefined;
+  if (requestedSize(object) <= requestedSize(before)) return undefined;
+  const name = storageClassNameOf(before) ?? "";
+  const mayGrow = classes.size === 0 && name !== "" || classes.get(name)?.allowVolumeExpansion;
+  return mayGrow ? undefined : "it grows, and its StorageClass does not allow expansion";
+}

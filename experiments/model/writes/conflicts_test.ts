@@ -1,0 +1,17 @@
+import assert from "node:assert/strict";
+import { answerIn, benchOn, node } from "../../bench/test_cluster.ts";
+
+Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise taken to be deleted first", async () => {
+  const spec = { nodeName: "n0", containers: [{ name: "c", image: "i" }] };
+  const podOf = (app: string) => ({
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { name: "p", namespace: "default", labels: { app } },
+    spec,
+  });
+  const cluster = [node("n0"), { ...podOf("old"), status: { phase: "Running" } }];
+  for (const [app, expected] of [["old", /Pods that stay/], ["new", /Taken to be deleted first/]] as const) {
+    const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [podOf(app)] });
+    assert.match(answerIn(outcome).summary, expected);
+  }
+});

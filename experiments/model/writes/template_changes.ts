@@ -1,0 +1,114 @@
+/** Tells whether a manifest changes the pod template that the cluster has, and what rollout that starts. */
+import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isPodTerminal } from "../../../api/pods.ts";
+import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
+import { Redactor } from "../../input/redact.ts";
+import type { ValueHashes } from "../../input/types.ts";
+import { valueHashesOf } from "../../input/value_hashes.ts";
+import { claimsOf, podPartOf } from "../../objects/objects.ts";
+import { replicasOf } from "../../objects/workloads.ts";
+import { isHook } from "../helm/hooks.ts";
+import { isUpdatedByHand } from "../placement/rollouts.ts";
+
+/** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
+export function comparable(object: KubeObject): KubeObject {
+  return withEqualPlaceholders(new Redactor().published(object));
+}
+
+function withEqualPlaceholders(object: KubeObject): KubeObject {
+  const text = JSON.stringify(object, (key, value) => key === "annotations" ? undefined : value);
+  // The length that a redacted hook keeps depends on the release that wrote the dump.
+  return JSON.parse(text.replace(/(sleep [\d.]+ ?[;#] )?redacted-\d+/g, "redacted"));
+}
+
+/**
+ * Names a variable, command or annotation of the manifest's template that the cluster's lacks or has otherwise. A
+ * webhook may have added others. @param hashes those of `before`, if the input has its values
+ */
+export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: ValueHashes): string | undefined {
+  const changed = hashes && Object.entries(valueHashesOf(object) ?? {}).find(([key, hash]) => hashes[key] !== hash);
+  if (changed !== undefined || object.kind === "Pod") return changed?.[0];
+  const present = annotationsOf(before);
+  if ("sauropod.dev/redacted" in present) return undefined;
+  const [name] = Object.entries(annotationsOf(object)).find(([key, value]) => present[key] !== value) ?? [];
+  return name && `the annotation ${name}`;
+}
+
+/** Returns whether the annotations of a StatefulSet's claim templates differ, as redacted ones always do. */
+export function changesClaimAnnotations(object: KubeObject, before: KubeObject): boolean {
+  if (object.kind !== "StatefulSet" || claimsOf(object).length !== claimsOf(before).length) return false;
+  const annotationsIn = (set: KubeObject) => claimsOf(asRead(set)).map(({ metadata }) => metadata?.annotations ?? {});
+  return !equalJson(annotationsIn(object), annotationsIn(before));
+}
+
+/** Returns whether the input shows that a template's variables, commands and annotations all stay. */
+export function keepsValues(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  return hashes !== undefined && equalJson(hashes, valueHashesOf(object)) &&
+    equalJson(annotationsOf(object), annotationsOf(before));
+}
+
+/** Returns whether the cluster's pods all come from the manifest's template, so that no rollout replaces them. */
+export function keepsPods(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  const { status: replicated }: Deployment = before;
+  const { status: daemons } = before as DaemonSet;
+  // The status of a workload whose controller could not begin the last rollout still counts the old pods as updated.
+  if ((replicated?.observedGeneration ?? 0) < (before.metadata?.generation ?? 0)) return false;
+  const updated = replicated?.updatedReplicas ?? daemons?.updatedNumberScheduled;
+  const present = replicated?.replicas ?? daemons?.currentNumberScheduled;
+  const isIdle = replicasOf(before) === 0 && replicated?.observedGeneration !== undefined && !isUpdatedByHand(before);
+  if (!(isIdle && !present) && (updated === undefined || updated !== present)) return false;
+  const templateOf = (each: KubeObject) => withoutEmpty(podPartOf(withEqualPlaceholders(asRead(each)))?.pod);
+  return keepsValues(object, before, hashes) && equalJson(templateOf(object), templateOf(before));
+}
+
+/** Returns whether a bare pod has all that its manifest states, so that applying that leaves the pod where it is. */
+export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
+  if (isHook(object) || isPodTerminal(before) || before.metadata?.deletionTimestamp !== undefined) return false;
+  const specOf = (each: KubeObject) => withoutEmpty(getPath(withEqualPlaceholders(asRead(each)), "spec"));
+  return changedValueOf(object, before, hashes) === undefined && isPartOf(specOf(object), specOf(before)) &&
+    equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
+}
+
+/** Admission adds fields to a pod, and items to its lists, whose order it keeps. */
+function isPartOf(part: unknown, whole: unknown): boolean {
+  if (Array.isArray(part)) {
+    let index = -1;
+    return part.every((item) =>
+      (index = items(whole).findIndex((other, i) => i > index && isPartOf(item, other))) >= 0
+    );
+  }
+  if (!isRecord(part)) return part === whole;
+  return Object.entries(part).every(([key, value]) => isPartOf(value, getPath(whole, key)));
+}
+
+/** Returns whether a pending pod of a workload stays after an update, until somebody deletes it. */
+export function keepsPendingPod(workload: KubeObject, pod: Readonly<Pod>): boolean {
+  const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
+  if (workload.kind !== "StatefulSet") return isManual;
+  const set = workload as StatefulSet;
+  const ordinal = ordinalOfPodName(set, pod.metadata?.name ?? "") ?? Infinity;
+  // An ordered StatefulSet replaces no pod until all are ready.
+  return ordinal < firstOrdinal(set) + replicasOf(set) && (isManual || set.spec?.podManagementPolicy !== "Parallel");
+}
+
+/** Returns a copy as the reader of a dump would leave it. */
+function asRead(object: KubeObject): KubeObject {
+  const copy = clone(object);
+  new Redactor().redact(copy);
+  return copy;
+}
+
+function annotationsOf(workload: KubeObject): Record<string, string> {
+  return podPartOf(asRead(workload))?.pod.metadata?.annotations ?? {};
+}
+
+/** The API leaves out the empty and null fields that charts often write. */
+function withoutEmpty(value: unknown): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmpty);
+  if (!isRecord(value)) return value === null || value === "" ? undefined : value;
+  const entries = Object.entries(value).map(([key, field]) => [key, withoutEmpty(field)])
+    .filter(([, field]) => field !== undefined);
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}

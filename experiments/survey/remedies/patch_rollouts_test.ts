@@ -1,0 +1,31 @@
+import assert from "node:assert/strict";
+import { zonedNodes } from "../../bench/test_cluster.ts";
+import { app, type AppShape, fixture, service } from "../testing.ts";
+import { unsafeRolloutsOf } from "./patch_rollouts.ts";
+import { podPatch } from "./remedies.ts";
+
+Deno.test("a patch's rollout is unsafe if it stops all of several pods, or drops a label of a selector", async () => {
+  const rolling = { rollingUpdate: { maxUnavailable: 2 } };
+  const cases: [AppShape, labels: object, RegExp][] = [
+    [{ kind: "StatefulSet", on: ["n0"] }, {}, /^$/],
+    [{ kind: "StatefulSet" }, {}, /^$/],
+    [{ kind: "DaemonSet", spec: { updateStrategy: rolling } }, {}, /stops all pods/],
+    [{}, { "pod-template-hash": "abc" }, /lack a label/],
+  ];
+  for (const [shape, labels, expected] of cases) {
+    const { model, workload } = await fixture([app(shape), service({ selector: { app: "web", ...labels } })]);
+    const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
+    assert.match([...reasons.values()].join(), expected, JSON.stringify(shape));
+  }
+});
+
+Deno.test("a Deployment's rollout is unsafe without room for its surge, or with all pods unavailable", async () => {
+  const cases: [AppShape, RegExp][] = [[{ cpu: 5 }, /no free node/], [{
+    spec: { strategy: { rollingUpdate: { maxUnavailable: 2 } } },
+  }, /stops all pods/]];
+  for (const [shape, expected] of cases) {
+    const { model, workload } = await fixture([zonedNodes(2), app(shape)]);
+    const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
+    assert.match([...reasons.values()].join(), expected);
+  }
+});
