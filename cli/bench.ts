@@ -1,8 +1,10 @@
 /** Implements `bench`. */
 import { exitCode } from "../cluster/system/mod.ts";
-import { type BenchOptions, runBench } from "../experiments/bench/pipeline.ts";
 import { durationText, runText } from "../experiments/bench/report/tables.ts";
 import { benchText } from "../experiments/bench/report/text.ts";
+import type { BenchOptions } from "../experiments/bench/setup.ts";
+import { runBench } from "../experiments/bench_command.ts";
+import { capacityText } from "../experiments/capacity/report/text.ts";
 import { oneLine } from "../experiments/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
@@ -14,10 +16,8 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
     const report = await runBench(options, {
       signal,
       onStatus: (text) => progress.show(text),
-      onFinished({ run, workload, pods, bound, latencyMs, problems: [problem] }, runs, label, isAnswer) {
+      onFinished({ run, workload, pods, bound, latencyMs, problems: [problem] }, runs, label) {
         progress.clear();
-        // The answer to a question has a verdict of its own.
-        if (isAnswer) return;
         const latency = latencyMs === null ? "" : `, p99 ${durationText(latencyMs.p99)}`;
         const outcome = problem ?? `${bound} of ${pods} pods bound${latency}`;
         (problem === undefined ? ok : printFailure)(
@@ -25,7 +25,8 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
         );
       },
     }).finally(progress.clear);
-    print(output === "json" ? JSON.stringify(report, null, 2) : benchText(report));
+    const textOf = report.capacity.length > 0 ? capacityText : benchText;
+    print(output === "json" ? JSON.stringify(report, null, 2) : textOf(report));
     if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   }, "cleaning up");

@@ -1,7 +1,7 @@
 /** Experiments for programs. A child process runs each, so this file works on Node as well as on Deno. */
 import * as shape from "../base/validation/shapes.ts";
 import type { ExperimentReport } from "./engine/analysis/report.ts";
-import { reportOfVerb } from "./run_cli.ts";
+import { reportOfVerb } from "./engine/run_cli.ts";
 
 export type { ExperimentReport };
 export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/api.ts";

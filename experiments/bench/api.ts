@@ -1,6 +1,6 @@
 /** Scheduling benchmarks for programs. */
 import { kebabCase } from "../../base/values/mod.ts";
-import { reportOfVerb } from "../run_cli.ts";
+import { reportOfVerb } from "../engine/run_cli.ts";
 import type { BenchReport } from "./report/types.ts";
 
 export type { BenchReport };

@@ -1,4 +1,5 @@
 /** The schedulers that a benchmark compares. */
+import type { LoadedPluginDeps } from "../../scheduler/extension/loaded_plugin.ts";
 import type { ProfileSettings, ScoringStrategy, UserPluginSettings } from "../../scheduler/mod.ts";
 import { demandOf, gpuMilliResource, gpuResource } from "../objects/shapes.ts";
 import { type BenchWorkload, podListsOf, samplePods } from "./input/workload.ts";
@@ -89,4 +90,9 @@ export function unusedProfileNotes(contender: Contender, workload: BenchWorkload
     (name) =>
       `No pod of ${workload.name} uses the profile ${name} of ${contender.name}, so it was not measured. --scheduler-name ${name} gives it the pods that name no scheduler.`,
   );
+}
+
+/** Returns the handler of a plug-in's failure in a virtual run, where no file is loaded again. */
+export function onPluginFailure(onProblem: (text: string) => void): LoadedPluginDeps["onFailure"] {
+  return (_message, _pod, { plugin, reason }) => onProblem(`plugin "${plugin}" failed: ${reason}`);
 }

@@ -1,7 +1,6 @@
 /** The limits and fixed times of `bench`. docs/bench.md and docs/traces.md state those that users meet. */
 export const maxVirtualPods = 2_000_000;
 export const maxLivePods = 200_000;
-export const maxNodes = 50_000;
 export const maxTraceBytes = 256 * 2 ** 20;
 /** A table's header must be among this many lines, not counting empty ones and comments, and at most this long. */
 export const maxTitleLines = 50;

@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { prng } from "../../base/prng.ts";
+import { runBench } from "../bench_command.ts";
 import { pairedDifference } from "../report/statistics.ts";
-import { type BenchOptions, runBench } from "./pipeline.ts";
 import { benchText } from "./report/text.ts";
+import type { BenchOptions } from "./setup.ts";
 import { bench } from "./test_run.ts";
 
 const oneNode = { "nodes.csv": "name,cpu,memory,gpu\nn,4,8Gi,2" };

@@ -1,6 +1,5 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
 import type { Node, Pod, PodCondition } from "../../api/gen/types.ts";
-import type { CapacityAnswer } from "../model/answer_types.ts";
 import { type Demand, demandOf } from "../objects/shapes.ts";
 import { type BenchWorkload, samplePods } from "./input/workload.ts";
 import type { JobLog } from "./job_log.ts";
@@ -26,8 +25,10 @@ export interface BenchRecording {
   readonly isExternal?: boolean;
   /** A run has it if it followed its measured pods as jobs. */
   readonly jobs?: JobLog | undefined;
-  /** The answer to a question about a cluster, which alone decides whether such a run is green. */
-  readonly answer?: CapacityAnswer;
+  /** The failures that the caller has found. With these, pods without a node are no failure by themselves. */
+  readonly failures?: readonly string[];
+  /** Whether the run starts from a cluster as it is, whose nodes may be overfull already. */
+  readonly mayBeOverfull?: boolean;
 }
 
 /** The stranded resources are estimated from this many pods of the workload. */

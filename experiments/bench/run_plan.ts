@@ -1,7 +1,7 @@
 /** Decides which runs a benchmark makes, and in which order. */
 import type { FinishedBenchRun } from "./analysis/run_result.ts";
 import type { Contender } from "./contenders.ts";
-import type { BenchCase } from "./input/mod.ts";
+import type { BenchCase } from "./input/cases.ts";
 import type { RateSeries } from "./input/points.ts";
 import * as limits from "./limits.ts";
 import { nextRate, trialsOf } from "./rate_search.ts";
@@ -18,7 +18,7 @@ export interface Seeds {
 }
 
 /** Interleaves the schedulers, in an order that is reversed each time, so that a drift of the machine meets all alike. */
-function interleaved(entries: readonly Omit<PlannedBenchRun, "seed">[], { seed, repeat }: Seeds): PlannedBenchRun[] {
+export function interleaved<T>(entries: readonly T[], { seed, repeat }: Seeds): (T & { readonly seed: number })[] {
   return Array.from(
     { length: repeat },
     (_, i) => (i % 2 === 0 ? entries : entries.toReversed()).map((entry) => ({ ...entry, seed: seed + i })),

@@ -2,10 +2,11 @@
 import type { Node, Pod, PodSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
+import { runBench } from "../bench_command.ts";
 import type { CapacityAnswer } from "../model/answer_types.ts";
 import { hostLabel, zoneLabel } from "../objects/shapes.ts";
-import { type BenchOptions, runBench } from "./pipeline.ts";
 import type { BenchReport } from "./report/types.ts";
+import type { BenchOptions } from "./setup.ts";
 
 export interface NodeShape {
   readonly zone?: string;

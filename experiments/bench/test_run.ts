@@ -1,6 +1,7 @@
 /** Runs a benchmark for a test, and returns its report and its files. */
-import { type BenchOptions, runBench } from "./pipeline.ts";
+import { runBench } from "../bench_command.ts";
 import type { BenchReport } from "./report/types.ts";
+import type { BenchOptions } from "./setup.ts";
 
 export interface Outcome {
   readonly report: BenchReport;

@@ -2,7 +2,7 @@
 import { getPath } from "../../api/json_value.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import type { SurveyedService } from "../survey/input/application.ts";
+import type { SurveyedService } from "../survey/mod.ts";
 import type { TourStep } from "./plan.ts";
 
 /** More Services than this would not fit on the page. */

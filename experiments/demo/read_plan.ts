@@ -8,7 +8,7 @@ import type { Traffic } from "../engine/file/types.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { type ManifestOptions, readObjects, requireChartForValues } from "../input/mod.ts";
 import { assumptionLines } from "../report/assumptions.ts";
-import { applicationOf } from "../survey/input/application.ts";
+import { applicationOf } from "../survey/mod.ts";
 import { chooseServices, namedServices } from "./choose_services.ts";
 import { adaptTourFile } from "./own_application.ts";
 import type { DemoPlan, TourStep } from "./plan.ts";

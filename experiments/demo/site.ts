@@ -9,7 +9,7 @@ import { buildSite } from "../../cluster/host/addons/mod.ts";
 import { parseObjectOrEmpty, readUserFile, systemFailure, usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
 import { refuseToReplace, writeFiles } from "../report/output_files.ts";
-import { plainCluster } from "../survey/of_files.ts";
+import { plainCluster } from "../survey/mod.ts";
 import { requirePlayable } from "./check_tour.ts";
 import type { DemoPlan, SitePlan } from "./plan.ts";
 import { type PlanOptions, readPlan } from "./read_plan.ts";

@@ -14,3 +14,5 @@ export const maxEntryPathLength = 4_096;
 
 /** The size of a simulated node whose file gives it none. */
 export const simulatedNodeSize = { cpuMillis: 16_000, memoryBytes: 2 ** 36 };
+
+export const maxNodes = 50_000;

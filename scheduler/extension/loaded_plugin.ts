@@ -1,5 +1,5 @@
-import { errorMessage } from "../../base/errors.ts";
 import type { Pod } from "../../api/gen/types.ts";
+import { errorMessage } from "../../base/errors.ts";
 import type { Clock, UserModules } from "../../platform/mod.ts";
 import * as limits from "../limits.ts";
 import type { UserPluginSettings } from "../plugins/settings.ts";
@@ -15,7 +15,13 @@ export interface LoadedPluginDeps {
   readonly modules: UserModules;
   readonly clock: Clock;
   /** Called when the plugin is disabled after failing on this pod. */
-  readonly onFailure: (message: string, pod: Readonly<Pod>) => void;
+  readonly onFailure: (message: string, pod: Readonly<Pod>, failure: PluginFailure) => void;
+}
+
+export interface PluginFailure {
+  readonly plugin: string;
+  /** The extension point, and the message of the error. */
+  readonly reason: string;
 }
 
 export interface LoadedPluginState {
@@ -89,10 +95,9 @@ export class LoadedPlugin {
       });
     } catch (error) {
       this.#plugin = {};
-      this.#failure = `plugin "${this.settings.name}" is off until its file is saved again: ${point}: ${
-        errorMessage(error)
-      }`;
-      onFailure(this.#failure, pod);
+      const failure = { plugin: this.settings.name, reason: `${point}: ${errorMessage(error)}` };
+      this.#failure = `plugin "${failure.plugin}" is off until its file is saved again: ${failure.reason}`;
+      onFailure(this.#failure, pod, failure);
       return undefined;
     }
   }

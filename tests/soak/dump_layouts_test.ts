@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
-import { type BenchOptions, runBench } from "../../experiments/bench/pipeline.ts";
+import type { BenchOptions } from "../../experiments/bench/setup.ts";
+import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";

@@ -16,10 +16,9 @@ const toleranceMs = 0.01;
 const shownViolations = 3;
 
 export function auditRun(
-  { log, jobs, answer, isExternal }: BenchRecording,
+  { log, jobs, mayBeOverfull, isExternal }: BenchRecording,
 ): { audit: RunAudit; progress: JobProgress | null } {
-  // A question starts from a cluster as it is, whose nodes may be overfull already.
-  const overfull = answer === undefined && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];
+  const overfull = !mayBeOverfull && log.hasFixedSizes ? overfullNodes(log).slice(0, shownViolations) : [];
   // The built-in scheduler skips a filter only if the user's configuration says so.
   const forbidden = isExternal && log.hasFixedSizes ? forbiddenBindings(log).slice(0, shownViolations) : [];
   if (jobs === undefined) {

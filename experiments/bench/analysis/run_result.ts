@@ -4,7 +4,6 @@ import type { BenchWorkload } from "../input/workload.ts";
 import { type JobTable, jobTableOf } from "../job_table.ts";
 import * as limits from "../limits.ts";
 import type { BenchRecording, PodLog } from "../pod_log.ts";
-import { verdictText } from "../report/capacity_tables.ts";
 import { type PathPart, pathParts } from "../report/latency_types.ts";
 import { type BenchRun, type DataItem, gaugeNames, type RunIdentity, type Stage, stageNames } from "../report/types.ts";
 import { auditRun } from "./audit.ts";
@@ -54,7 +53,7 @@ export function finishedRun(
     >
   >,
 ): FinishedBenchRun {
-  const { log, jobs: jobLog, problems: reported, live, answer } = recording;
+  const { log, jobs: jobLog, problems: reported, live, failures } = recording;
   const rows = log.isMeasured.flatMap((isMeasured, row) => isMeasured ? row : []);
   const unbound = rows.filter((row) => log.nodes[row] === "");
   const waitsMs = Float64Array.from(rows, (row) => log.waitMsOf(row));
@@ -68,8 +67,8 @@ export function finishedRun(
   // A pod that the workload itself deleted while it waited is no failure of the scheduler.
   const starved = unbound.filter((row) => Number.isNaN(log.endedMs[row])).length;
   const why = unboundReason === null ? "" : `: ${unboundReason}`;
-  const own = answer !== undefined
-    ? answer.verdict === "fits" ? [] : [verdictText(answer)]
+  const own = failures !== undefined
+    ? failures
     : rows.length === 0
     ? ["nothing was measured"]
     : bound === 0 || starved > 0 && !mayLeavePods

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { BenchOptions } from "../pipeline.ts";
+import type { BenchOptions } from "../setup.ts";
 import { benchOn, requesting, workload } from "../test_cluster.ts";
 
 const files = {

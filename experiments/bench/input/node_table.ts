@@ -1,8 +1,8 @@
 /** Reads a table of nodes. */
 import type { Node } from "../../../api/gen/types.ts";
 import { ValueError } from "../../../base/values/mod.ts";
+import { maxNodes } from "../../input/limits.ts";
 import { gpuModelLabel, nodeWith, zoneLabel } from "../../objects/shapes.ts";
-import * as limits from "../limits.ts";
 import type { TableReading } from "../report/reading_types.ts";
 import { nodeFields } from "./columns.ts";
 import { nodeFormats } from "./formats/mod.ts";
@@ -48,8 +48,8 @@ export function readNodeTable(text: string, options: NodeTableOptions): NodeTabl
     const taints = parseTaints(read.taints.text(cells));
     const given = read.name(cells);
     const copies = read.copies(cells);
-    if (nodes.size + copies > limits.maxNodes) {
-      throw new FatalRowError(`too many nodes: the limit is ${limits.maxNodes}`);
+    if (nodes.size + copies > maxNodes) {
+      throw new FatalRowError(`too many nodes: the limit is ${maxNodes}`);
     }
     const names = new Set(Array.from({ length: copies }, (_, i) => {
       return objectName(given !== "" && copies > 1 ? `${given}-${i + 1}` : given) || `node-${nodes.size + i + 1}`;

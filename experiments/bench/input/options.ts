@@ -1,4 +1,5 @@
 import { kebabCase } from "../../../base/values/mod.ts";
+import { usageError } from "../../../cluster/system/mod.ts";
 import type { QuestionOptions } from "../../model/question_options.ts";
 import type { Amounts } from "../../objects/shapes.ts";
 import type { Pacing } from "./arrivals.ts";
@@ -48,4 +49,20 @@ export interface CurveOptions {
 export function curveFlagOf(options: { readonly [Name in keyof CurveOptions]?: unknown }): string | undefined {
   const name = (["rates", "nodeCounts", "slo"] as const).find((each) => options[each] !== undefined);
   return name && `--${kebabCase(name)}`;
+}
+
+/** @throws CliError if one of these flags was given */
+export function refuse(options: InputOptions, names: readonly (keyof InputOptions)[], why: string): void {
+  const given = names.find((name) => options[name] !== undefined);
+  if (given !== undefined) throw usageError(`--${kebabCase(given)} ${why}`);
+}
+
+/** The CLI passes false for a switch that was not given, and only a flag that was given may be refused. */
+export function withoutUnsetSwitches(given: InputOptions): InputOptions {
+  return {
+    ...given,
+    skipBadRows: given.skipBadRows || undefined,
+    splitJobs: given.splitJobs || undefined,
+    recursive: given.recursive || undefined,
+  };
 }

@@ -6,7 +6,8 @@ import { demandOf, gpuMilliIn } from "../../objects/shapes.ts";
 import { mean } from "../../report/statistics.ts";
 import { counted } from "../../report/text.ts";
 import * as limits from "../limits.ts";
-import { type BenchCase, type BenchInput, casesOf, defaults, readSource } from "./mod.ts";
+import { type BenchCase, type BenchInput, defaults } from "./cases.ts";
+import { casesOf, readSource } from "./mod.ts";
 import type { CurveOptions, InputOptions } from "./options.ts";
 import { type BenchWorkload, nodesOfWorkload, podListsOf, samplePods } from "./workload.ts";
 

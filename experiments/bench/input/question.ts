@@ -1,18 +1,11 @@
-/** Decides whether `bench` is asked about a cluster as it is, and gathers that cluster from the files and flags. */
-import type { KubeObject } from "../../../api/meta.ts";
-import { kebabCase } from "../../../base/values/mod.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
-import type { Input } from "../../input/mod.ts";
-import { generatedNodes } from "../../objects/nodes.ts";
-import { ofKind } from "../../objects/objects.ts";
+/** Decides whether `bench` is asked about a cluster as it is, or is to run a benchmark. */
 import { isDump } from "../../objects/owners.ts";
 import { needsVirtualArrivals } from "../policy_names.ts";
-import { type InputFile, readInputFile } from "./files.ts";
-import { readNodeTable } from "./node_table.ts";
-import type { InputOptions } from "./options.ts";
+import type { InputFile } from "./files.ts";
+import { type InputOptions, withoutUnsetSwitches } from "./options.ts";
 
 /** These flags describe pods that are drawn and arrive over time. */
-const drawingFlags = [
+export const drawingFlags = [
   "pods",
   "requests",
   "rate",
@@ -32,68 +25,17 @@ export function questionFlagOf({ add, withoutNodes, fewestNodes }: InputOptions)
   return add?.length ? "--add" : withoutNodes?.length ? "--without-nodes" : fewestNodes ? "--fewest-nodes" : undefined;
 }
 
-function arrivalPolicyOf({ policy = [] }: InputOptions): string | undefined {
+export function arrivalPolicyOf({ policy = [] }: InputOptions): string | undefined {
   return policy.find(needsVirtualArrivals);
 }
 
 /** Returns whether the input is a dump that no flag asks to draw from or to change. */
-export function isReplay(input: InputFile | null, options: InputOptions): boolean {
+function isReplay(input: InputFile | null, options: InputOptions): boolean {
   const flags = [...drawingFlags, "nodes", "nodesFile", "nodeShape", "zones"] as const;
   return options.virtual === true && input?.format === "manifests" && arrivalPolicyOf(options) === undefined &&
     flags.every((name) => options[name] === undefined) && isDump(input.cluster.objects.map(({ object }) => object));
 }
 
-/** Returns the input's objects, with the nodes of `--nodes-file` or of the flags if it has none. @throws CliError */
-export async function clusterOf(input: InputFile | null, options: InputOptions): Promise<Input> {
-  const flag = questionFlagOf(options);
-  const refuse = (names: readonly (keyof InputOptions)[], why: string) => {
-    const given = names.find((name) => options[name] !== undefined);
-    if (given !== undefined) throw usageError(`--${kebabCase(given)} ${why}`);
-  };
-  refuse([...drawingFlags, "only", "labels"], `goes without ${flag}, which takes the pods as they are`);
-  if (arrivalPolicyOf(options) !== undefined) {
-    throw usageError(`--policy ${arrivalPolicyOf(options)} goes without ${flag}`);
-  }
-  if (input !== null && input.format !== "manifests") {
-    throw usageError(`${flag} needs a cluster's dump or manifests, and ${input.file} is neither`, {
-      hint: "bench record writes a dump as cluster.yaml",
-    });
-  }
-  const cluster = input?.cluster ?? { objects: [], assumptions: [] };
-  const hasNodes = nodesIn(cluster).length > 0;
-  if (options.namespace !== undefined && !options.add?.length && isDump(cluster.objects.map(({ object }) => object))) {
-    throw usageError("--namespace is for the manifests of --add, and does not select a part of a cluster");
-  }
-  if (hasNodes) refuse(["nodesFile"], `goes without the Nodes of ${input?.file}`);
-  if (hasNodes || options.nodesFile !== undefined) {
-    refuse(["nodes", "zones"], `goes without a file's nodes when ${flag} is given`);
-    if (!options.fewestNodes) refuse(["nodeShape"], "changes a file's nodes only with --fewest-nodes");
-  }
-  if (hasNodes) return cluster;
-  const nodes = await nodesFromFlags(options);
-  if (nodes.length > 0) {
-    const file = options.nodesFile ?? "the generated nodes";
-    return { ...cluster, objects: [...cluster.objects, ...nodes.map((object) => ({ object, file }))] };
-  }
-  const lacking = options.nodesFile ?? input?.file;
-  throw usageError(`${flag} needs a cluster${lacking === undefined ? "" : `, and ${lacking} has no Node`}`, {
-    hint: "give a dump with nodes, --kubeconfig FILE, or --nodes N --node-shape cpu=8,memory=32Gi",
-  });
-}
-
-async function nodesFromFlags(
-  { nodesFile, nodes, nodeShape, zones, fewestNodes }: InputOptions,
-): Promise<KubeObject[]> {
-  if (nodesFile === undefined) {
-    // The search adds the nodes that it needs.
-    const count = nodes ?? (fewestNodes && nodeShape !== undefined ? zones ?? 1 : 0);
-    return generatedNodes(count, nodeShape, zones);
-  }
-  const read = await readInputFile(nodesFile);
-  if (read.format === "table") return readNodeTable(read.text, { file: read.file }).nodes;
-  return read.format === "manifests" ? nodesIn(read.cluster) : [];
-}
-
-function nodesIn({ objects }: Input): KubeObject[] {
-  return ofKind(objects.map(({ object }) => object), "Node");
+export function isQuestion(input: InputFile | null, options: InputOptions): boolean {
+  return questionFlagOf(options) !== undefined || isReplay(input, withoutUnsetSwitches(options));
 }

@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { ValueError } from "../../../base/values/mod.ts";
-import type { BenchOptions } from "../pipeline.ts";
 import { parsePolicy } from "../policy_names.ts";
 import { benchText } from "../report/text.ts";
+import type { BenchOptions } from "../setup.ts";
 import { bench, type Outcome } from "../test_run.ts";
 import { sortKey } from "./ordered_set.ts";
 

@@ -7,9 +7,8 @@ import { refuseToReplace, writeFiles } from "../../report/output_files.ts";
 import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
 import type { PodLog } from "../pod_log.ts";
-import { benchHtml } from "./html.ts";
 import { pathParts } from "./latency_types.ts";
-import { plotFileName, plotsOf, svgOf } from "./plots.ts";
+import { plotFileName, type ReportPlot, svgOf } from "./plots.ts";
 import { svgStart } from "./svg_plot.ts";
 import { type BenchReport, gaugeNames } from "./types.ts";
 
@@ -175,10 +174,16 @@ function suiteName({ runs, clock, options }: BenchReport): string {
   return `bench ${workloads.slice(0, 3).join(", ")}${workloads.length > 3 ? " and others" : ""} (${clock}, ${digest})`;
 }
 
+export interface ReportPage {
+  readonly html: string;
+  /** The plots of the page, each of which gets a file too. */
+  readonly plots: readonly ReportPlot[];
+}
+
 export async function finishDirectory(
   directory: string,
   report: BenchReport,
-  finished: readonly FinishedBenchRun[],
+  { html, plots }: ReportPage,
 ): Promise<void> {
   const json = (value: unknown) => JSON.stringify(value, null, 2) + "\n";
   const cases = report.runs.map(({ run, workload, scheduler, problems }) => ({
@@ -192,10 +197,9 @@ export async function finishDirectory(
     name: `${scheduler} on ${nodes} nodes`,
     ...rate === null && { failure: { message: "no rate was shown to meet the limit", text: "" } },
   }));
-  const plots = plotsOf(report, finished);
   await writeFiles(directory, {
     "report.json": json(report),
-    "report.html": benchHtml(report, plots),
+    "report.html": html,
     "junit.xml": junitSuite(suiteName(report), [...cases, ...limits, ...report.interrupted ? [interruption] : []]),
     "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
   });

@@ -1,7 +1,6 @@
 import { escapeHtml, htmlPage, htmlTable } from "../../report/page.ts";
 import { htmlPlot } from "../../report/plot.ts";
 import { shownGroups } from "../limits.ts";
-import { capacityHtml } from "./capacity_html.ts";
 import { conclusionsOf } from "./conclusion.ts";
 import { groupTables, jobTable } from "./job_tables.ts";
 import { withLabels } from "./labels.ts";
@@ -89,7 +88,10 @@ function warningsHtml({ warnings }: BenchReport): string[] {
 }
 
 function findingsHtml(report: BenchReport): string[] {
-  return tables.findingsOf(report).map((words) => paragraph(words, words.startsWith("FAILED") ? "bad" : ""));
+  return [
+    ...tables.skippedTextsOf(report).map((words) => paragraph(words)),
+    ...tables.failureTextsOf(report).map((words) => paragraph(words, "bad")),
+  ];
 }
 
 function listHtml(sentences: readonly string[]): string {
@@ -147,7 +149,6 @@ function placementHtml(report: BenchReport, plots: readonly ReportPlot[]): strin
 }
 
 export function benchHtml(result: BenchReport, plots: readonly ReportPlot[]): string {
-  if (result.capacity.length > 0) return capacityHtml(result);
   const report = withoutUnrequested(withLabels(result));
   const { options, schedulers } = report;
   return htmlPage(

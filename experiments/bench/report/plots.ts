@@ -155,7 +155,6 @@ function workloadPlots(runs: RunsByScheduler, { clock, options }: BenchReport): 
 
 /** A file's name has the number of its workload if there are several, and never a user's text. */
 export function plotsOf(report: BenchReport, finished: readonly FinishedBenchRun[]): ReportPlot[] {
-  if (report.capacity.length > 0) return [];
   const labelled = withLabels(report);
   const workloads = [...Map.groupBy(report.summaries, ({ workload }) => workload)];
   return [

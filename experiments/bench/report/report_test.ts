@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
+import { runBench } from "../../bench_command.ts";
 import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { parseLoadFactors } from "../input/flag_values.ts";
-import { runBench } from "../pipeline.ts";
 import { bench } from "../test_run.ts";
 import { beginDirectory, writeHistogram } from "./directory.ts";
 import { svgPlot, svgStart } from "./svg_plot.ts";

@@ -143,10 +143,12 @@ export function comparisonTable(report: BenchReport, comparisons: readonly Bench
   ];
 }
 
-/** Returns the lines that say what was skipped or went wrong. */
-export function findingsOf({ skipped, runs, interrupted }: BenchReport): string[] {
+export function skippedTextsOf({ skipped }: BenchReport): string[] {
+  return skipped.map(({ name, reason }) => `skipped ${name}: ${reason}`);
+}
+
+export function failureTextsOf({ runs, interrupted }: BenchReport): string[] {
   return [
-    ...skipped.map(({ name, reason }) => `skipped ${name}: ${reason}`),
     ...runs.flatMap(({ run, workload, scheduler, problems }) =>
       problems.map((problem) => `FAILED run ${run} (${workload}, ${scheduler}): ${problem}`)
     ),

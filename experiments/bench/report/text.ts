@@ -1,7 +1,6 @@
 import { alignColumns } from "../../../base/text_table.ts";
 import { oneLine, type Table } from "../../report/text.ts";
 import { shownGroups } from "../limits.ts";
-import { capacityText } from "./capacity_text.ts";
 import { conclusionsOf } from "./conclusion.ts";
 import { groupTables, jobTable } from "./job_tables.ts";
 import { withLabels } from "./labels.ts";
@@ -26,7 +25,7 @@ function warningsText({ warnings }: BenchReport): string {
 function closingParts(report: BenchReport): string[] {
   return [
     [...otherNotes(report), ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
-    tables.findingsOf(report).map(oneLine).join("\n"),
+    [...tables.skippedTextsOf(report), ...tables.failureTextsOf(report)].map(oneLine).join("\n"),
   ];
 }
 
@@ -51,7 +50,6 @@ function latencyParts(report: BenchReport): string[] {
 }
 
 export function benchText(result: BenchReport): string {
-  if (result.capacity.length > 0) return capacityText(result);
   const report = withoutUnrequested(withLabels(result));
   return (isAboutLatency(report) ? latencyParts(report) : placementParts(report)).filter((part) => part !== "").join(
     "\n\n",

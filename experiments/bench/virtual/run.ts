@@ -16,7 +16,7 @@ import { evaluatorWith, loadPlugins } from "../../../scheduler/replay/evaluator.
 import { tieBreakKey } from "../../model/placement/orders.ts";
 import { staticListers } from "../../model/placement/static_listers.ts";
 import { demandOf, hostLabel } from "../../objects/shapes.ts";
-import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
+import { type Contender, onPluginFailure, profilesFor, schedulerNameOf } from "../contenders.ts";
 import {
   type BenchWorkload,
   namespaceFor,
@@ -99,8 +99,7 @@ export async function runVirtually(
   const profiles = profilesFor(contender, workload)
     .map((each) => policy === null ? each : { ...each, off: { score: plugins.map(({ name }) => name) } });
   const problems: string[] = [];
-  const onFailure = (message: string) =>
-    void problems.push(message.replace(" is off until its file is saved again", " failed"));
+  const onFailure = onPluginFailure((text) => problems.push(text));
   let run: VirtualRun | null = null;
   // A plug-in reads the virtual time, but its cost is measured in real time.
   const clock = { now: () => run?.nowMs ?? 0, monotonic: () => deps.clock.monotonic() };

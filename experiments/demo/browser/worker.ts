@@ -16,7 +16,7 @@ function planOf(json: string): SitePlan {
 }
 
 async function survey({ name, text, plan }: WorkerRequest & { kind: "survey" }): Promise<void> {
-  const { surveyOfText } = await import("../../survey/of_text.ts");
+  const { surveyOfText } = await import("../../survey/portable.ts");
   const report = await surveyOfText(text, {
     ...planOf(plan).survey,
     name,

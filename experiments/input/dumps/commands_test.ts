@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { runBench } from "../../bench/pipeline.ts";
+import { runBench } from "../../bench_command.ts";
 import { experimentFormat } from "../../engine/file/fields.ts";
 import { readExperiment } from "../../engine/file/read.ts";
 import { redactedExperiment } from "../../engine/file/redact.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { resources } from "../../../api/resources.ts";
-import { runBench } from "../../bench/pipeline.ts";
+import { runBench } from "../../bench_command.ts";
 import { dumpText } from "../mod.ts";
 import { deployment, manifestText } from "../testing.ts";
 import { generateCluster } from "./test_cluster.ts";

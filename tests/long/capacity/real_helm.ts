@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { secrets } from "../../../api/resources.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { fetchedTool, helmTool, olderHelmTool } from "../../../cli/npm_tools.ts";
-import type { BenchOptions } from "../../../experiments/bench/pipeline.ts";
+import type { BenchOptions } from "../../../experiments/bench/setup.ts";
 import { programPath } from "../../../platform/deno/test_tools.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import type { Installation } from "./random_installation.ts";

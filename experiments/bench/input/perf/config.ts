@@ -14,6 +14,7 @@ import {
 import { readSchedulerProfiles } from "../../../../cluster/compat/scheduler/mod.ts";
 import { resolveVersionSettings } from "../../../../cluster/options/mod.ts";
 import { CliError, readUserFile, usageError } from "../../../../cluster/system/mod.ts";
+import { maxNodes } from "../../../input/limits.ts";
 import * as limits from "../../limits.ts";
 import { paced, type Pacing } from "../arrivals.ts";
 import { type BenchWorkload, type OperationOf, podListsOf, selects, type WorkloadOperation } from "../workload.ts";
@@ -245,8 +246,8 @@ function checkRunnable(workload: BenchWorkload, { rate, lifetime }: Pacing): voi
   const pods = podListsOf(workload).reduce((sum, { count }) => sum + count, 0);
   const nodes = operations.reduce((sum, each) => sum + (each.opcode === "createNodes" ? each.count : 0), 0);
   if (pods === 0) throw new UnsupportedError("it creates no pods, and only pods are measured");
-  if (pods > limits.maxVirtualPods || nodes > limits.maxNodes) {
-    throw new UnsupportedError(`the limits are ${limits.maxVirtualPods} pods and ${limits.maxNodes} nodes`);
+  if (pods > limits.maxVirtualPods || nodes > maxNodes) {
+    throw new UnsupportedError(`the limits are ${limits.maxVirtualPods} pods and ${maxNodes} nodes`);
   }
   if ((rate ?? lifetime) !== undefined && operations.some((each) => each.opcode === "createPods" && each.steadyMs)) {
     throw new UnsupportedError("steadyState sets its own pace, so it goes without --rate and --lifetime");

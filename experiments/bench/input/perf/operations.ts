@@ -18,6 +18,7 @@ import {
 import { closestSpelling, parseDurationMs, ValueError } from "../../../../base/values/mod.ts";
 import type { ConfigReader, DocumentNode } from "../../../../cluster/compat/config/mod.ts";
 import type { TemplateData, TemplateValue } from "../../../input/go_template.ts";
+import { maxNodes } from "../../../input/limits.ts";
 import { defaultNode } from "../../../objects/shapes.ts";
 import * as limits from "../../limits.ts";
 import { withDefaults } from "../manifests.ts";
@@ -36,7 +37,7 @@ export interface PerfStepContext {
 export type PerfStep = (context: PerfStepContext) => WorkloadOperation[] | Promise<WorkloadOperation[]>;
 
 const count = between(0, limits.maxVirtualPods);
-const fewer = between(0, limits.maxNodes);
+const fewer = between(0, maxNodes);
 const duration = parsed((value) => parseDurationMs(value, "s"));
 const labels: Shape<Labels> = (tree, reading) => reading.texts(tree);
 const plainValue = parsed((value): TemplateValue =>

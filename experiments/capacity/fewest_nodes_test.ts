@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
-import type { BenchOptions } from "../pipeline.ts";
+import type { BenchOptions } from "../bench/setup.ts";
 import {
   answerIn,
   apart,
@@ -11,7 +10,8 @@ import {
   workload,
   zonalClaim,
   zonedNodes,
-} from "../test_cluster.ts";
+} from "../bench/test_cluster.ts";
+import { hostLabel, zoneLabel } from "../objects/shapes.ts";
 
 async function fewest(objects: readonly object[], options: BenchOptions = {}) {
   const answer = answerIn(await benchOn(objects, { fewestNodes: true, ...options }));

@@ -1,8 +1,8 @@
-import type { Node } from "../../../api/gen/types.ts";
-import { type Labels, matchesSelector, parseSelector, type Selector, SelectorError } from "../../../api/labels.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
-import { poolOf, zoneOf } from "../../objects/nodes.ts";
+import type { Node } from "../../api/gen/types.ts";
+import { type Labels, matchesSelector, parseSelector, type Selector, SelectorError } from "../../api/labels.ts";
+import { keyOf } from "../../client/cache.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import { poolOf, zoneOf } from "../objects/nodes.ts";
 
 const maxListedValues = 12;
 

@@ -1,9 +1,9 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
-import type { Node, PersistentVolumeClaim } from "../../../api/gen/types.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { missingPodsOf } from "../../input/mod.ts";
-import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
+import type { Node, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/cache.ts";
+import { missingPodsOf } from "../input/mod.ts";
+import { requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
 import {
   type CapacityAnswer,
   type NodeResult,
@@ -12,17 +12,17 @@ import {
   type PodOutcome,
   type PoolResult,
   type WorkloadResult,
-} from "../../model/answer_types.ts";
-import { unreadKindsOf } from "../../model/installation/unread_kinds.ts";
-import { budgetResultsOf } from "../../model/placement/budgets.ts";
-import { judgeControlPlane } from "../../model/placement/control_plane.ts";
-import type { CapacityScenario, ScenarioResult } from "../../model/placement/scenario.ts";
-import type { PodState } from "../../model/placement/simulation.ts";
-import { type Remark, remarkOn, sentenceOf } from "../../model/remark.ts";
-import { poolOf, zoneOf } from "../../objects/nodes.ts";
-import { ofKind } from "../../objects/objects.ts";
-import { ownerText } from "../../objects/owners.ts";
-import { counted } from "../../report/text.ts";
+} from "../model/answer_types.ts";
+import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
+import { budgetResultsOf } from "../model/placement/budgets.ts";
+import { judgeControlPlane } from "../model/placement/control_plane.ts";
+import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
+import type { PodState } from "../model/placement/simulation.ts";
+import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { poolOf, zoneOf } from "../objects/nodes.ts";
+import { ofKind } from "../objects/objects.ts";
+import { ownerText } from "../objects/owners.ts";
+import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 
 type Result = ScenarioResult & Partial<FewestNodesResult>;

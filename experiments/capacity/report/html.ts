@@ -1,10 +1,8 @@
+import { type BenchReport, labelOf, provenanceText } from "../../bench/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
 import { escapeHtml, htmlPage, htmlTable } from "../../report/page.ts";
 import type { Table } from "../../report/text.ts";
-import * as tables from "./capacity_tables.ts";
-import { labelOf } from "./labels.ts";
-import { provenanceText } from "./tables.ts";
-import type { BenchReport } from "./types.ts";
+import * as tables from "./tables.ts";
 
 const style = `<style>
 .nodes{display:grid;grid-template-columns:repeat(auto-fill,minmax(11rem,1fr));gap:.4rem;margin-bottom:1rem}

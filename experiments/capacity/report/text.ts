@@ -1,10 +1,8 @@
+import { type BenchReport, labelOf, provenanceText } from "../../bench/mod.ts";
 import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
 import { oneLine, type Table, tableText } from "../../report/text.ts";
-import * as tables from "./capacity_tables.ts";
-import { labelOf } from "./labels.ts";
-import { provenanceText } from "./tables.ts";
-import type { BenchReport } from "./types.ts";
+import * as tables from "./tables.ts";
 
 const maxRows = 25;
 /** A larger cluster gets a character for each node instead of a line. */

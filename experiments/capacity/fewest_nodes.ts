@@ -2,21 +2,21 @@
  * Searches for few nodes on which the scheduler places all pods anew. Every set of nodes that it accepts was tried with
  * the scheduler's core. The problem is NP-hard, so a smaller set may exist: the lower bound says how much smaller.
  */
-import { getPath } from "../../../api/json_value.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
-import { prng } from "../../../base/prng.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
-import type { FewestNodes, LowerBound, ResourceAmounts } from "../../model/answer_types.ts";
-import { belongsToNode, type ClusterPod } from "../../model/contents.ts";
-import { ephemeralClaimsOf } from "../../model/new_pods.ts";
-import { shuffled } from "../../model/placement/orders.ts";
-import { type CapacityScenario, pendingTestOf, type ScenarioResult } from "../../model/placement/scenario.ts";
-import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "../../model/placement/simulation.ts";
-import { createClaims } from "../../model/volumes.ts";
-import { zoneOf } from "../../objects/nodes.ts";
-import type { Amounts } from "../../objects/shapes.ts";
-import * as limits from "../limits.ts";
+import { getPath } from "../../api/json_value.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
+import { prng } from "../../base/prng.ts";
+import { keyOf } from "../../client/cache.ts";
+import { maxNodes } from "../input/limits.ts";
+import { requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
+import type { FewestNodes, LowerBound, ResourceAmounts } from "../model/answer_types.ts";
+import { belongsToNode, type ClusterPod } from "../model/contents.ts";
+import { ephemeralClaimsOf } from "../model/new_pods.ts";
+import { shuffled } from "../model/placement/orders.ts";
+import { type CapacityScenario, pendingTestOf, type ScenarioResult } from "../model/placement/scenario.ts";
+import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "../model/placement/simulation.ts";
+import { createClaims } from "../model/volumes.ts";
+import { zoneOf } from "../objects/nodes.ts";
+import type { Amounts } from "../objects/shapes.ts";
 import { lowerBoundOf } from "./lower_bound.ts";
 import { type GroupNode, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
 
@@ -200,7 +200,7 @@ class Search {
     const growable = this.#groups.filter(({ isControlPlane }) => !isControlPlane);
     const countWaiting = () => states.filter(({ state }) => state === "waiting").length;
     for (let batch = 1, waiting = countWaiting(); waiting > 0; batch = Math.min(2 * batch, waiting)) {
-      if (simulation.nodes.size + batch * growable.length > limits.maxNodes) break;
+      if (simulation.nodes.size + batch * growable.length > maxNodes) break;
       for (const group of growable) {
         const before = offered.get(group) ?? 0;
         for (const member of group.take(before + batch).slice(before)) addMember(simulation, member);

@@ -1,8 +1,8 @@
 /** Runs a verb of the CLI in a child process, so that the TypeScript API works on Node as well as on Deno. */
 import { spawn } from "node:child_process";
 import process from "node:process";
-import { findDeno } from "../cluster/npm/find_deno.ts";
-import { programFile } from "../platform/program/mod.ts";
+import { findDeno } from "../../cluster/npm/find_deno.ts";
+import { programFile } from "../../platform/program/mod.ts";
 
 /** Resolves with the JSON that the verb prints, whatever its exit code. It rejects with its errors if there is none. */
 export async function reportOfVerb<Report>(

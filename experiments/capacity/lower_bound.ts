@@ -1,4 +1,4 @@
-import type { LowerBound, ResourceAmounts } from "../../model/answer_types.ts";
+import type { LowerBound, ResourceAmounts } from "../model/answer_types.ts";
 
 /**
  * Returns how many nodes some requests need by arithmetic alone, as if a pod could be split and run anywhere.

@@ -1,26 +1,18 @@
 /** Sorts a cluster's nodes into groups of interchangeable ones, each of which can be shrunk, or grown by copies. */
-import type { DaemonSet, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
-import type { KubeObject } from "../../../api/meta.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
-import { must } from "../../../base/assert.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { eligibilityOf, nodeConstraintsOf, targetNode } from "../../../controllers/core/daemon_pods.ts";
-import { labelOf } from "../../../scheduler/core/node_info.ts";
-import { remainderOf, requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
-import type { ResourceAmounts } from "../../model/answer_types.ts";
-import { belongsToNode, type ClusterPod } from "../../model/contents.ts";
-import { pinnedTo } from "../../objects/node_pods.ts";
-import {
-  copyOfNode,
-  isControlPlane,
-  lastingTaintsOf,
-  numberedName,
-  poolOf,
-  sizeOf,
-  zoneOf,
-} from "../../objects/nodes.ts";
-import { ofKind } from "../../objects/objects.ts";
-import { type Amounts, gpuMilliResource, gpuResource, hostLabel } from "../../objects/shapes.ts";
+import type { DaemonSet, Node, PersistentVolume, PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
+import { must } from "../../base/assert.ts";
+import { keyOf } from "../../client/cache.ts";
+import { eligibilityOf, nodeConstraintsOf, targetNode } from "../../controllers/core/daemon_pods.ts";
+import { labelOf } from "../../scheduler/core/node_info.ts";
+import { remainderOf, requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
+import type { ResourceAmounts } from "../model/answer_types.ts";
+import { belongsToNode, type ClusterPod } from "../model/contents.ts";
+import { pinnedTo } from "../objects/node_pods.ts";
+import { copyOfNode, isControlPlane, lastingTaintsOf, numberedName, poolOf, sizeOf, zoneOf } from "../objects/nodes.ts";
+import { ofKind } from "../objects/objects.ts";
+import { type Amounts, gpuMilliResource, gpuResource, hostLabel } from "../objects/shapes.ts";
 
 export interface GroupNode {
   readonly node: Readonly<Node>;

@@ -1,4 +1,5 @@
 /** The tables and sentences that the text and the page of an answer share. */
+import type { BenchReport } from "../../bench/mod.ts";
 import type { Assumption } from "../../input/mod.ts";
 import type {
   CapacityAnswer,
@@ -10,7 +11,6 @@ import type {
 } from "../../model/answer_types.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { counted, type Table } from "../../report/text.ts";
-import type { BenchReport } from "./types.ts";
 
 const outcomeTitles: Readonly<Partial<Record<PodOutcome, string>>> = {
   placed: "placed",

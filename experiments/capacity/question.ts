@@ -1,31 +1,43 @@
 /** Answers questions about a cluster as it is: whether an application fits, what a loss of nodes leaves, how few will do. */
-import { featuresOf } from "../../../api/versions/mod.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { usageError } from "../../../cluster/system/mod.ts";
-import type { Evaluator } from "../../../scheduler/core/profile.ts";
-import { evaluatorOf } from "../../../scheduler/replay/evaluator.ts";
-import type { Assumption, Input } from "../../input/mod.ts";
-import { contentsOf } from "../../model/contents.ts";
-import { install, type QuestionSetup } from "../../model/installation/installation.ts";
-import { type CapacityScenario, playScenario } from "../../model/placement/scenario.ts";
-import type { Simulation, SimulationDeps } from "../../model/placement/simulation.ts";
-import type { QuestionOptions } from "../../model/question_options.ts";
-import { withPodsOfTemplates } from "../../model/writes/application.ts";
-import { type Contender, profilesFor, schedulerNameOf } from "../contenders.ts";
-import type { BenchWorkload } from "../input/workload.ts";
-import * as limits from "../limits.ts";
-import { type BenchRecording, PodLog } from "../pod_log.ts";
-import type { VirtualDeps } from "../virtual/run.ts";
+import { featuresOf } from "../../api/versions/mod.ts";
+import { keyOf } from "../../client/cache.ts";
+import { usageError } from "../../cluster/system/mod.ts";
+import type { Evaluator } from "../../scheduler/core/profile.ts";
+import { evaluatorOf } from "../../scheduler/replay/evaluator.ts";
+import {
+  type BenchWorkload,
+  type Contender,
+  onPluginFailure,
+  PodLog,
+  profilesFor,
+  schedulerNameOf,
+  type VirtualDeps,
+} from "../bench/mod.ts";
+import { maxNodes } from "../input/limits.ts";
+import type { Assumption, Input } from "../input/mod.ts";
+import type { CapacityAnswer } from "../model/answer_types.ts";
+import { contentsOf } from "../model/contents.ts";
+import { install, type QuestionSetup } from "../model/installation/installation.ts";
+import { type CapacityScenario, playScenario } from "../model/placement/scenario.ts";
+import type { Simulation, SimulationDeps } from "../model/placement/simulation.ts";
+import type { QuestionOptions } from "../model/question_options.ts";
+import { withPodsOfTemplates } from "../model/writes/application.ts";
 import { answerOf } from "./answer.ts";
 import { findFewestNodes } from "./fewest_nodes.ts";
 import { selectNodes } from "./node_selection.ts";
 
+export interface AnsweredRun {
+  readonly answer: CapacityAnswer;
+  /** The rows of pods.csv and timeline.csv. */
+  readonly log: PodLog;
+  /** The failures of plug-ins. */
+  readonly problems: readonly string[];
+}
+
 export interface Question {
   readonly assumptions: readonly Assumption[];
-  /** The cluster's pods, as the code that all runs share looks at them. */
-  readonly workload: BenchWorkload;
   /** @returns null if the run is interrupted @throws RangeError if a plug-in does not load */
-  answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<BenchRecording | null>;
+  answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<AnsweredRun | null>;
 }
 
 /** @throws CliError for bad input */
@@ -37,7 +49,7 @@ export async function readQuestion(
 ): Promise<Question> {
   const { add = [], withoutNodes = [], fewestNodes = false } = options;
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
-  if (present.nodes.length > limits.maxNodes) throw usageError(`Too many nodes: the limit is ${limits.maxNodes}`);
+  if (present.nodes.length > maxNodes) throw usageError(`Too many nodes: the limit is ${maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
   const { contents, applied, rollouts, remarks, decidingResources } = add.length === 0
     ? {
@@ -61,14 +73,10 @@ export async function readQuestion(
   };
   if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
   const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
-  const workload: BenchWorkload = {
-    name,
-    mayLeavePods: true,
-    operations: [{ opcode: "createPods", namespace: "", pods }],
-  };
+  // The log and the packing policies look at a sample of the pods, to see which resources matter.
+  const workload: BenchWorkload = { name, operations: [{ opcode: "createPods", namespace: "", pods }] };
   return {
     assumptions: contents.assumptions,
-    workload,
     answer: (contender, seed, deps) => answerQuestion({ scenario, options, workload }, contender, seed, deps),
   };
 }
@@ -78,10 +86,9 @@ async function answerQuestion(
   contender: Contender,
   seed: number,
   deps: VirtualDeps,
-): Promise<BenchRecording | null> {
+): Promise<AnsweredRun | null> {
   const problems = new Set<string>();
-  const onFailure = (message: string) =>
-    void problems.add(message.replace(" is off until its file is saved again", " failed"));
+  const onFailure = onPluginFailure((text) => problems.add(text));
   const profiles = profilesFor(contender, workload);
   const simulationDeps: SimulationDeps = {
     features: deps.features,

@@ -1,0 +1,2 @@
+/** Answers questions about a cluster. docs/capacity.md describes them. */
+export { answer } from "./pipeline.ts";

@@ -1,0 +1,57 @@
+/** Takes a question about a cluster from its input to its report, which has the form of a benchmark's. */
+import {
+  type BenchHooks,
+  type BenchReport,
+  type BenchSetup,
+  checkRunCount,
+  finishedRun,
+  hasQueue,
+  type InputFile,
+  interleaved,
+  needsJobsError,
+  RunResults,
+  runText,
+  virtualDepsOf,
+} from "../bench/mod.ts";
+import { clusterOf } from "./cluster.ts";
+import { readQuestion } from "./question.ts";
+import { capacityHtml } from "./report/html.ts";
+import { verdictText } from "./report/tables.ts";
+
+/** Answers once for each scheduler and seed. @throws CliError for bad input, before any answer */
+export async function answer(source: InputFile | null, setup: BenchSetup, hooks: BenchHooks): Promise<BenchReport> {
+  const { options, contenders, versionSettings: version } = setup;
+  const { repeat = 1, seed = 1 } = options;
+  const { signal } = hooks;
+  const name = source?.file ?? "generated nodes";
+  const cluster = await clusterOf(source, options);
+  const schedulerNames = contenders.flatMap(({ profiles = [] }) => profiles.map(({ schedulerName }) => schedulerName));
+  const question = await readQuestion(name, cluster, options, { version, schedulerNames });
+  const queued = contenders.find((each) => hasQueue(each) || each.definition !== undefined);
+  if (queued !== undefined) throw needsJobsError(queued);
+  checkRunCount(contenders.length * repeat);
+  const results = new RunResults(setup, { isLive: false, hasLiveJobs: false }, signal);
+  await using _lock = await results.open(hooks.onStatus);
+
+  const capacity: BenchReport["capacity"][number][] = [];
+  const planned = interleaved(contenders.map((contender) => ({ contender })), { seed, repeat });
+  for (const { contender, seed } of planned) {
+    if (signal.aborted) break;
+    const identity = { run: capacity.length + 1, workload: name, scheduler: contender.name, seed };
+    const label = contender.label ?? contender.name;
+    const onStatus = (text: string) => hooks.onStatus(`${runText(identity.run, planned.length)}, ${label}: ${text}`);
+    const run = await question.answer(contender, seed, virtualDepsOf(setup, signal, onStatus));
+    if (run === null) break;
+    const failures = run.answer.verdict === "fits" ? [] : [verdictText(run.answer)];
+    const recording = { ...run, failures, mayBeOverfull: true };
+    capacity.push({ ...identity, ...run.answer });
+    // All pods are there from the start, which the report calls a burst.
+    await results.add(finishedRun(identity, recording, { operations: [] }), recording, label);
+  }
+
+  // The answer itself says where pods may be missing.
+  const notes = cluster.gaps?.filter(({ resource }) => resource !== "pods").map(({ text }) => text) ?? [];
+  const report = results.report({ input: { notes, assumptions: question.assumptions }, capacity });
+  await results.finish(report, () => ({ html: capacityHtml(report), plots: [] }));
+  return report;
+}
