@@ -1,5 +1,6 @@
 /** Lists the packages, the files that are cores, and the allowed imports. Paths are repo-relative. */
 import { violatedClusterRule } from "./cluster_packages.ts";
+import { violatedExperimentsRule } from "./experiments_packages.ts";
 
 export interface Edge {
   readonly from: string;
@@ -189,6 +190,7 @@ export function violatedImportRule(edge: Edge): string | null {
   if (from.startsWith("cluster/entry/") && to.startsWith("cluster/sim/") && !isTest(from)) {
     return "an entry point starts a live process, so it does not import cluster/sim";
   }
+  if (source === "experiments" && target === source && !isTest(from)) return violatedExperimentsRule(from, to);
   if (unrestrictedPackages.has(source) || cliEntries.includes(from) && target === "cli") return null;
   if (source === "cli" && target === "experiments") return null;
   if (["mod.ts", "cluster/npm/on_node.ts"].includes(from) && to === "experiments/mod.ts") return null;

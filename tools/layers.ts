@@ -5,9 +5,10 @@
 import { isRecord, items } from "../base/json.ts";
 import { hostImportChains } from "./browser_imports.ts";
 import { fileCycles, folderCycles } from "./circles.ts";
+import { doubledTypeNames } from "./experiments_packages.ts";
 import { repositoryRoot, sourceFiles } from "./files.ts";
 import { linuxOnlyImportChains } from "./linux_only.ts";
-import { type Edge, violatedImportRule } from "./import_rules.ts";
+import { type Edge, isTest, violatedImportRule } from "./import_rules.ts";
 
 export interface Violation extends Edge {
   readonly rule: string;
@@ -95,6 +96,13 @@ if (import.meta.main) {
   for (const path of hostPaths) {
     console.error(`no browser could run this: ${path.join(" -> ")}; import a package's portable.ts, or pass it in`);
   }
+  const ofExperiments = sourceFiles(root).filter((path) => path.startsWith("experiments/") && !isTest(path));
+  const doubled = doubledTypeNames(
+    new Map(ofExperiments.map((path) => [path, Deno.readTextFileSync(`${root}/${path}`)])),
+  );
+  for (const [name, paths] of doubled) {
+    console.error(`${paths.join(" and ")} export a type ${name}: rename all but one`);
+  }
   console.log(`layers: ${edges.length} imports, ${found.length} forbidden, ${cycles.length} circles`);
-  if (found.length + cycles.length + linuxOnlyPaths.length + hostPaths.length > 0) Deno.exit(1);
+  if (found.length + cycles.length + linuxOnlyPaths.length + hostPaths.length + doubled.size > 0) Deno.exit(1);
 }
