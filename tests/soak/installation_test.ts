@@ -10,6 +10,7 @@ import { runBench } from "../../experiments/bench_command.ts";
 import { dumpText, nameOf } from "../../experiments/input/mod.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
+import { defaultPriorityClass, firstAdmissionSeed, randomAdmission } from "../long/capacity/random_admission.ts";
 import {
   type Installation,
   newVersion,
@@ -29,11 +30,12 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * kubectl succeeds and every pod gets a node. If it does not, no user may be told that it does, whichever kind that
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
- * `INSTALLATION_HELM=3` takes Helm 3 instead of 4.
+ * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
+ * rules one by one. Without `INSTALLATION_SEED`, half as many of those follow the others.
  */
 
 const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
-const firstSeed = Number(Deno.env.get("INSTALLATION_SEED") ?? 1);
+const firstSeed = Deno.env.get("INSTALLATION_SEED");
 const chartPeriod = Number(Deno.env.get("INSTALLATION_CHART_PERIOD") ?? 3);
 /** The cases of one batch share a control plane. */
 const batchSize = 40;
@@ -44,6 +46,7 @@ const retryMs = 6_000;
 const optionalKinds: Readonly<Record<string, { readonly resource: string; readonly named: RegExp }>> = {
   ClusterRole: { resource: "clusterroles", named: /clusterrole\/case-/ },
   CustomResourceDefinition: { resource: "crd", named: /Widget\.case-|definition\/widgets/ },
+  ValidatingAdmissionPolicy: { resource: "validatingadmissionpolicies", named: /admission policies/ },
 };
 
 const defaultClass = {
@@ -92,6 +95,7 @@ class Batch {
       definitionOf("example.com", false),
       { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", ...driver },
       defaultClass,
+      ...cases.some(isAdmissionCase) ? [defaultPriorityClass] : [],
       ...cases.flatMap(({ nodes, present }) => [...nodes, ...present]),
     ];
     for (const each of present) await cluster.client.create(infoOf(each), each);
@@ -147,7 +151,8 @@ class Batch {
 
   /** Returns a text for each wrong answer, and the number of the cases that fit. */
   async judge(cases: readonly Installation[]): Promise<{ wrong: string[]; fitting: number }> {
-    const dump = await this.#cluster.dump("json", ...Object.values(optionalKinds).map(({ resource }) => resource));
+    const further = Object.values(optionalKinds).map(({ resource }) => resource);
+    const dump = await this.#cluster.dump("json", ...further, "validatingadmissionpolicybindings");
     const dumped: readonly KubeObject[] = JSON.parse(dump).items;
     const errors: (string | null)[] = [];
     this.#podsBefore = await this.#cluster.pods();
@@ -241,7 +246,24 @@ function hiddenResourcesOf(installation: Installation, objects: readonly KubeObj
   const relevant = objects.filter((each) =>
     (each.kind ?? "") in optionalKinds ? nameOf(each).includes(installation.namespace) : !isSlow
   );
-  return [...new Set(relevant.map(infoOf))].filter(({ kind }) => kind !== "Node" && kind !== "Pod");
+  // Nothing in a dump hints at a policy whose binding it lacks, and the manual says so.
+  const kept = ["Node", "Pod", "ValidatingAdmissionPolicyBinding"];
+  return [...new Set(relevant.map(infoOf))].filter(({ kind }) => !kept.includes(kind));
+}
+
+function isAdmissionCase({ namespace }: Installation): boolean {
+  return Number(namespace.slice("case-".length)) >= firstAdmissionSeed;
+}
+
+function caseOf(seed: number): Installation {
+  if (seed >= firstAdmissionSeed) return randomAdmission(seed);
+  return seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed);
+}
+
+/** Returns the seeds of each control plane. */
+function batchesOf(first: number, count: number): number[][] {
+  const all = Array.from({ length: count }, (_, i) => first + i);
+  return [...Map.groupBy(all, (_, i) => Math.floor(i / batchSize)).values()];
 }
 
 async function ask(options: BenchOptions): Promise<CapacityAnswer> {
@@ -256,22 +278,24 @@ testWith(
   async () => {
     const wrong: string[] = [];
     let fitting = 0;
-    for (let first = firstSeed; first < firstSeed + seeds; first += batchSize) {
+    const batches = firstSeed === undefined
+      ? [...batchesOf(1, seeds), ...batchesOf(firstAdmissionSeed, Math.floor(seeds / 2))]
+      : batchesOf(Number(firstSeed), seeds);
+    const count = batches.flat().length;
+    for (const batchSeeds of batches) {
       await using stack = new AsyncDisposableStack();
       const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
       const cluster = stack.use(await RealCluster.start({ admits: true }));
       const batch = new Batch(cluster, stack.use(await RealHelm.create(cluster, directory)), directory);
-      const length = Math.min(batchSize, firstSeed + seeds - first);
-      const cases = Array.from({ length }, (_, i) => first + i)
-        .map((seed) => seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed));
+      const cases = batchSeeds.map(caseOf);
       await batch.prepare(cases);
       const result = await batch.judge(cases);
       for (const text of result.wrong) console.log(text);
       wrong.push(...result.wrong);
       fitting += result.fitting;
     }
-    console.log(`${seeds} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
+    console.log(`${count} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
     assert.equal(wrong.length, 0, "INSTALLATION_SEED=N INSTALLATION_SEEDS=1 repeats case-N");
-    assert.ok(seeds < 10 || fitting > 0 && fitting < seeds, "both answers occur");
+    assert.ok(count < 10 || fitting > 0 && fitting < count, "both answers occur");
   },
 );
