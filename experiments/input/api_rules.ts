@@ -108,23 +108,6 @@ export class ApiRules {
     return rules === undefined ? untyped : applyTypeOf(rules.info.type, this.features);
   }
 
-  /** Returns what makes an update invalid although the new object is valid by itself, such as an immutable field. */
-  updateError(next: KubeObject, old: KubeObject): string | undefined {
-    const rules = this.#rulesOf(next);
-    if (rules === undefined) return undefined;
-    const errorsAfter = (previous: KubeObject) => {
-      const { object } = this.decode(next);
-      const stored = this.decode(previous).object;
-      rules.prepareForUpdate(object, stored);
-      return rules.validateUpdate(object, stored);
-    };
-    const own = new Set(errorsAfter(next).map((error) => joinFieldErrors([error])));
-    const errors = errorsAfter(old).filter((error) => !own.has(joinFieldErrors([error])));
-    // An error quotes the field's value, which may be a whole template, and may end with a diff.
-    const texts = errors.map(({ field, message }) => `${field}: ${message.split("\n")[0]?.split(": ").at(-1)}`);
-    return texts.join("; ") || undefined;
-  }
-
   #rulesOf({ apiVersion, kind }: KubeObject): KindRules | undefined {
     return this.#byKind.get(`${apiVersion} ${kind}`);
   }

@@ -14,9 +14,3 @@ Deno.test("unappliablePaths() names a list with a repeated key", () => {
   const web = deployment("web", { containers: [{ name: "c", image: "a", env: [{ name: "A" }, { name: "A" }] }] });
   assert.match(rules.unappliablePaths(rules.decode(web).object).join(), /^spec\.template\..*\.env$/);
 });
-
-Deno.test("updateError() names only a change of an immutable field", () => {
-  const secret = (type: string) => objectOf("v1", "Secret", "a", { type });
-  assert.equal(rules.updateError(secret("a"), secret("a")), undefined);
-  assert.equal(rules.updateError(secret("a"), secret("b")), "type: field is immutable");
-});

@@ -29,6 +29,8 @@ export const plainSentences = {
     }.`,
   "unappliable-list": listing("Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses"),
   "quota-full-if-new": listing("A quota has no room for these, unless the cluster has them already"),
+  "refused-if-new": listing("The API would refuse these, unless the cluster has them already", reasonAlone),
+  "no-answer-from-api": listing("Not checked, because Sauropod's apiserver failed on them"),
   "taken-to-exist": listing("Taken to exist, although the input does not show them"),
   "webhooks-not-run": listing("Webhooks that may change or refuse the added objects, and are not run", itemAlone),
   "policies-not-evaluated": listing("Bindings of admission policies, which are not evaluated", itemAlone),

@@ -2,16 +2,18 @@
 import type { Job, Pod, StatefulSet } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { persistentVolumeClaims, pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../controllers/core/stateful_pods.ts";
 import { partitionOf } from "../../controllers/core/stateful_set.ts";
-import { nameOf, objectText, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
+import { nameOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { withoutEdits } from "./unedited_pods.ts";
-import { Admission, type AdmittedPod } from "./writes/admission.ts";
+import type { AdmittedPod } from "./writes/admission.ts";
+import { Readmission } from "./writes/readmission.ts";
 
 /** This is the API's default. */
 const defaultBackoffLimit = 6;
@@ -20,7 +22,7 @@ export class Replacements {
   readonly #objects: ReadonlyMap<string, KubeObject>;
   readonly #features: Features;
   readonly #quotas: Quotas;
-  readonly #admission: Admission;
+  readonly #admission: Readmission;
   /** The pods that count against the quotas. */
   readonly #charged: Set<ClusterPod>;
   /** The number of evicted pods of each Job, by its name. */
@@ -36,11 +38,7 @@ export class Replacements {
     const ended = [...replaced, ...pods.filter(isEnding)].map(({ pod }) => pod);
     const reported = ofKind(objects, "ResourceQuota");
     this.#quotas = new Quotas(objects, { present, reported, ended });
-    // A pod that ran has had its account, so only the input's own list of them shows that it is gone.
-    const knowsAccountsOf = (namespace: string) =>
-      listedKinds.has("ServiceAccount") &&
-      this.#objects.has(objectText("serviceaccount", { namespace, name: "default" }));
-    this.#admission = new Admission(objects, { features, listedKinds, quotas: this.#quotas, knowsAccountsOf });
+    this.#admission = new Readmission({ objects, listedKinds }, features);
   }
 
   /** Returns a function that takes back what the other methods do for this pod from now on. */
@@ -74,17 +72,18 @@ export class Replacements {
     pod: Readonly<Pod>,
     staying: () => readonly Pod[],
   ): AdmittedPod & { readonly hasJobFailed?: true } {
-    const { owner } = source;
     const controller = this.#objects.get(ownerNameOf(pod));
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
     const next = controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
-      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod, owner)
-      : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller), owner));
+      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
+      : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller)));
     const refusal = next.refusal ??
-      ephemeralClaimsOf(next.pod).values().map((each) => this.#admission.refusalOf(each)).find(Boolean) ??
-      this.#admission.charge(next.pod);
+      ephemeralClaimsOf(next.pod).values().map((each) =>
+        this.#admission.refusalOf(each) ?? this.#quotas.charge(persistentVolumeClaims, each)
+      ).find(Boolean) ??
+      this.#quotas.charge(pods, next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);
     return next;
@@ -102,28 +101,28 @@ export class Replacements {
     return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
   }
 
-  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: object): AdmittedPod {
+  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined): AdmittedPod {
     const original = withoutEdits(pod, successor);
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
-    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }, owner));
+    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }));
     // The template may get other defaults than the pod once did, and be admitted where the pod is not.
     if (copy.refusal !== undefined && successor !== undefined) {
-      return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} }, owner);
+      return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
     }
     // Admission seldom changes anything, and then its copy need not be kept.
     return equalJson(copy.pod.spec, original.spec) ? { ...copy, pod: { ...original, status: {} } } : copy;
   }
 
-  #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>, owner: object): AdmittedPod {
-    return withOverheadOf(pod, this.#admission.prepare(withInjectedContainers(successor, pod), owner));
+  #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>): AdmittedPod {
+    return withOverheadOf(pod, this.#admission.prepare(withInjectedContainers(successor, pod)));
   }
 
   /** A LimitRange's present defaults count only if they are larger, because a webhook may have raised the pod's. */
-  #prepareAgain(pod: Readonly<Pod>, owner: object): AdmittedPod {
-    const same = this.#admission.prepare(pod, owner);
+  #prepareAgain(pod: Readonly<Pod>): AdmittedPod {
+    const same = this.#admission.prepare(pod);
     const bare = withoutDefaultResources(pod);
     if (bare === pod) return same;
-    const defaulted = this.#admission.prepare(bare, owner);
+    const defaulted = this.#admission.prepare(bare);
     return needsMore(defaulted.pod, same.pod) ? defaulted : same;
   }
 

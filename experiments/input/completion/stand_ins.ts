@@ -103,7 +103,7 @@ function prioritiesIn(objects: readonly KubeObject[]): Map<string, Priority> {
 function addPriorityClass(draft: Draft, { object, pod: { spec } }: OwnPod, known: ReadonlyMap<string, Priority>): void {
   const name = spec.priorityClassName;
   if (!name || name.startsWith("system-") || !draft.needsStandIn("PriorityClass", name)) return;
-  const { priority, preemptionPolicy = "PreemptLowerPriority" } = known.get(name) ?? {};
+  const { priority, preemptionPolicy = spec.preemptionPolicy ?? "PreemptLowerPriority" } = known.get(name) ?? {};
   draft.addStandIn<PriorityClass>(
     {
       apiVersion: "scheduling.k8s.io/v1",

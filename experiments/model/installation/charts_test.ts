@@ -222,7 +222,10 @@ Deno.test("an upgrade that leaves out an immutable field is doubted, and a headl
   const ports = [{ port: 80 }];
   const balanced = { ports, type: "LoadBalancer" };
   assert.match(await upgrade("Service", balanced, { loadBalancerClass: "a.io/b" }), /^unknown.*loadBalancerClass/);
-  assert.match(await upgrade("Service", { ports }, { clusterIP: "None" }, balanced), /^does not fit.*headless/);
+  assert.match(
+    await upgrade("Service", { ports }, { clusterIP: "None" }, balanced),
+    /^does not fit.*may not be set to 'None'/,
+  );
   const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const metadata = { name: "usual", annotations };

@@ -4,21 +4,20 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { nameOf, podPartOf } from "../../objects/objects.ts";
 import type { ClusterContents } from "../contents.ts";
 import { isDeletedOnSuccess, runsToCompletion, type Steps } from "../helm/hooks.ts";
-import { type Manifests, type WithObjects, withObjects } from "../writes/application.ts";
+import { type Manifests, withManifests, type WithObjects } from "../writes/application.ts";
 
 /** @param isPrepared whether an object of the main step exists before the first hook, as a stand-in does */
-export function withSteps(
+export async function withSteps(
   contents: ClusterContents,
   { pre, main, post }: Steps,
   isPrepared: (object: KubeObject) => boolean,
   manifests: Manifests,
-): WithObjects {
-  const { features } = manifests.rules;
+): Promise<WithObjects> {
   const lasting = pre.filter((each) => !isDeletedOnSuccess(each) && each.kind !== "Pod").map(finished);
-  const later = withObjects(contents, [...lasting, ...main, ...post], features, manifests);
+  const later = await withManifests(contents, [...lasting, ...main, ...post], manifests);
   if (pre.length === 0) return later;
   const prepared = main.filter((each) => isPrepared(each) && podPartOf(each) === undefined);
-  const first = withObjects(contents, [...prepared, ...pre], features, { ...manifests, deleted: new Set() });
+  const first = await withManifests(contents, [...prepared, ...pre], { ...manifests, deleted: new Set() });
   const hookPods = first.contents.pods.filter(({ hook }) => hook !== undefined);
   const replaced = new Set([...first.contents.replaced, ...later.contents.replaced]);
   const names = new Set(later.contents.objects.map(nameOf));

@@ -5,8 +5,9 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
-import { complete, type Input, nameOf, namespaceOf } from "../../input/mod.ts";
-import { objectText, ofKind } from "../../objects/objects.ts";
+import { complete } from "../../input/completion/complete.ts";
+import type { Input } from "../../input/types.ts";
+import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
@@ -19,9 +20,11 @@ import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { standInClass } from "../volumes.ts";
+import { ClusterApi } from "../writes/cluster_api.ts";
 import { conflictsOf, updateRemarks } from "../writes/conflicts.ts";
 import { customResourceRemarks } from "../writes/custom_resources.ts";
 import { keptReplicasRemarks } from "../writes/kept_fields.ts";
+import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
 import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
@@ -94,13 +97,19 @@ export async function installApplication(
   const objects = all.filter((each) => each.kind !== "ServiceAccount" || names.has(nameOf(each)));
   const inRelease = new Set([...release.objects, ...release.isRendered ? [] : [secret.object]].map(nameOf));
   const unchanged = unchangedWorkloadsOf(given, cluster);
-  const whole = withSteps(
+  const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
+  await using api = await ClusterApi.start(rules.features, contents.objects, given);
+  await api.setObjects([...contents.objects, ...objects.filter((each) => !names.has(nameOf(each)))]);
+  const { refused, immutable } = await manifestRefusalsOf(api, { given, cluster: present, ofHelm: release.objects });
+  const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
+  const whole = await withSteps(
     { ...contents, assumptions },
     stepsOf(objects, release.isUpgrade),
     (each) => !inRelease.has(nameOf(each)),
     {
       names,
-      rules,
+      api,
+      refused,
       unchanged,
       statedReplicas: new Map(
         given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
@@ -108,11 +117,13 @@ export async function installApplication(
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
-  const { doubtful = [], certain = [] } = Object.groupBy(
-    whole.refusals.entries().map(([object, reason]) => ({ object, reason })),
-    ({ object }) => !release.isRendered && object === nameOf(secret.object) ? "doubtful" : "certain",
+  const mayExist = namesThatMayExist(given, release, present, contents).intersection(refused);
+  const { doubtful = [], ifNew = [], certain = [] } = Object.groupBy(
+    [...refused, ...whole.refusals].map(([object, reason]) => ({ object, reason })),
+    ({ object }) =>
+      !release.isRendered && object === nameOf(secret.object) ? "doubtful" : mayExist.has(object) ? "ifNew" : "certain",
   );
-  const conflicts = conflictsOf(given, cluster, rules, release);
+  const conflicts = conflictsOf(given, cluster, rules, release, immutable);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
@@ -128,13 +139,13 @@ export async function installApplication(
   const knowsNamespaces = release.isRendered && contents.listedKinds.has("Namespace");
   const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
     .filter(({ metadata }) => metadata?.name !== release.namespace);
-  const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
   // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
   const ending = contents.pods.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
   const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf))
     .intersection(new Set(ending.map(({ pod }) => namespaceOf(pod))));
   const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
+  const onUpdates = updateRemarks(application, release, present);
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -148,6 +159,8 @@ export async function installApplication(
       ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
       ...refusalRemarks([...conflicts.refusals, ...certain]),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
+      ...remarkOn("unknown", "refused-if-new", ifNew),
+      ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...remarkOn("unknown", "release-secret-refused", doubtful),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
@@ -161,12 +174,17 @@ export async function installApplication(
       ...otherReleasesOf(given, contents.objects),
       ...isRefused ? [] : remarkOn("fits", "taken-to-exist", unseen(standIns, contents)),
       ...updates.remarks,
-      ...admissionRemarks([...whole.contents.objects, ...given], given, newPods),
+      ...admissionRemarks(
+        [...whole.contents.objects, ...given],
+        given,
+        newPods,
+        onUpdates.length > 0 ? new Set() : api.bindings,
+      ),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
-      ...await customResourceRemarks(given, release, present, rules.features, lacksDefinitions),
-      ...updateRemarks(application, release, present),
+      ...custom,
+      ...onUpdates,
       ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
   };
@@ -184,6 +202,19 @@ function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readon
     ),
     { code: "helm-partly-checked", verdict: "fits", about: [], facts: { isUpgrade } },
   ];
+}
+
+/** Returns the names of the manifests that were sent as new objects, although the cluster may have them. */
+function namesThatMayExist(
+  given: readonly KubeObject[],
+  release: Release,
+  cluster: readonly KubeObject[],
+  { pods }: ClusterContents,
+): Set<string> {
+  const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const kinds = new Set(cluster.map(({ kind }) => kind));
+  const isUpgrade = release.isUpgrade || given.some((each) => owners.has(nameOf(each)));
+  return new Set(given.filter((each) => isUpgrade && !kinds.has(each.kind) && !isHook(each)).map(nameOf));
 }
 
 /** A claim is not deleted while a finished pod with a node has it, unless that goes with its owner. */

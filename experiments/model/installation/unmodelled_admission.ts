@@ -4,18 +4,23 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { defineResource, pods } from "../../../api/resources.ts";
 import { isAdmissionConfigResource, isMatched } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { infoOfVersion, servedVersionOf } from "../../input/custom_rules.ts";
 import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
-import { nodeSelectorsOf } from "../writes/admission.ts";
+import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
+import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
 
-/** @param all the objects of the cluster and the application @param newPods one pod of each workload */
+/**
+ * @param all the objects of the cluster and the application
+ * @param newPods one pod of each workload
+ * @param evaluated the bindings whose policies have seen every request
+ */
 export function admissionRemarks(
   all: readonly KubeObject[],
   given: readonly KubeObject[],
   newPods: readonly Pod[],
+  evaluated: ReadonlySet<KubeObject>,
 ): Remark[] {
   const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
   const labelsOf = (name: string) => ({
@@ -41,7 +46,8 @@ export function admissionRemarks(
   const webhooks = ["Mutating", "Validating"]
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
-  const policies = ["Mutating", "Validating"].flatMap((type) => ofKind(all, `${type}AdmissionPolicyBinding`));
+  const policies = ["Mutating", "Validating"].flatMap((type) => ofKind(all, `${type}AdmissionPolicyBinding`))
+    .filter((each) => !evaluated.has(each));
   const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   const mentionOf = (object: KubeObject) => ({ object: nameOf(object), item: keyOf(object) });
   return [

@@ -12,9 +12,11 @@ import type { ClusterContents, ClusterPod } from "../contents.ts";
 import type { Release } from "../helm/releases.ts";
 import type { CapacityScenario } from "../placement/scenario.ts";
 import { byKey } from "../volumes.ts";
-import { nodePortsOf } from "../writes/services.ts";
 
 const onCreation = ["resourcequotas", "limitranges", "namespaces"];
+
+/** No pod shows that the cluster has such an object, of which an update can change little. Services also compete. */
+const fixedKinds: readonly string[] = ["PriorityClass", "RuntimeClass", "StorageClass", "Service"];
 
 /** A node takes any number of volumes of these types, so its CSINode does not matter to them. */
 const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;
@@ -94,7 +96,7 @@ export function resourcesDecidingOn(
     // An update may change an immutable field.
     if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
-    if (object.kind === "Service" && nodePortsOf(object).length > 0) yield "services";
+    if (fixedKinds.includes(object.kind ?? "")) yield infoOfObject(object)?.resource ?? "";
   }
   return new Set(given.flatMap((each) => [...decidingOn(each)]).filter((resource) => resource !== ""));
 }

@@ -13,6 +13,7 @@ import type { ResourceInfo } from "../../../api/resources.ts";
 import { charged, usageIncrease } from "../../../apiserver/admission/resource_quota.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { infoOfObject, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { messageOf } from "../api_errors.ts";
 
 export interface QuotaUsers {
   /** The objects and pods that count already. */
@@ -71,13 +72,15 @@ export class Quotas {
     if (quotas !== undefined) this.#byNamespace.set(namespaceOf(object), quotas);
   }
 
-  /** @param before the object that it updates @throws ApiError 403 if a quota would be exceeded */
-  charge(info: ResourceInfo, object: KubeObject, before?: KubeObject): void {
+  /** Returns the API's message, and charges nothing, if a quota has no room. @param before the object that it updates */
+  charge(info: ResourceInfo, object: KubeObject, before?: KubeObject): string | undefined {
     const quotas = this.#byNamespace.get(namespaceOf(object));
-    if (quotas === undefined || !info.namespaced) return;
+    if (quotas === undefined || !info.namespaced) return undefined;
     const usage = usageOf(info, object, 0);
     const delta = before === undefined ? usage : usageIncrease(usage, usageOf(info, before, 0));
-    this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));
+    return messageOf(() => {
+      this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));
+    });
   }
 }
 

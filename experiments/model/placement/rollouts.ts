@@ -4,7 +4,6 @@ import { clone, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerRevisions, pods, replicaSets, type ResourceInfo } from "../../../api/resources.ts";
 import { mergeLabelKeys } from "../../../api/rules/label_keys.ts";
-import { ApiError } from "../../../api/status.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
@@ -232,13 +231,7 @@ export class Rollouts {
 
   /** Returns whether the quotas have room for an object. */
   #charge(info: ResourceInfo, object: KubeObject): boolean {
-    try {
-      this.#quotas.charge(info, object);
-      return true;
-    } catch (error) {
-      if (error instanceof ApiError) return false;
-      throw error;
-    }
+    return this.#quotas.charge(info, object) === undefined;
   }
 
   #end(state: PodState): void {

@@ -9,9 +9,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
-import type { ApiRules } from "../../input/api_rules.ts";
-import type { Assumption } from "../../input/mod.ts";
-import { assumption } from "../../objects/assumption.ts";
+import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { replicasOf } from "../../objects/workloads.ts";
@@ -24,13 +22,20 @@ import { Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
 import { byKey, createClaims } from "../volumes.ts";
-import { accountKnowledgeOf, Admission, daemonNodesOf } from "./admission.ts";
+import type { Admission } from "./admission.ts";
+import type { ClusterApi } from "./cluster_api.ts";
+import { daemonNodesOf } from "./namespace_selectors.ts";
+import { Readmission } from "./readmission.ts";
+import { withPresentMetadata } from "./server_fields.ts";
+import { admissionOfTemplates } from "./template_admission.ts";
 import { type WorkloadChange, Writes } from "./writes.ts";
 
 /** Manifests that are applied to a cluster, whereas other objects only stand for what the cluster has. */
 export interface Manifests {
   readonly names: ReadonlySet<string>;
-  readonly rules: ApiRules;
+  readonly api: ClusterApi;
+  /** The API's message for each of them that it refuses whatever the quotas say, by name. */
+  readonly refused: ReadonlyMap<string, string>;
   /** The names of the workloads whose pods stay as they are, because their templates do not change. */
   readonly unchanged: ReadonlySet<string>;
   /** The replicas that the manifests state, by name. A workload shrinks to them before its autoscaler enlarges it again. */
@@ -41,7 +46,7 @@ export interface Manifests {
 
 export interface WithObjects {
   readonly contents: ClusterContents;
-  /** The API's message for each of the manifests that it refuses, by the object's name. */
+  /** The API's message for each manifest that it refuses, besides those of `Manifests.refused`, by name. */
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
@@ -49,16 +54,42 @@ export interface WithObjects {
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
 }
 
+/** A plan is what the controllers would make of some objects if the API accepted everything. */
+interface Plan {
+  /** The cluster's objects by name. */
+  readonly present: ReadonlyMap<string, KubeObject>;
+  /** The cluster's objects afterwards. */
+  readonly objects: readonly KubeObject[];
+  readonly podsByOwner: ReadonlyMap<string, readonly ClusterPod[]>;
+  readonly changes: readonly WorkloadChange[];
+  /** The pods that end. */
+  readonly replaced: ReadonlySet<ClusterPod>;
+  readonly assumptions: readonly Assumption[];
+}
+
 /**
  * Returns the contents with the given objects and the pods of their workloads, which have no nodes yet. An object
  * replaces one of the same name. @throws CliError if that makes too many pods
  */
-export function withObjects(
+export async function withManifests(
   contents: ClusterContents,
   given: readonly KubeObject[],
-  features: Features,
-  manifests?: Manifests,
-): WithObjects {
+  manifests: Manifests,
+): Promise<WithObjects> {
+  const { api, refused } = manifests;
+  const plan = planOf(contents, given, manifests);
+  await api.setObjects(plan.objects);
+  const admission = await admissionOfTemplates(api.server, plan.changes, contents.objects, refused);
+  return carryOut(plan, contents, given, admission, manifests);
+}
+
+/** Like {@linkcode withManifests}, for the cluster's own objects, which it has accepted and a remedy may have patched. */
+export function withObjects(contents: ClusterContents, given: readonly KubeObject[], features: Features): WithObjects {
+  const plan = planOf(contents, given);
+  return carryOut(plan, contents, given, new Readmission({ ...contents, objects: plan.objects }, features));
+}
+
+function planOf(contents: ClusterContents, given: readonly KubeObject[], manifests?: Manifests): Plan {
   const present = new Map(contents.objects.map((each) => [nameOf(each), each]));
   const byName = new Map(present);
   const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
@@ -73,7 +104,8 @@ export function withObjects(
       const isKept = object.kind === "PersistentVolumeClaim" ||
         object.kind === "PersistentVolume" && before !== undefined;
       if (isKept) continue;
-      byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : updated(before, object));
+      const updated = before === undefined ? object : withPresentMetadata(object, before);
+      byName.set(nameOf(object), object.kind === "PersistentVolume" ? available(object) : updated);
       continue;
     }
     const existing = podsByOwner.get(nameOf(object)) ?? [];
@@ -115,7 +147,20 @@ export function withObjects(
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
-  const objects = [...byName.values()];
+  return { present, objects: [...byName.values()], podsByOwner, changes, replaced, assumptions };
+}
+
+/** Sends the objects and their pods through admission and the quotas. */
+function carryOut(
+  plan: Plan,
+  contents: ClusterContents,
+  given: readonly KubeObject[],
+  admission: Admission,
+  manifests?: Manifests,
+): WithObjects {
+  const { present, objects, podsByOwner, changes } = plan;
+  const replaced = new Set(plan.replaced);
+  const assumptions = [...plan.assumptions];
   const { listedKinds } = contents;
   const renewed = changes.flatMap((change) => [...change.renewed.keys()]);
   const ended = new Set<KubeObject>([...replaced, ...renewed].map(({ pod }) => pod));
@@ -124,16 +169,14 @@ export function withObjects(
     reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),
     ended: [...ended],
   });
-  const knowsAccountsOf = accountKnowledgeOf(present);
-  const admission = new Admission(objects, { features, listedKinds, quotas, knowsAccountsOf, rules: manifests?.rules });
-  const writes = new Writes(admission, present, objects);
+  const writes = new Writes(admission, quotas, present, objects);
   const refusals = new Map<string, string>();
   const unsure: string[] = [];
   const isUpgrade = given.some((each) => podsByOwner.has(nameOf(each)));
   for (const object of given.filter(({ kind }) => kind !== "Pod")) {
     const name = nameOf(object);
     const refusal = writes.write(object, !manifests?.names.has(name) || podsByOwner.has(name));
-    if (refusal === undefined) continue;
+    if (refusal === undefined || manifests?.refused.has(name)) continue;
     if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
     else refusals.set(name, refusal);
   }
@@ -232,19 +275,6 @@ function ownerFor(workload: KubeObject): PodOwner {
   const { kind = "", metadata: { name = "" } = {} } = workload;
   const managedBy = kind === "Pod" ? "nobody" : "controller";
   return { kind, namespace: namespaceOf(workload), name, managedBy, object: workload };
-}
-
-/** `kubectl apply` keeps the metadata that others have set, such as a Namespace's Pod Security level or its deletion. */
-function updated(before: KubeObject | undefined, object: KubeObject): KubeObject {
-  if (before === undefined) return object;
-  const merged = (field: "labels" | "annotations") => ({ ...before.metadata?.[field], ...object.metadata?.[field] });
-  const metadata = {
-    ...before.metadata,
-    ...object.metadata,
-    labels: merged("labels"),
-    annotations: merged("annotations"),
-  };
-  return { ...object, metadata };
 }
 
 /** Pairs the pods that exist with those that are wanted: by name, by node, or else by their number. */

@@ -1,23 +1,18 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Job, Pod, StorageClass } from "../../../api/gen/types.ts";
+import type { Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
-import { type Input, nameOf } from "../../input/mod.ts";
-import { isBuiltIn, ofKind } from "../../objects/objects.ts";
+import type { Input } from "../../input/types.ts";
+import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { requestsOf } from "../amounts.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
-import { byKey } from "../volumes.ts";
-import { droppedFieldRemarks, editedFieldRemarks, headlessErrorOf, type ObjectUpdate } from "./kept_fields.ts";
+import { droppedFieldRemarks, editedFieldRemarks, type ObjectUpdate } from "./kept_fields.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
-import { changedValueOf, changesClaimAnnotations, comparable, keepsBarePod, keepsValues } from "./template_changes.ts";
-
-/** The API or a controller fills in fields of these kinds, which `kubectl apply` then leaves alone. */
-const completedKinds: readonly string[] = ["Service", "PersistentVolumeClaim", "PersistentVolume"];
+import { changedValueOf, changesClaimAnnotations, keepsBarePod, keepsValues } from "./template_changes.ts";
 
 export interface Conflicts {
   /** Each has an object, and the API's reason. */
@@ -25,10 +20,16 @@ export interface Conflicts {
   readonly remarks: readonly Remark[];
 }
 
-export function conflictsOf(given: readonly KubeObject[], input: Input, rules: ApiRules, release: Release): Conflicts {
+/** @param immutable the API's explanation for each update that it finds invalid, by name */
+export function conflictsOf(
+  given: readonly KubeObject[],
+  input: Input,
+  rules: ApiRules,
+  release: Release,
+  immutable: ReadonlyMap<string, string>,
+): Conflicts {
   const cluster = input.objects.map(({ object }) => object);
   const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
-  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
   const staying: string[] = [];
@@ -56,8 +57,7 @@ export function conflictsOf(given: readonly KubeObject[], input: Input, rules: A
       ? `an update cannot change ${changed}`
       : object.kind === "Pod"
       ? changedRequestsOf(object as Pod, before as Pod)
-      : rules.updateError(comparable(applied(object, before)), comparable(before)) ??
-        growthErrorOf(object, before, classes) ?? headlessErrorOf({ object, before });
+      : immutable.get(nameOf(object));
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) {
       refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
@@ -133,35 +133,9 @@ function isSketch(object: KubeObject, rules: ApiRules): boolean {
   }
 }
 
-/** Returns the object that applying a manifest leads to, as far as a check of the update can tell the difference. */
-function applied(object: KubeObject, before: KubeObject): KubeObject {
-  const fields = { ...object, metadata: before.metadata ?? {} };
-  const spec = asRecord(getPath(object, "spec"));
-  if (object.kind === "Job") {
-    const { selector, template } = (before as Job).spec ?? {};
-    const own = (object as Job).spec?.template;
-    const metadata = { ...own?.metadata, labels: { ...template?.metadata?.labels, ...own?.metadata?.labels } };
-    return Object.assign(fields, { spec: { selector, ...spec, template: { ...own, metadata } } });
-  }
-  const isCompleted = completedKinds.includes(object.kind ?? "");
-  return isCompleted ? Object.assign(fields, { spec: { ...asRecord(getPath(before, "spec")), ...spec } }) : fields;
-}
-
 /** Admission has added to a running pod, so only the requests that the manifest states are compared. */
 function changedRequestsOf(pod: Pod, before: Pod): string | undefined {
   const present = requestsOf(before);
   const isChanged = Object.entries(requestsOf(pod)).some(([name, amount]) => amount > 0 && amount !== present[name]);
   return isChanged && before.spec?.overhead === undefined ? "an update cannot change a pod's requests" : undefined;
-}
-
-function growthErrorOf(
-  object: KubeObject,
-  before: KubeObject,
-  classes: ReadonlyMap<string, StorageClass>,
-): string | undefined {
-  if (object.kind !== "PersistentVolumeClaim") return undefined;
-  if (requestedSize(object) <= requestedSize(before)) return undefined;
-  const name = storageClassNameOf(before) ?? "";
-  const mayGrow = classes.size === 0 && name !== "" || classes.get(name)?.allowVolumeExpansion;
-  return mayGrow ? undefined : "it grows, and its StorageClass does not allow expansion";
 }

@@ -2,13 +2,13 @@
 import type { CustomResourceDefinition as Definition } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import type { Features } from "../../../api/versions/mod.ts";
-import { CustomRules, servedVersionOf, withDecodedSchemas } from "../../input/custom_rules.ts";
 import { groupOf, isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { mayCreate } from "../../objects/rights.ts";
 import { isHook } from "../helm/hooks.ts";
 import type { Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { type CustomCheck, CustomChecks, servedVersionOf, withDecodedSchemas } from "./custom_checks.ts";
+import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
 
 /** The remarks come in this order, with these verdicts. */
 const verdicts = [
@@ -38,7 +38,7 @@ interface Subject {
   readonly mayChangeDefinitions: boolean;
   /** Whether the input has only some of the cluster's CRDs. */
   readonly lacksDefinitions: boolean;
-  readonly rules: CustomRules;
+  readonly api: CustomChecks;
 }
 
 function kindOf(object: KubeObject): string {
@@ -73,7 +73,7 @@ export async function customResourceRemarks(
   given: readonly KubeObject[],
   release: Release,
   cluster: readonly KubeObject[],
-  features: Features,
+  server: InMemoryApiServer,
   lacksDefinitions: boolean,
 ): Promise<Remark[]> {
   const custom = given.filter((each) => !isBuiltIn(each));
@@ -90,12 +90,10 @@ export async function customResourceRemarks(
     kindsInUse: new Set(cluster.filter((each) => !isBuiltIn(each)).map(kindOf)),
     mayChangeDefinitions: hasEarlyTask && mayCreate(hooks, "customresourcedefinitions"),
     lacksDefinitions,
-    rules: await CustomRules.load(features),
+    api: new CustomChecks(server),
   };
-  const found = [
-    ...findingsOnDefinitions(subject, cluster),
-    ...custom.flatMap((each) => [...findingsOn(each, subject)]),
-  ];
+  const found = await Array.fromAsync(findingsOnDefinitions(subject, cluster));
+  for (const object of custom) found.push(...await Array.fromAsync(findingsOn(object, subject)));
   const byCode = Map.groupBy(found, ([code]) => code);
   return [
     ...verdicts.flatMap(([code, verdict]) =>
@@ -109,13 +107,16 @@ function versionsOf(definition: Definition): unknown {
   return withDecodedSchemas(definition).spec.versions;
 }
 
-function* findingsOnDefinitions({ release, own, rules }: Subject, cluster: readonly KubeObject[]): Generator<Finding> {
+async function* findingsOnDefinitions(
+  { release, own, api }: Subject,
+  cluster: readonly KubeObject[],
+): AsyncGenerator<Finding> {
   const byName = new Map(ofKind<Definition>(cluster, "CustomResourceDefinition").map((each) => [nameOf(each), each]));
   for (const definition of own.values()) {
     const old = byName.get(nameOf(definition));
     const isSkipped = release.skippedIfPresent.has(definition);
     if (isSkipped && release.isRendered && release.isUpgrade) continue;
-    const error = rules.definitionError(definition, isHook(definition) ? undefined : old);
+    const error = await api.definitionError(definition, isHook(definition) ? undefined : old);
     if (error === undefined) {
       const differs = old !== undefined && !equalJson(versionsOf(old), versionsOf(definition));
       if (isSkipped && !release.isUpgrade && differs) yield ["crd-overwritten", { object: nameOf(definition) }];
@@ -128,8 +129,8 @@ function* findingsOnDefinitions({ release, own, rules }: Subject, cluster: reado
   }
 }
 
-function* findingsOn(object: KubeObject, subject: Subject): Generator<Finding> {
-  const { release, rules, mayChangeDefinitions } = subject;
+async function* findingsOn(object: KubeObject, subject: Subject): AsyncGenerator<Finding> {
+  const { release, api, mayChangeDefinitions } = subject;
   const kind = kindOf(object);
   const ofItsKind = { object: nameOf(object), item: kind };
   const own = subject.own.get(kind);
@@ -153,10 +154,13 @@ function* findingsOn(object: KubeObject, subject: Subject): Generator<Finding> {
   if (isSkipped && !hasAllDefinitions) yield ["crd-taken-to-be-new", ofItsKind];
   // An installation by Helm 4 updates the CRDs of the directory, as kubectl does, and one by Helm 3 does not.
   const inForce = isLeftOut ? [mayChangeDefinitions ? own : old] : isSkipped ? [own, old] : [own ?? old];
-  const checks = inForce.flatMap((definition) => definition === undefined ? [] : rules.check(object, definition));
+  const checks: CustomCheck[] = [];
+  for (const definition of inForce) if (definition !== undefined) checks.push(await api.check(object, definition));
   const [error, ...otherErrors] = checks.flatMap(({ error }) => error ?? []);
-  // An update may keep a value that a stricter CRD no longer allows.
-  const isCertain = 1 + otherErrors.length === checks.length && !(release.isUpgrade && inForce.includes(own));
+  // An update may keep a value that a stricter CRD no longer allows, and admission may deny only a creation.
+  const mayBeUpdate = release.isUpgrade || subject.kindsInUse.has(kind);
+  const isCertain = 1 + otherErrors.length === checks.length && !(release.isUpgrade && inForce.includes(own)) &&
+    !(mayBeUpdate && checks.some(({ isDenial }) => isDenial));
   const keptDefinition = isLeftOut && !mayChangeDefinitions ? old : undefined;
   if (error !== undefined) {
     const about = { object: nameOf(object), reason: error, ...keptDefinition && { item: nameOf(keptDefinition) } };

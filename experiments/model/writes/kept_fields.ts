@@ -23,15 +23,6 @@ export interface ObjectUpdate {
   readonly hashes?: ValueHashes | undefined;
 }
 
-/** Returns why the API refuses a new type for a headless Service, whose address stays if the manifest has none. */
-export function headlessErrorOf({ object, before }: ObjectUpdate): string | undefined {
-  const { type }: NonNullable<Service["spec"]> = object.kind === "Service" && (object as Service).spec || {};
-  const isExposed = type === "NodePort" || type === "LoadBalancer";
-  return isExposed && (before as Service).spec?.clusterIP === "None"
-    ? `a headless Service cannot become of type ${type}`
-    : undefined;
-}
-
 /** An update clears a field if the earlier manifest set it, and few dumps show whether that or admission did. */
 export function droppedFieldRemarks(updates: readonly ObjectUpdate[]): Remark[] {
   const dropped = updates.flatMap((update) => droppedFieldsOf(update).map((field) => ({ field, ...update })));

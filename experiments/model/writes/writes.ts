@@ -1,12 +1,14 @@
 /** Sends objects and the pods of their workloads through admission, in the order in which a cluster would. */
 import type { Node, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import * as resources from "../../../api/resources.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
-import { nameOf, objectText } from "../../objects/objects.ts";
+import { infoOfObject, nameOf, objectText } from "../../objects/objects.ts";
 import { ownerText, type PodOwner } from "../../objects/owners.ts";
 import type { ClusterPod } from "../contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "../new_pods.ts";
+import type { Quotas } from "../placement/quotas.ts";
 import { isKeptOff } from "../same_place.ts";
 import { classDefaulterOf } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
@@ -29,13 +31,20 @@ export class Writes {
   /** The admitted successor of each renewed pod. */
   readonly successors = new Map<ClusterPod, Pod>();
   readonly #admission: Admission;
+  readonly #quotas: Quotas;
   readonly #present: ReadonlyMap<string, KubeObject>;
   readonly #withClass: ReturnType<typeof classDefaulterOf>;
   readonly #refusals = new Map<string, string | undefined>();
 
   /** @param present the cluster's objects by name @param objects those of the cluster and the manifests */
-  constructor(admission: Admission, present: ReadonlyMap<string, KubeObject>, objects: readonly KubeObject[]) {
+  constructor(
+    admission: Admission,
+    quotas: Quotas,
+    present: ReadonlyMap<string, KubeObject>,
+    objects: readonly KubeObject[],
+  ) {
     this.#admission = admission;
+    this.#quotas = quotas;
     this.#present = present;
     this.#withClass = classDefaulterOf(objects);
   }
@@ -49,7 +58,7 @@ export class Writes {
     const isClaim = object.kind === "PersistentVolumeClaim";
     return this.#refusals.getOrInsertComputed(nameOf(object), () => {
       const sent = isClaim ? this.#withClass(object, before && storageClassNameOf(before)) : object;
-      const refusal = exists ? undefined : this.#admission.refusalOf(sent, before);
+      const refusal = exists ? undefined : this.#admit(sent, before);
       if (isClaim && before === undefined && refusal === undefined) this.claims.push(object);
       return refusal;
     });
@@ -65,8 +74,8 @@ export class Writes {
       const next = this.#admission.prepare(successor, owner);
       this.successors.set(old, next.pod);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
-        ephemeralClaimsOf(successor).some((each) => this.#admission.refusalOf(this.#withClass(each)) !== undefined) ||
-        this.#admission.charge(withInjectedContainers(next.pod, pod)) !== undefined;
+        ephemeralClaimsOf(successor).some((each) => this.#admit(this.#withClass(each)) !== undefined) ||
+        this.#quotas.charge(resources.pods, withInjectedContainers(next.pod, pod)) !== undefined;
     };
     return new Map(renewed.entries().filter(isOutdated));
   }
@@ -84,10 +93,15 @@ export class Writes {
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
       ).find(Boolean) ??
-        prepared.refusal ??
-        (isBrief ? this.#admission.chargeBriefly(prepared.pod) : this.#admission.charge(prepared.pod));
+        prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
+      if (isBrief && refusal === undefined) this.#quotas.release(prepared.pod);
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
+  }
+
+  #admit(object: KubeObject, before?: KubeObject): string | undefined {
+    const info = infoOfObject(object);
+    return this.#admission.refusalOf(object, before) ?? (info && this.#quotas.charge(info, object, before));
   }
 
   /** Binding updates a claim of the cluster, which admission refuses if the claim violates a later LimitRange. */

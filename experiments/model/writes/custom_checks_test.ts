@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
-import type { CustomResourceDefinition } from "../../api/gen/types.ts";
-import { defaultFeatures } from "../../api/versions/mod.ts";
-import { CustomRules } from "./custom_rules.ts";
-import { objectOf } from "./testing.ts";
+import type { CustomResourceDefinition } from "../../../api/gen/types.ts";
+import { defaultFeatures } from "../../../api/versions/mod.ts";
+import { objectOf } from "../../input/testing.ts";
+import { CustomChecks } from "./custom_checks.ts";
+import { InMemoryApiServer } from "./in_memory_apiserver.ts";
 
 const schema = { openAPIV3Schema: { type: "object", properties: { size: { type: "integer" } } } };
 const definition: CustomResourceDefinition = {
@@ -21,7 +22,8 @@ const definition: CustomResourceDefinition = {
 };
 
 Deno.test("a custom resource needs a served version and valid fields, and its unknown or null ones are doubtful", async () => {
-  const rules = await CustomRules.load(defaultFeatures);
+  await using server = await InMemoryApiServer.start(defaultFeatures);
+  const checks = new CustomChecks(server);
   const cases = [
     ["v1", { size: 1 }, undefined, []],
     ["v2", {}, "its CRD does not serve example.com/v2", []],
@@ -30,7 +32,7 @@ Deno.test("a custom resource needs a served version and valid fields, and its un
     ["v1", { size: null }, undefined, ["size"]],
   ] as const;
   for (const [version, fields, error, doubtfulFields] of cases) {
-    assert.deepEqual(rules.check(objectOf(`example.com/${version}`, "Widget", "a", fields), definition), {
+    assert.deepEqual(await checks.check(objectOf(`example.com/${version}`, "Widget", "a", fields), definition), {
       error,
       doubtfulFields,
     });

@@ -1,0 +1,115 @@
+/** The seeds of `soak:installation` from 10,001 on compare such cases with Kubernetes. These need no such program. */
+import assert from "node:assert/strict";
+import type { PodSpec } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+
+/** Returns the verdict, the summary and the reasons. */
+async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const files = { "app.yaml": application };
+  const outcome = await benchOn([node("n0"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), files);
+  const { verdict, summary, workloads } = answerIn(outcome);
+  return `${verdict}: ${summary} ${workloads.flatMap(({ reason }) => reason ?? [])}`;
+}
+
+function objectOf(type: string, name: string, fields: object = {}, metadata: object = {}): KubeObject {
+  const [apiVersion = "", kind = ""] = type.split(" ");
+  return { apiVersion, kind, metadata: { name, ...metadata }, ...fields };
+}
+
+const webWith = (spec: Partial<PodSpec> = {}) => workload("Deployment", "web", 2, requesting(1, spec));
+const priorityClass = (name: string, fields: object) => objectOf("scheduling.k8s.io/v1 PriorityClass", name, fields);
+
+function policyOn(resource: string, expression: string, fields: object = {}): KubeObject[] {
+  const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [resource] }];
+  const spec = { matchConstraints: { resourceRules }, validations: [{ expression }], ...fields };
+  return [
+    objectOf("admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy", "p", { spec }),
+    objectOf("admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding", "b", {
+      spec: { policyName: "p", validationActions: ["Deny"] },
+    }),
+  ];
+}
+
+Deno.test("pods do not fit if their priority or preemption policy is not that of their class", async () => {
+  assert.match(await add([], [webWith({ priority: 1_000 })]), /^does not fit.*"web-new-1".*computed 0/);
+  assert.match(await add([], [webWith({ preemptionPolicy: "Never" })]), /^does not fit.*PreemptionPolicy/);
+  const polite = { priorityClassName: "polite", preemptionPolicy: "Never" } as const;
+  assert.match(
+    await add([priorityClass("polite", { value: 1, preemptionPolicy: "Never" })], [webWith(polite)]),
+    /^fits/,
+  );
+  assert.match(await add([], [webWith(polite)]), /^fits.*Taken to exist.*priorityclass\/polite/);
+});
+
+Deno.test("each manifest meets the earlier ones, so a second default class is refused unless the first steps back", async () => {
+  const of = (name: string, globalDefault: boolean) => priorityClass(name, { value: 1, globalDefault });
+  assert.match(await add([], [of("a", true), of("b", true), webWith()]), /^does not fit.*"b".*a is already marked/);
+  assert.match(await add([of("b", true)], [of("a", true), webWith()]), /^does not fit.*"a".*b is already marked/);
+  assert.match(await add([of("a", true)], [of("a", false), of("b", true), webWith()]), /^fits/);
+});
+
+Deno.test("pods do not fit with an overhead that no class gives them, or a Secret that their account forbids", async () => {
+  assert.match(await add([], [webWith({ overhead: { cpu: "1" } })]), /^does not fit.*Overhead set without/);
+  const annotations = { "kubernetes.io/enforce-mountable-secrets": "true" };
+  const account = objectOf("v1 ServiceAccount", "a", { secrets: [{ name: "own" }] }, { annotations });
+  const mounting = (secretName: string) =>
+    webWith({ serviceAccountName: "a", volumes: [{ name: "v", secret: { secretName } }] });
+  assert.match(await add([account], [mounting("own")]), /^fits/);
+  assert.match(await add([account], [mounting("other")]), /^does not fit.*does not reference that secret/);
+});
+
+Deno.test("an object that the dump holds is not refused, although the API would refuse it today", async () => {
+  const defaults = ["a", "b"].map((name) => priorityClass(name, { value: 1, globalDefault: true }));
+  assert.match(await add(defaults, [...defaults, webWith()]), /^fits/);
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "4Gi" } } };
+  const claim = objectOf("v1 PersistentVolumeClaim", "data", { spec });
+  const limits = [{ type: "PersistentVolumeClaim", max: { storage: "1Gi" } }];
+  const range = objectOf("v1 LimitRange", "Not a name", { spec: { limits } });
+  assert.match(await add([claim, range], [claim, webWith()]), /^fits/);
+  assert.match(await add([range], [claim, webWith()]), /^does not fit.*maximum storage/);
+});
+
+Deno.test("the dump's policies judge new objects and pods, unless they need what the dump does not show", async () => {
+  assert.match(await add(policyOn("pods", "false"), [webWith()]), /^does not fit.*Policy 'p' with binding 'b' denied/);
+  assert.match(await add(policyOn("deployments", "object.spec.replicas < 2"), [webWith()]), /^does not fit.*denied/);
+  assert.doesNotMatch(await add(policyOn("pods", "true"), [webWith()]), /^does|policies/);
+  const unevaluated = [
+    policyOn("pods", "request.userInfo.username == 'admin'"),
+    policyOn("pods", "params.data.on == 'true'", { paramKind: { apiVersion: "v1", kind: "ConfigMap" } }),
+    policyOn("pods", "functionOfALaterVersion(object)"),
+    [...policyOn("deployments", "false"), workload("Deployment", "web", 1, requesting(1))],
+  ];
+  for (const cluster of unevaluated) assert.match(await add(cluster, [webWith()]), /^fits.*not evaluated: b\./);
+});
+
+Deno.test("a refusal is a doubt if the cluster may have the object, because the dump lacks its kind", async () => {
+  const cluster = [...policyOn("configmaps", "false"), ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+  const application = [objectOf("v1 ConfigMap", "settings"), webWith()];
+  assert.match(await add(policyOn("configmaps", "false"), application), /^does not fit/);
+  assert.match(await add(cluster, application), /^unknown.*unless the cluster has them already.*"settings"/);
+});
+
+Deno.test("a webhook of the dump or of the manifests is not called, even one whose failure would refuse the pods", async () => {
+  const rules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*"] }];
+  const clientConfig = { service: { namespace: "default", name: "hook" } };
+  const hook = { name: "a.example.com", rules, clientConfig, sideEffects: "None", admissionReviewVersions: ["v1"] };
+  const configurations = ["Mutating", "Validating"].map((type) =>
+    objectOf(`admissionregistration.k8s.io/v1 ${type}WebhookConfiguration`, "hook", { webhooks: [hook] })
+  );
+  assert.match(await add(configurations, [webWith()]), /^fits.*are not run: hook\./);
+  assert.match(await add([], [...configurations, webWith()]), /^fits.*are not run: hook\./);
+});
+
+Deno.test("an error of the apiserver that is no refusal makes the verdict unknown", async () => {
+  const openAPIV3Schema = { type: "object", properties: { size: { type: "string", pattern: "(" } } };
+  const spec = {
+    group: "example.com",
+    scope: "Namespaced",
+    names: { kind: "Widget", plural: "widgets" },
+    versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema } }],
+  };
+  const definition = objectOf("apiextensions.k8s.io/v1 CustomResourceDefinition", "widgets.example.com", { spec });
+  const widget = objectOf("example.com/v1 Widget", "a", { size: "1" });
+  assert.match(await add([definition], [widget, webWith()]), /^unknown.*apiserver failed on them: widget\/a/);
+});

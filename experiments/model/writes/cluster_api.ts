@@ -1,0 +1,117 @@
+/** Gives an in-memory apiserver those objects of a cluster that its admission plug-ins read. */
+import type { Namespace, ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import type { Features } from "../../../api/versions/mod.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { systemNamespaces } from "../../input/dumps/gaps.ts";
+import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
+import { byKey } from "../volumes.ts";
+import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
+import { withUpstreamSelector } from "./namespace_selectors.ts";
+
+const clusterWideKinds: readonly string[] = ["PriorityClass", "RuntimeClass", "StorageClass", "IngressClass"];
+const namespacedKinds: readonly string[] = ["LimitRange", "ServiceAccount"];
+
+/** An expression that mentions one of these reads who sends the request and how, or what a dump may have lost. */
+const unknownInputs = /userInfo|authorizer|dryRun|request\.options|namespaceObject/;
+
+export class ClusterApi implements AsyncDisposable {
+  readonly server: InMemoryApiServer;
+  /** The cluster's bindings whose policies the server evaluates for each new object. */
+  readonly bindings = new Set<KubeObject>();
+  /** The namespaces of the manifests. The objects of others do not matter. */
+  readonly #namespaces: ReadonlySet<string>;
+  /** The server has these unless the cluster's objects replace them. */
+  readonly #lasting: KubeObject[];
+
+  /** @param cluster its objects, without the pods @param given the manifests */
+  static async start(
+    features: Features,
+    cluster: readonly KubeObject[],
+    given: readonly KubeObject[],
+  ): Promise<ClusterApi> {
+    // Only a question with manifests pays for loading the apiserver.
+    const { InMemoryApiServer } = await import("./in_memory_apiserver.ts");
+    const api = new ClusterApi(await InMemoryApiServer.start(features), cluster, given);
+    await api.#addPolicies(cluster, new Set(given.map(nameOf)));
+    return api;
+  }
+
+  private constructor(server: InMemoryApiServer, cluster: readonly KubeObject[], given: readonly KubeObject[]) {
+    this.server = server;
+    this.#namespaces = new Set(given.map(namespaceOf));
+    this.#lasting = [
+      ...this.#namespaces.values().map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
+      ...assumedAccountsOf(given, cluster),
+    ];
+  }
+
+  /** Makes these the cluster's objects. */
+  async setObjects(objects: readonly KubeObject[]): Promise<void> {
+    await this.server.holdOnly([...this.#lasting, ...objects.flatMap((each) => this.#heldFormOf(each))]);
+  }
+
+  /** Adds an object to the cluster's, or replaces the one of its name. */
+  async add(object: KubeObject): Promise<void> {
+    const held = this.#heldFormOf(object);
+    if (held.length > 0) await this.server.hold(held);
+  }
+
+  #heldFormOf(object: KubeObject): KubeObject[] {
+    const { kind = "" } = object;
+    if (!isBuiltIn(object)) return [];
+    // The cast follows a check of the kind.
+    if (kind === "Namespace") {
+      return this.#namespaces.has(keyOf(object)) ? [withUpstreamSelector(object as Namespace)] : [];
+    }
+    const isRead = clusterWideKinds.includes(kind) ||
+      namespacedKinds.includes(kind) && this.#namespaces.has(namespaceOf(object));
+    return isRead ? [object] : [];
+  }
+
+  /** A policy is left out if its answer may differ from the cluster's. @param changed the names of the manifests */
+  async #addPolicies(cluster: readonly KubeObject[], changed: ReadonlySet<string>): Promise<void> {
+    const staying = <T extends KubeObject>(kind: string) =>
+      ofKind<T>(cluster, kind).filter((each) => !changed.has(nameOf(each)) && each.apiVersion?.endsWith("/v1"));
+    const policies = byKey(staying<ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy"));
+    for (const binding of staying<ValidatingAdmissionPolicyBinding>("ValidatingAdmissionPolicyBinding")) {
+      const policy = policies.get(binding.spec?.policyName ?? "");
+      if (policy === undefined || policy.spec?.paramKind || unknownInputs.test(JSON.stringify(policy.spec))) continue;
+      // An expression that this version cannot compile would deny every request.
+      if ((await this.server.create(policy)).stored === undefined) continue;
+      this.#lasting.push(policy, withoutUpdates(binding));
+      this.bindings.add(binding);
+    }
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.server[Symbol.asyncDispose]();
+  }
+}
+
+/** Updates are sent with placeholders for their values, which no policy must see. */
+function withoutUpdates(binding: ValidatingAdmissionPolicyBinding): ValidatingAdmissionPolicyBinding {
+  const { excludeResourceRules = [], ...match } = binding.spec?.matchResources ?? {};
+  const updates = { operations: ["UPDATE"], apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], scope: "*" };
+  const matchResources = { ...match, excludeResourceRules: [...excludeResourceRules, updates] };
+  return { ...binding, spec: { ...binding.spec, matchResources } };
+}
+
+/**
+ * Returns the account `default` of each namespace, and those that pods name if the input may lack them. Every
+ * namespace has the account `default`, and every cluster `kube-system`, so these show that a list is whole.
+ */
+function assumedAccountsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): KubeObject[] {
+  const present = new Set([...ofKind(cluster, "Namespace"), ...ofKind(cluster, "ServiceAccount")].map(nameOf));
+  const hasNamespace = (name: string) => present.has(objectText("namespace", { name }));
+  const knowsAccountsOf = (namespace: string) =>
+    present.has(objectText("serviceaccount", { namespace, name: "default" })) ||
+    systemNamespaces.every(hasNamespace) && !hasNamespace(namespace);
+  return given.flatMap((object) => {
+    const spec = podPartOf(object)?.pod.spec;
+    if (spec === undefined) return [];
+    const namespace = namespaceOf(object);
+    const names = ["default", ...knowsAccountsOf(namespace) ? [] : [spec.serviceAccountName || "default"]];
+    return names.map((name) => ({ apiVersion: "v1", kind: "ServiceAccount", metadata: { namespace, name } }));
+  });
+}

@@ -1,0 +1,127 @@
+/** Asks the apiserver about one pod and one claim of each template, and gives its answer to all the others. */
+import type { PersistentVolumeClaim, Pod, PodSpec } from "../../../api/gen/types.ts";
+import { clone } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { must } from "../../../base/assert.ts";
+import { copyField } from "../../../base/objects.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import type { Admission, AdmittedPod } from "./admission.ts";
+import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
+import { joinCauses } from "./refusal_text.ts";
+import type { WorkloadChange } from "./writes.ts";
+
+/** The pods of one template differ in these fields, or the API merges each pod's own labels into them. */
+const ownFields = ["affinity", "topologySpreadConstraints", "volumes", "hostname"] as const satisfies (keyof PodSpec)[];
+
+/** The API shortens a generated name to this length. */
+const generatedNameLength = 63;
+
+/** The answer for the pod that was sent. */
+interface Sample extends AdmittedPod {
+  readonly name: string;
+}
+
+/**
+ * @param present the cluster's objects
+ * @param refused the API's message for each manifest that it refuses, by name
+ */
+export async function admissionOfTemplates(
+  server: InMemoryApiServer,
+  changes: readonly WorkloadChange[],
+  present: readonly KubeObject[],
+  refused: ReadonlyMap<string, string>,
+): Promise<Admission> {
+  const samples = new Map<object, Sample>();
+  for (const { owner, missing, renewed } of changes) {
+    // The last pod of a StatefulSet has the longest name.
+    const pod = missing.at(-1) ?? [...renewed.values()].at(-1);
+    if (pod !== undefined) samples.set(owner, await sampleOf(server, pod));
+  }
+  const refusals = new Map([
+    ...await newClaimRefusalsOf(server, changes, present),
+    ...await bindingRefusalsOf(server, changes, present),
+    ...refused,
+  ]);
+  return {
+    refusalOf: (object) => refusals.get(nameOf(object)),
+    prepare: (pod, owner) => admittedLike(must(samples.get(owner), "a pod of each template was sent"), pod),
+  };
+}
+
+async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>): Promise<Sample> {
+  const { ownerReferences, ...metadata } = given.metadata ?? {};
+  const { name: ownName = "", generateName } = metadata;
+  // The model has made up the name of such a pod, and its owner has no UID yet.
+  const isGenerated = generateName !== undefined && ownerReferences?.some(({ kind }) => kind !== "StatefulSet");
+  const name = isGenerated ? ownName.slice(0, generatedNameLength).replace(/[.-]$/, "0") : ownName;
+  const owners = ownerReferences?.map((each) => ({ ...each, uid: each.uid || "00000000-0000-4000-8000-000000000000" }));
+  const pod: Pod = {
+    ...clone(given),
+    apiVersion: "v1",
+    kind: "Pod",
+    metadata: { ...metadata, name, ...owners && { ownerReferences: owners } },
+  };
+  const { stored, refusal } = await server.create(pod);
+  if (stored !== undefined) return { name, pod: stored() };
+  setPodDefaults(pod);
+  if (refusal === undefined) return { name, pod };
+  const causes = joinCauses(refusal);
+  return { name, pod, refusal: causes === undefined ? refusal.message ?? "" : `the pod is invalid: ${causes}` };
+}
+
+function admittedLike(sample: Sample, given: Readonly<Pod>): AdmittedPod {
+  const spec: PodSpec = { containers: [], ...sample.pod.spec };
+  for (const field of ownFields) copyField(spec, given.spec, field);
+  const annotations = sample.pod.metadata?.annotations;
+  const metadata = { ...given.metadata, ...annotations && { annotations } };
+  const pod = { ...given, apiVersion: "v1", kind: "Pod", metadata, spec };
+  return sample.refusal === undefined ? { pod } : { pod, refusal: renamed(sample.refusal, sample.name, given) };
+}
+
+/** Returns the API's message for an object that is like the one that it names. */
+function renamed(message: string, name: string, { metadata }: KubeObject): string {
+  return message.replace(`"${name}"`, () => `"${metadata?.name}"`);
+}
+
+async function newClaimRefusalsOf(
+  server: InMemoryApiServer,
+  changes: readonly WorkloadChange[],
+  present: readonly KubeObject[],
+): Promise<[name: string, refusal: string][]> {
+  const existing = new Set(ofKind(present, "PersistentVolumeClaim").map(keyOf));
+  const refusals: [string, string][] = [];
+  for (const { dependents } of changes) {
+    const claims = ofKind<PersistentVolumeClaim>(dependents, "PersistentVolumeClaim");
+    for (const alike of Map.groupBy(claims, ({ spec }) => JSON.stringify(spec)).values()) {
+      // The claim of a StatefulSet outlives its pod, whereas an ephemeral one of the same name is made anew.
+      const sent = must(alike.findLast((each) => !existing.has(keyOf(each))) ?? alike[0], "a group is not empty");
+      const { name = "", labels = {}, annotations = {} } = sent.metadata ?? {};
+      const metadata = { namespace: namespaceOf(sent), name, labels, annotations };
+      const { message } = (await server.create({ ...sent, metadata })).refusal ?? {};
+      if (message === undefined) continue;
+      for (const each of alike) refusals.push([nameOf(each), renamed(message, name, each)]);
+    }
+  }
+  return refusals;
+}
+
+/** Binding updates a claim of the cluster, which admission refuses if the claim violates a later LimitRange. */
+async function bindingRefusalsOf(
+  server: InMemoryApiServer,
+  changes: readonly WorkloadChange[],
+  present: readonly KubeObject[],
+): Promise<[name: string, refusal: string][]> {
+  const used = new Set(
+    changes.flatMap(({ missing, renewed }) => [...missing, ...renewed.values()].flatMap(claimKeysOf)),
+  );
+  const refusals: [string, string][] = [];
+  for (const claim of ofKind<PersistentVolumeClaim>(present, "PersistentVolumeClaim")) {
+    if (claim.spec?.volumeName || !used.has(keyOf(claim))) continue;
+    const { message } = (await server.update(claim, claim)).refusal ?? {};
+    if (message !== undefined) refusals.push([nameOf(claim), message]);
+  }
+  return refusals;
+}
