@@ -5,9 +5,10 @@ import { benchText } from "../experiments/bench/report/text.ts";
 import type { BenchOptions } from "../experiments/bench/setup.ts";
 import { runBench } from "../experiments/bench_command.ts";
 import { capacityText } from "../experiments/capacity/report/text.ts";
-import { oneLine } from "../experiments/report/text.ts";
+import { defaultTextWidth, oneLine } from "../experiments/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
+import { terminalWidth } from "./terminal_width.ts";
 
 /** @return the exit code */
 export function bench(options: BenchOptions, output: "text" | "json"): Promise<number> {
@@ -25,8 +26,8 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
         );
       },
     }).finally(progress.clear);
-    const textOf = report.capacity.length > 0 ? capacityText : benchText;
-    print(output === "json" ? JSON.stringify(report, null, 2) : textOf(report));
+    if (output === "json") print(JSON.stringify(report, null, 2));
+    else print(report.capacity.length > 0 ? capacityText(report, terminalWidth(defaultTextWidth)) : benchText(report));
     if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   }, "cleaning up");

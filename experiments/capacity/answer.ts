@@ -117,13 +117,15 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ...textsOf("unknown"),
     ...unread,
     ...orderTextsOf(result),
-    summaryOf(scenario, pods, details),
+    ...summaryOf(scenario, pods, details),
     ...warningsOf(scenario, result, pods),
+    ...requestTextsOf(scenario, pods, fewestNodes !== null),
     ...textsOf("fits"),
   ];
   return {
     verdict: doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
     summary: sentences.join(" "),
+    sentences,
     ...details,
   };
 }
@@ -133,6 +135,21 @@ function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Rema
   if (remark === null) return [];
   if (remark.verdict === "fits") return [remark];
   return [remark, { code: "control-plane-assumed", verdict: remark.verdict, about: [] }];
+}
+
+/** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */
+function requestTextsOf({ added }: CapacityScenario, pods: readonly JudgedPod[], areAllPlaced: boolean): string[] {
+  const judged = pods.filter(({ source, outcome, node }) =>
+    node !== null && (areAllPlaced || outcome !== "unchanged" || added.has(source))
+  );
+  const bare = judged.filter(({ pod }) => !requestsOf(pod).cpu && !requestsOf(pod).memory);
+  if (bare.length === 0) return [];
+  const workloads = new Set(bare.map(({ source }) => ownerText(source.owner)));
+  const verb = bare.length === 1 ? "requests" : "request";
+  return [
+    `${bare.length} of ${counted(judged.length, "placed pod")} ${verb} no CPU and no memory.`,
+    ...remarkOn("fits", "no-requests", workloads).map(sentenceOf),
+  ];
 }
 
 function orderTextsOf({ orders }: Result): string[] {
@@ -212,8 +229,8 @@ function reasonsOf({ hasQuestion }: CapacityScenario, { unfit, lost, unchecked }
 function summaryOf(
   { added, removedNodes, hasQuestion }: CapacityScenario,
   pods: readonly JudgedPod[],
-  { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary">,
-): string {
+  { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary" | "sentences">,
+): string[] {
   const outOf = (some: readonly JudgedPod[]) => `${some.filter(({ node }) => node !== null).length} of ${some.length}`;
   const evicted = pods.filter(({ isEvicted }) => isEvicted);
   const waited = pods.filter(({ source, outcome }) => source.from === null && outcome !== "gone");
@@ -234,7 +251,7 @@ function summaryOf(
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
     counts.pending > 0 && `Pods that were pending before, and still are: ${counts.pending}.`,
   ];
-  return sentences.filter((each) => each !== false).join(" ");
+  return sentences.filter((each) => each !== false);
 }
 
 function preemptedText(count: number): string {

@@ -102,8 +102,10 @@ export interface FewestNodes {
 export interface CapacityAnswer {
   /** It is `unknown` if nothing failed, but some pods were not checked, or etcd may have lost its quorum. */
   readonly verdict: "fits" | "does not fit" | "unknown";
-  /** A sentence that says what the verdict covers. */
+  /** The `sentences`, as one paragraph. */
   readonly summary: string;
+  /** These say what the verdict covers, and begin with what decides it. */
+  readonly sentences: readonly string[];
   readonly pods: OutcomeCounts & { readonly finished: number };
   readonly removedNodes: readonly string[];
   readonly fewestNodes: FewestNodes | null;

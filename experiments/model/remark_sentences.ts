@@ -38,6 +38,9 @@ export const plainSentences = {
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
   "unknown-field": listing("Unknown fields, which kubectl and Helm 4 refuse"),
 
+  "no-requests": ({ about }) =>
+    `Pods without requests fit on a full node too. For a real answer, set the requests of ${listOf(about)}.`,
+
   // Updates and rollouts
   "omitted-fields-removed": () => "Fields that a template leaves out are taken to be removed.",
   "update-partly-checked"({ about }) {

@@ -24,8 +24,12 @@ const outcomeTitles: Readonly<Partial<Record<PodOutcome, string>>> = {
 
 export const scopeNote = "Requests are counted, not use. No autoscaler, webhook or operator runs.";
 
-export function verdictText({ verdict, summary }: CapacityAnswer): string {
-  return `${verdict === "fits" ? "Fits" : verdict === "unknown" ? "Unknown" : "Does not fit"}. ${summary}`;
+export function verdictWord({ verdict }: CapacityAnswer): string {
+  return verdict === "fits" ? "Fits." : verdict === "unknown" ? "Unknown." : "Does not fit.";
+}
+
+export function verdictText(answer: CapacityAnswer): string {
+  return `${verdictWord(answer)} ${answer.summary}`;
 }
 
 /** Returns the share of a resource that is requested, or null if there is none of it. */

@@ -1,28 +1,29 @@
+/** The text of an answer: the verdict, its findings, and a few figures. The page has the rest. */
+import { must } from "../../../base/assert.ts";
 import { type BenchReport, labelOf, provenanceText } from "../../bench/mod.ts";
 import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
-import { oneLine, type Table, tableText } from "../../report/text.ts";
+import { someOf } from "../../objects/objects.ts";
+import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import * as tables from "./tables.ts";
 
 const maxRows = 25;
+/** The text has room for this many findings of one kind, and for this many names in each. */
+const maxFindings = 4;
+const namesShown = 3;
+const maxAssumptions = { ofApplication: 2, otherwise: 12 };
+const listedElsewhere = "--out and -o json list";
 /** A larger cluster gets a character for each node instead of a line. */
 const maxNodeLines = 40;
 const barWidth = 10;
 const levels = "▁▂▃▄▅▆▇█";
 const nodesPerLine = 100;
 
-function shortTable(table: Table | null, isNumber: (column: number) => boolean = () => false): string {
+function shortTable(table: Table | null, isNumber: (column: number) => boolean = () => false, rows = maxRows): string {
   if (table === null) return "";
-  const more = table.length - 1 - maxRows;
-  return tableText(table.slice(0, maxRows + 1), isNumber) +
-    (more > 0 ? `\nand ${more} more, which --out and -o json list` : "");
-}
-
-/** Returns one row for all objects of which the same is assumed. */
-function merged(assumptions: readonly Assumption[]): Assumption[] {
-  return [...Map.groupBy(assumptions, ({ assumed }) => assumed).values()].flatMap(([first, ...others]) =>
-    first === undefined ? [] : others.length === 0 ? first : { ...first, field: `and ${others.length} more` }
-  );
+  const more = table.length - 1 - rows;
+  return tableText(table.slice(0, rows + 1), isNumber) +
+    (more > 0 ? `\nand ${more} more, which ${listedElsewhere}` : "");
 }
 
 function bar(share: number | null): string {
@@ -32,7 +33,7 @@ function bar(share: number | null): string {
 }
 
 /** Draws how full each node is. */
-function nodePicture(nodes: readonly NodeResult[]): string {
+function nodePicture(nodes: readonly NodeResult[], width: number): string {
   if (nodes.length === 0) return "";
   const resources = tables.resourcesIn(nodes);
   const sharesOf = (node: NodeResult) => resources.map((name) => tables.shareOf(node, node.requested, name));
@@ -49,39 +50,139 @@ function nodePicture(nodes: readonly NodeResult[]): string {
       .join("");
     return [
       `${oneLine(pool)}:`,
-      ...text.match(new RegExp(`.{1,${nodesPerLine}}`, "g"))?.map((line) => `  ${line}`) ?? [],
+      ...text.match(new RegExp(`.{1,${Math.max(1, Math.min(nodesPerLine, width - 2))}}`, "g"))?.map((line) =>
+        `  ${line}`
+      ) ?? [],
     ];
   });
   return ["Each mark is a node, as high as its most requested resource is full.", ...lines].join("\n");
 }
 
-function answerText(answer: CapacityAnswer): string[] {
-  const isReplay = answer.changes.every(({ from }) => from === null) && answer.pods.placed === 0;
-  const pools = tables.poolTable(answer);
+/** Returns the verdict with as many of its sentences as fit on one line, and the sentences that are left. */
+function headlineOf(answer: CapacityAnswer, width: number): { headline: string; rest: readonly string[] } {
+  const lineWith = (count: number) =>
+    oneLine([tables.verdictWord(answer), ...answer.sentences.slice(0, count)].join(" "));
+  const overflow = answer.sentences.findIndex((_, i) => lineWith(i + 1).length > width);
+  const count = overflow < 0 ? answer.sentences.length : overflow;
+  return { headline: lineWith(count), rest: answer.sentences.slice(count) };
+}
+
+/** Returns the first few of some findings, and says how many it leaves out. */
+function firstOf(findings: readonly string[], what: string): string[] {
+  const more = findings.length - maxFindings;
+  return more > 1
+    ? [...findings.slice(0, maxFindings), `${more} more ${what}, which ${listedElsewhere}.`]
+    : [...findings];
+}
+
+/** Workloads that lack a node for the same reason share a line. */
+function problemLines(answer: CapacityAnswer): string[] {
+  const [, ...rows] = tables.problemTable(answer) ?? [];
+  const lines = Array.from(Map.groupBy(rows, ([, , why]) => why), ([why, own]) => {
+    const names = own.map(([workload, count]) => `${workload} (${count} pods)`);
+    return `No node for ${someOf(names, namesShown)}: ${why}`;
+  });
+  return firstOf(lines, "reasons why pods have no node");
+}
+
+/** Victims with the same fate share a line. */
+function preemptionLines(answer: CapacityAnswer): string[] {
+  const [, ...rows] = tables.preemptionTable(answer) ?? [];
+  return Array.from(Map.groupBy(rows, ([, , , fate]) => fate), ([fate, own]) => {
+    const names = own.map(([pod, , by]) => `${pod} (by ${by})`);
+    return `${own.length === 1 ? "This preempted pod" : "Each of these preempted pods"} ${fate}: ${
+      someOf(names, namesShown)
+    }.`;
+  });
+}
+
+/** Budgets with the same effect share a line. */
+function budgetLines(answer: CapacityAnswer): string[] {
+  const [, ...rows] = tables.budgetTable(answer) ?? [];
+  return Array.from(Map.groupBy(rows, (row) => row.at(-1)), ([effect, own]) => {
+    const names = own.map(([budget, evicted, allowed]) => `${budget} (${evicted} evicted, ${allowed} allowed)`);
+    return `${own.length === 1 ? "Disruption budget" : "Disruption budgets"} ${someOf(names, namesShown)}: ${effect}.`;
+  });
+}
+
+/** Returns the answer, and below it a line for each finding. What keeps pods from running comes first. */
+function findingsText(answer: CapacityAnswer, failures: readonly string[], width: number): string {
+  const { headline, rest } = headlineOf(answer, width);
+  // A first sentence that is too long for the line still belongs to the answer.
+  const isBare = rest.length === answer.sentences.length;
+  const findings = [
+    ...failures,
+    ...problemLines(answer),
+    ...preemptionLines(answer),
+    ...budgetLines(answer),
+    ...rest.slice(Number(isBare)),
+    ...tables.caveatsOf(answer),
+  ];
   return [
-    shortTable(pools, (column) => column > 0 && column < (pools[0]?.length ?? 0) - 1),
-    nodePicture(answer.nodes),
+    wrapped("", isBare ? `${headline} ${rest[0] ?? ""}` : headline, width),
+    ...findings.map((each) => wrapped("- ", each, width)),
+  ].join("\n");
+}
+
+/** Whoever adds an application asks about that, so the nodes and the workloads are left to the page. */
+function clusterTables(answer: CapacityAnswer, isAboutApplication: boolean, width: number): string[] {
+  const pools = tables.poolTable(answer);
+  // The last column, with the zones, is the first to go if the table is too wide.
+  const isNumber = (column: number) => column > 0 && column < (pools[0]?.length ?? 0) - 1;
+  const poolText = (table: Table) => shortTable(table, isNumber, isAboutApplication ? maxFindings : maxRows);
+  const isWide = poolText(pools).split("\n").some((line) => line.length > width);
+  const shownPools = poolText(isWide ? pools.map((row) => row.slice(0, -1)) : pools);
+  if (isAboutApplication) return [shownPools];
+  const isReplay = answer.changes.every(({ from }) => from === null) && answer.pods.placed === 0;
+  return [
+    shownPools,
+    nodePicture(answer.nodes, width),
     // When all is placed anew, that a workload has moved says nothing.
     answer.fewestNodes === null ? shortTable(tables.workloadTable(answer, !isReplay), (column) => column > 0) : "",
-    shortTable(tables.preemptionTable(answer)),
-    shortTable(tables.budgetTable(answer)),
-    shortTable(tables.problemTable(answer)),
-    tables.caveatsOf(answer).map(oneLine).join("\n"),
-    tables.verdictText(answer),
   ];
 }
 
-export function capacityText(report: BenchReport): string {
+/** Says what the answer rests on. The assumptions about the workloads that change come first. */
+function scopeText(report: BenchReport, width: number): string {
+  const touched = new Set(report.capacity.flatMap(({ changes }) => changes.map(({ workload }) => workload)));
+  const isTouched = ({ object }: Assumption) => Number(touched.has(object));
+  const sorted = report.assumptions.toSorted((a, b) => isTouched(b) - isTouched(a));
+  const kinds = [...Map.groupBy(sorted, ({ assumed }) => assumed)];
+  const shown = kinds.slice(0, report.options.add ? maxAssumptions.ofApplication : maxAssumptions.otherwise);
+  const assumed = shown.map(([text, own]) =>
+    `Assumed of ${someOf([...new Set(own.map(({ object }) => object))], 1)}: ${text}`
+  );
+  const hidden = kinds.slice(shown.length).flatMap(([, own]) => own).length;
+  const more = hidden > 0
+    ? ` There ${hidden === 1 ? "is" : "are"} ${counted(hidden, "more assumption")}, which ${listedElsewhere}.`
+    : "";
+  return [...report.notes, ...assumed, `${tables.scopeNote}${more} ${provenanceText(report)}.`]
+    .map((each) => wrapped("", each, width)).join("\n");
+}
+
+/** Opens the text of several runs with the worst of their verdicts. */
+function severalText(answers: readonly CapacityAnswer[]): string {
+  const having = (verdict: CapacityAnswer["verdict"]) => answers.filter((each) => each.verdict === verdict);
+  const worst = [having("does not fit"), having("unknown")].find((own) => own.length > 0) ?? answers;
+  const word = tables.verdictWord(must(worst[0], "there are answers"));
+  return `${word} That is the answer of ${worst.length} of ${answers.length} runs. The worst run of each scheduler follows.`;
+}
+
+/** The text opens with the answer. That of a single run is its last line too, which programs read. */
+export function capacityText(report: BenchReport, width = defaultTextWidth): string {
   const answers = report.capacity.map((each) => ({ ...each, scheduler: labelOf(report, each.scheduler) }));
-  const isSeveral = answers.length > 1;
+  const [only] = answers.length === 1 ? answers : [];
+  const failures = tables.failuresOf(report);
+  const isAboutApplication = report.options.add !== undefined && !report.options.fewestNodes;
   return [
-    [provenanceText(report), tables.scopeNote, ...report.notes].map(oneLine).join("\n"),
-    shortTable(tables.assumptionTable(merged(report.assumptions))),
+    only ? "" : wrapped("", severalText(answers), width),
     ...tables.worstRuns(answers).flatMap((answer) => [
-      isSeveral ? oneLine(`With ${answer.scheduler}, seed ${answer.seed}:`) : "",
-      ...answerText(answer),
+      only ? "" : wrapped("", `With ${answer.scheduler}, seed ${answer.seed}:`, width),
+      findingsText(answer, only ? failures : [], width),
+      ...clusterTables(answer, isAboutApplication, width),
     ]),
-    isSeveral ? shortTable(tables.runTable(answers)) : "",
-    tables.failuresOf(report).map(oneLine).join("\n"),
+    scopeText(report, width),
+    only ? headlineOf(only, width).headline : shortTable(tables.runTable(answers)),
+    failures.map(oneLine).join("\n"),
   ].filter((part) => part !== "").join("\n\n");
 }

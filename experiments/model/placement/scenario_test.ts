@@ -69,7 +69,7 @@ Deno.test("a dump's pending pod gets only the room that the running pods leave",
   const running = [...zonedNodes(3), ...podsOf("Deployment", "web", ["n0", "n1", "n2"], requesting(4))];
   const large = await benchOn([...running, ...podsOf("Pod", "big", [""], requesting(6))]);
   assert.deepEqual([large.report.green, answerIn(large).pods.unfit], [false, 1]);
-  assert.match(capacityText(large.report), /pod\/big-0 +1 of 1 +0\/3 nodes are available: 3 Insufficient cpu/);
+  assert.match(capacityText(large.report), /pod\/big-0 \(1 of 1 pods\): 0\/3 nodes are available: 3 Insufficient cpu/);
   const small = await benchOn([...running, ...podsOf("Pod", "small", [""], requesting(4))]);
   assert.deepEqual([small.report.green, answerIn(small).pods.placed], [true, 1]);
 });
@@ -287,7 +287,7 @@ Deno.test("--add refuses the pods that violate their namespace's Pod Security le
     workload("Deployment", "strict/plain", 1, requesting(1)),
   ]);
   assert.deepEqual([outcome.report.green, answerIn(outcome).pods.placed], [false, 1]);
-  assert.match(capacityText(outcome.report), /violates PodSecurity "baseline:latest"/);
+  assert.match(capacityText(outcome.report, 1_000), /violates PodSecurity "baseline:latest"/);
 });
 
 Deno.test("--add gets a stand-in for what it lacks only if the cluster's input has no object of that kind", async () => {

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { answerIn, benchOn, node, podsOf, requesting, workload, zonedNodes } from "../../bench/test_cluster.ts";
+import { capacityText } from "./text.ts";
+
+function adding(cluster: readonly object[], app: readonly object[], repeat = 1) {
+  return benchOn(cluster, (directory) => ({ add: [`${directory}/app.yaml`], repeat }), { "app.yaml": app });
+}
+
+Deno.test("the text of --add has the answer as its first and last line, and at most 25 lines of the given width", async () => {
+  const nodes = Array.from({ length: 30 }, (_, i) => node(`n${i}`, { pool: `pool-${i}` }));
+  // Each workload lacks a node for another reason.
+  const app = Array.from({ length: 12 }, (_, i) => {
+    const resources = { limits: { [`example.com/device-${i}`]: "1" } };
+    return workload("Deployment", `app-${i}`, 2, { containers: [{ name: "c", image: "app", resources }] });
+  });
+  const { report } = await adding(nodes, app);
+  const lines = capacityText(report).split("\n");
+  assert.equal(lines[0], "Does not fit. 24 pods do not fit. 0 of 24 added pods get a node. No pod is preempted.");
+  assert.equal(lines.at(-1), lines[0]);
+  assert.ok(lines.length <= 25, lines.join("\n"));
+  assert.ok(lines.includes("- 8 more reasons why pods have no node, which --out and -o json list."));
+  for (const width of [60, 80, 120]) {
+    assert.deepEqual(capacityText(report, width).split("\n").filter((line) => line.length > width), []);
+  }
+});
+
+Deno.test("the text has every sentence of the summary, however narrow the terminal is", async () => {
+  const { report } = await adding(zonedNodes(2), [workload("Deployment", "app", 2, requesting(0))]);
+  for (const width of [10, 45, 120]) {
+    const text = capacityText(report, width);
+    const words = text.replace(/\s+/g, " ");
+    assert.deepEqual(report.capacity[0]?.sentences.filter((each) => !words.includes(each)), []);
+    assert.match(text, /^Fits\.[^]*\nFits\.[^\n]*$/);
+  }
+});
+
+Deno.test("workloads that lack a node for the same reason share a line", async () => {
+  const app = ["a", "b"].map((name) => workload("Deployment", name, 1, requesting(9)));
+  const { report } = await adding(zonedNodes(1), app);
+  assert.match(
+    capacityText(report, 200),
+    /^- No node for deployment\/a \(1 of 1 pods\), deployment\/b \(1 of 1 pods\): /m,
+  );
+});
+
+Deno.test("the first line says how many placed pods request nothing, and counts no pod that stays", async () => {
+  const cluster = [node("n0"), ...podsOf("Deployment", "old", ["n0"], requesting(0))];
+  const sized = workload("Deployment", "sized", 1, requesting(1));
+  const bare = await adding(cluster, [sized, workload("Deployment", "bare", 2, requesting(0))]);
+  assert.match(capacityText(bare.report), /^Fits\..* 2 of 3 placed pods request no CPU and no memory\.\n/);
+  assert.match(answerIn(bare).summary, /set the requests of deployment\/bare\./);
+  assert.doesNotMatch(answerIn(await adding(cluster, [sized])).summary, /request/);
+});
+
+Deno.test("the text of several runs opens with their worst verdict", async () => {
+  const { report } = await adding(zonedNodes(1), [workload("Deployment", "app", 1, requesting(1))], 3);
+  const capacity = report.capacity.map((each, i) => i === 1 ? { ...each, verdict: "unknown" as const } : each);
+  assert.match(capacityText(report), /^Fits\. That is the answer of 3 of 3 runs\./);
+  assert.match(capacityText({ ...report, capacity }), /^Unknown\. That is the answer of 1 of 3 runs\./);
+});
