@@ -1,8 +1,8 @@
 /** Generates the dump of a cluster in three zones, whose workloads differ in kind, size and probes. A few are weak. */
 import type { PodSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { must } from "../../base/assert.ts";
 import { type Prng, prng } from "../../base/prng.ts";
+import { pick } from "../../tests/kit/random.ts";
 import { digest, metadataOf, node, pod, podSpec } from "./dump.ts";
 
 export interface ClusterSize {
@@ -64,10 +64,6 @@ export function variedDump({ nodes, pods }: ClusterSize, { seed = 1, weakPeriod 
     left -= replicas;
   }
   return dump.objects;
-}
-
-function pick<T>(random: Prng, choices: readonly T[]): T {
-  return must(choices[random.int(choices.length)], "there is a choice");
 }
 
 /** Fills the nodes evenly, but at random, so that no two have the same workloads. */

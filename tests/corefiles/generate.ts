@@ -1,8 +1,8 @@
 /** Draws a Corefile and the queries for it. */
-import { chooser } from "../sim/pod_life/generate.ts";
+import { type Choose, chooser } from "../kit/random.ts";
 import type { Block, Node } from "./blocks.ts";
 import type { Query } from "./network.ts";
-import { generateQueries, type Pick, slowQueries } from "./queries.ts";
+import { generateQueries, slowQueries } from "./queries.ts";
 
 export interface Scenario {
   /** The text, with the placeholders that {@linkcode render} fills. */
@@ -35,20 +35,20 @@ export function render(corefile: string, { port, api }: { port: number; api: str
     .replaceAll("@API@", api === null ? "" : `\nendpoint ${api}`);
 }
 
-function shuffled<T>(pick: Pick, items: readonly T[]): T[] {
+function shuffled<T>(pick: Choose, items: readonly T[]): T[] {
   const result: T[] = [];
   for (const item of items) result.splice(pick(0, ...result.map((_, i) => i + 1)), 0, item);
   return result;
 }
 
 /** Draws one line from each group. An empty line stands for none. */
-function lines(pick: Pick, ...groups: string[][]): Node[] {
+function lines(pick: Choose, ...groups: string[][]): Node[] {
   return shuffled(pick, groups.map((group) => pick(...group)).filter((words) => words !== "")).map((words) => ({
     words,
   }));
 }
 
-function kubernetes(pick: Pick): Node {
+function kubernetes(pick: Choose): Node {
   // CoreDNS would take a leading in-addr.arpa for the cluster's domain.
   const zones = pick(
     "cluster.local in-addr.arpa ip6.arpa",
@@ -70,7 +70,7 @@ function kubernetes(pick: Pick): Node {
   return { words: `kubernetes ${zones}`, block };
 }
 
-function forward(pick: Pick, isSlow: boolean): Node {
+function forward(pick: Choose, isSlow: boolean): Node {
   const [to, policy] = pick<[string, string]>(
     ["/etc/resolv.conf", ""],
     ["127.0.0.11", ""],
@@ -91,7 +91,7 @@ function forward(pick: Pick, isSlow: boolean): Node {
   return { words: `forward ${isSlow ? "." : pick(".", ".", ".", ".", "corp.example", "Example.org.")} ${to}`, block };
 }
 
-function cache(pick: Pick): Node {
+function cache(pick: Choose): Node {
   const block = lines(
     pick,
     ["", "", "success 9984 30", "success 5000", "success 100 600 60", "success 2000 100000 0"],
@@ -104,7 +104,7 @@ function cache(pick: Pick): Node {
   };
 }
 
-function hosts(pick: Pick): Node {
+function hosts(pick: Choose): Node {
   const entries = lines(
     pick,
     ["192.0.2.7 db.corp.example", "192.0.2.7 DB.corp.example. printer.example.org"],
@@ -142,7 +142,7 @@ const rewriteRules = [
   ],
 ];
 
-function rewrite(pick: Pick): Node {
+function rewrite(pick: Choose): Node {
   const rule = pick(...rewriteRules);
   // CoreDNS 1.8.4 undoes a chain of rules in the wrong order, so only rules that change no answer are chained.
   const isPlain = rule.length === 1 && /^name (suffix|prefix|regex)/.test(rule.join());
@@ -151,8 +151,8 @@ function rewrite(pick: Pick): Node {
   return { words, block: rule.map((each) => ({ words: each })) };
 }
 
-function directivesOf(pick: Pick, isMain: boolean, isSlow: boolean): Node[] {
-  const sometimes = (make: (pick: Pick) => Node, ...odds: boolean[]) => pick(...odds) ? [make(pick)] : [];
+function directivesOf(pick: Choose, isMain: boolean, isSlow: boolean): Node[] {
+  const sometimes = (make: (pick: Choose) => Node, ...odds: boolean[]) => pick(...odds) ? [make(pick)] : [];
   const resolving = [
     ...sometimes(kubernetes, isMain, isMain, isMain, isMain, false),
     ...sometimes((pick) => forward(pick, isSlow), true, true, true, true, isSlow),
@@ -218,7 +218,7 @@ const flaws = {
 };
 
 /** Writes nodes with a drawn indentation, and with comments, quotes and blank lines. */
-function write(pick: Pick, { words, block = [] }: Node, indent: string): string {
+function write(pick: Choose, { words, block = [] }: Node, indent: string): string {
   const [name = "", ...args] = words.split(" ").filter((word) => word !== "");
   const quoted = args.map((word) => /["{}]/.test(word) ? word : pick(...Array<string>(9).fill(word), `"${word}"`));
   const head = indent + [name, ...quoted].join(pick(" ", " ", " ", "  ", "\t"));
@@ -236,7 +236,7 @@ function write(pick: Pick, { words, block = [] }: Node, indent: string): string 
 }
 
 export function generateScenario(seed: number): Scenario {
-  const pick = chooser(seed) as Pick;
+  const pick = chooser(seed);
   const isSlow = seed % 25 === 0;
   const flaw = isSlow ? null : pick<Scenario["flaw"]>(
     ...Array<null>(15).fill(null),

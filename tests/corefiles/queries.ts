@@ -1,8 +1,7 @@
 /** Draws queries for the names that the Corefiles, the cluster and the upstream resolvers know. */
+import type { Choose } from "../kit/random.ts";
 import type { Query } from "./network.ts";
 import type { RecordType } from "./wire.ts";
-
-export type Pick = <T>(...choices: T[]) => T;
 
 export const slowQueries: readonly Query[] = [
   { name: "slow.example.net.", type: "A" },
@@ -23,7 +22,7 @@ const knownHosts =
   "db.corp.example node.corp.example machine.corp.example printer.example.org shop.example.org worker-1"
     .split(" ");
 
-function question(pick: Pick): readonly [string, RecordType] {
+function question(pick: Choose): readonly [string, RecordType] {
   const zone = pick("cluster.local", "cluster.local", "cluster.local", "cluster.local", "k8s.example");
   const external = () =>
     `${pick(...upstreamLabels)}.${
@@ -50,7 +49,7 @@ function question(pick: Pick): readonly [string, RecordType] {
   )();
 }
 
-export function generateQueries(pick: Pick): Query[] {
+export function generateQueries(pick: Choose): Query[] {
   const queries = new Map<string, Query[]>();
   while (queries.size < 40) {
     const [name, type] = question(pick);

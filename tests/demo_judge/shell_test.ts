@@ -4,7 +4,7 @@ import { fromUtf8 } from "../../base/bytes.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import { typeLines } from "../../experiments/demo/shell/testing.ts";
 import { programPath, skipIf, testWith } from "../../platform/deno/test_tools.ts";
-import { pick } from "../differential/controllers/stories/draw.ts";
+import { pick } from "../kit/random.ts";
 
 const words = [
   "a",

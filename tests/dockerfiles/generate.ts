@@ -1,5 +1,6 @@
 /** Generates a Dockerfile, and one or two builds of it. */
-import { type Choose, listChooser, oneOf, rarely } from "./choices.ts";
+import { type Choose, chooser } from "../kit/random.ts";
+import { oneOf, rarely } from "./choices.ts";
 import { edits } from "./context.ts";
 import {
   argInstruction,
@@ -31,7 +32,7 @@ export const secrets: Readonly<Record<string, string>> = { token: "s3cret" };
 export const stampPath = "tmp/stamp";
 
 export function generateCase(seed: number): Case {
-  const pick = listChooser(seed);
+  const pick = chooser(seed);
   const stageNames = [...pick([], [], ["build"], ["build"], ["deps", "build"], ["build", "unused"]), "final"];
   const first: Build = {
     args: generateArgs(pick),

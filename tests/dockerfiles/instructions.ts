@@ -1,5 +1,6 @@
 /** Draws the instructions of generated Dockerfiles. No instruction names an image that would have to be pulled. */
-import { type Choose, oneOf, rarely } from "./choices.ts";
+import type { Choose } from "../kit/random.ts";
+import { oneOf, rarely } from "./choices.ts";
 import { downloadChecksum, downloadsOrigin } from "./context.ts";
 
 export interface Scope {

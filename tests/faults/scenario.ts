@@ -8,6 +8,7 @@ import { addition, connectionConditionOf, type Fault, planFaults } from "../../c
 import { apiServerHost, hasOwnPodNetwork, podFacingHost, workersOf } from "../../cluster/model/mod.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { poll } from "../../platform/async/mod.ts";
+import { pick } from "../kit/random.ts";
 import {
   controlPlanes,
   FaultModel,
@@ -334,10 +335,6 @@ export class Scenario {
     if (result === undefined) throw new Error(`${what}: ${failure}`, { cause: failure });
     return result.value;
   }
-}
-
-function pick<T>(random: Prng, items: readonly T[]): T {
-  return must(items[random.int(items.length)], "there is something to pick");
 }
 
 function describe({ verb, sides, oneWay }: ModelFault): string {

@@ -1,9 +1,6 @@
 /** Draws regular expressions, and texts that may match them. */
 import type { Prng } from "../../base/prng.ts";
-
-export function pick<T>(random: Prng, options: readonly T[]): T {
-  return options[random.int(options.length)] as T;
-}
+import { pick } from "../kit/random.ts";
 
 export function several<T>(random: Prng, min: number, max: number, draw: (index: number) => T): T[] {
   return Array.from({ length: min + random.int(max - min + 1) }, (_, index) => draw(index));

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { RouteMatch, ValueMatch } from "../../addons/ingress/core/gateway/objects.ts";
 import { type Prng, prng } from "../../base/prng.ts";
-import { arbitraryExpression, pick, several, shortText, supportedExpression } from "./expressions.ts";
+import { pick } from "../kit/random.ts";
+import { arbitraryExpression, several, shortText, supportedExpression } from "./expressions.ts";
 import { expectedRule, matchesWhole } from "./model.ts";
 import { clientAddress, host, planRoutes, type Request, type RouteKind, type Routes } from "./planned.ts";
 

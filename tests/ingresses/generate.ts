@@ -1,7 +1,6 @@
 /** Generates sets of Ingresses, and requests for them. Each set has hosts of its own, so many share one proxy. */
 import type { HTTPIngressPath, Ingress, IngressBackend, IngressRule, IngressTLS } from "../../api/gen/types.ts";
-import { chooser } from "../sim/pod_life/generate.ts";
-import type { Choose } from "../sim/pods/random_pod.ts";
+import { type Choose, chooser } from "../kit/random.ts";
 
 export const setsPerConfiguration = 20;
 const requestsPerSet = 32;
@@ -95,7 +94,7 @@ function generateSet(seed: number, isHostless: boolean): IngressSet {
   const ingresses = names.map((name) => generateIngress(`${name}${seed}`, state));
   const drawn = Array.from({ length: requestsPerSet }, () => generateQuestion(state));
   const withLineBreaks = ["%0D", "%0A"].map((escape) => {
-    const example = pickFrom(state.examples, pick);
+    const example = pick(...state.examples);
     const target = pick(example + escape, example.replace(/[^/]*$/, (last) => escape + last));
     return { ...generateQuestion(state), target };
   });
@@ -114,15 +113,11 @@ function oneIn(count: number, pick: Choose): boolean {
   return pick(true, ...Array<boolean>(count - 1).fill(false));
 }
 
-function pickFrom<T>(choices: readonly T[], pick: Choose): T {
-  return pick(...choices as [T, ...T[]]);
-}
-
 function generateIngress(name: string, state: SetState): Ingress {
   const { pick, seed, isHostless } = state;
   const isCanary = oneIn(40, pick);
   const mode = pick("plain", "plain", "plain", "plain", "use-regex", "groups", "fixed");
-  const [expression, target, example] = pickFrom(expressions, pick);
+  const [expression, target, example] = pick<typeof expressions[number]>(...expressions);
   const annotations = generateAnnotations(state);
   if (mode === "use-regex" || (mode === "groups" && pick(true, false))) {
     annotations["use-regex"] = pick("true", "true", "True", "1");
@@ -141,13 +136,13 @@ function generateIngress(name: string, state: SetState): Ingress {
 
   function pathsFor(host: string, count: number): HTTPIngressPath[] {
     return Array.from({ length: count }).flatMap((_, index) => {
-      let path = pickFrom(literals, pick);
+      let path = pick(...literals);
       let pathType = pick("Prefix", "Prefix", "Prefix", "ImplementationSpecific", "Exact");
       if (mode === "groups" && index === 0) {
         path = expression;
         state.examples.push(example);
       } else if (mode === "use-regex" ? pick(true, false) : oneIn(30, pick)) {
-        const other = pickFrom(expressions, pick);
+        const other = pick<typeof expressions[number]>(...expressions);
         path = other[0];
         state.examples.push(other[2]);
       } else state.examples.push(path);
@@ -209,9 +204,9 @@ function breaksNginx(entry: HTTPIngressPath, others: readonly HTTPIngressPath[])
 
 function generateAnnotations(state: SetState): Record<string, string> {
   const { pick } = state;
-  const annotations: Record<string, string> = oneIn(6, pick) ? { ...pickFrom(restrictions, pick) } : {};
+  const annotations: Record<string, string> = oneIn(6, pick) ? { ...pick(...restrictions) } : {};
   function maybe(count: number, name: string, ...values: string[]): void {
-    if (oneIn(count, pick)) annotations[name] = pickFrom(values, pick);
+    if (oneIn(count, pick)) annotations[name] = pick(...values);
   }
   // cert-manager gives this range to the Ingresses of its challenges.
   if (Object.keys(annotations).length === 0) maybe(20, "whitelist-source-range", "0.0.0.0/0,::/0");
@@ -235,7 +230,7 @@ function generateQuestion({ pick, seed, isHostless, examples }: SetState): Quest
   const label = pick("a", "a", "a", "a", "a", "a", "a", "b", "b", "c", pick("A", "x.c"));
   const host = isHostless ? "unknown.test" : `${label}.s${seed}.test`;
   const scheme = pick("http", "https");
-  const example = oneIn(6, pick) ? pickFrom(literals, pick) : pickFrom(examples, pick);
+  const example = oneIn(6, pick) ? pick(...literals) : pick(...examples);
   const bare = example.replace(/\/$/, "");
   const path = pick(example, example, example, bare || "/", `${bare}/`, `${bare}/x`, `${bare}/x/7`, `${example}x`);
   const lastSlash = (replacement: string) => path.replace(/(?<=.)\/(?=[^/]*$)/, replacement);

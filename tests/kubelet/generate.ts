@@ -1,6 +1,7 @@
 /** Generates a pod for a live kubelet from the story that `soak:pod-life` has for the same seed. */
 import type { Container, Pod } from "../../api/gen/types.ts";
-import { chooser, generateStory } from "../sim/pod_life/generate.ts";
+import { chooser } from "../kit/random.ts";
+import { generateStory } from "../sim/pod_life/generate.ts";
 import { restartFieldsOf } from "../sim/pod_life/play.ts";
 import type { ContainerStory, PodStory } from "../sim/pod_life/story.ts";
 import { images } from "./image.ts";

@@ -1,6 +1,6 @@
 /** Generates what surrounds the program of a container: volumes, users, capabilities, variables and directories. */
 import type { Container, PodSecurityContext, SecurityContext, Volume, VolumeMount } from "../../api/gen/types.ts";
-import type { Choose } from "../sim/pods/random_pod.ts";
+import type { Choose } from "../kit/random.ts";
 
 /** The ConfigMap and the Secret of each pod have its name, and these keys. */
 export const objectData = { key: "one", other: "two" };
@@ -88,7 +88,7 @@ function generateLayout(pick: Choose, volumes: readonly Volume[]): Layout {
 }
 
 function generateMount(pick: Choose, mountPath: string, volumes: readonly Volume[]): VolumeMount {
-  const { name } = pick(...volumes as [Volume, ...Volume[]]);
+  const { name } = pick(...volumes);
   const part = pick({ subPath: "key" }, { subPath: "dir" }, { subPath: "sub/deep" }, { subPathExpr: "$(POD)" });
   return { name, mountPath, ...pick<Partial<VolumeMount>>({}, part), ...pick({}, {}, {}, { readOnly: true }) };
 }

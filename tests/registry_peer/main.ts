@@ -8,8 +8,8 @@ import { archives } from "../../platform/deno/archives.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
 import { testRandom } from "../../platform/testing.ts";
-import { listChooser } from "../dockerfiles/choices.ts";
 import { unpackingInProcess } from "../dockerfiles/sauropod.ts";
+import { chooser } from "../kit/random.ts";
 import { createTokenIssuer, logins, type Scheme, startDistribution } from "./distribution.ts";
 import { calm, type Conditions, faultKinds, type Proxy, startProxy } from "./proxy.ts";
 
@@ -76,7 +76,7 @@ function outcomeOf(error: unknown): string {
 
 /** Returns the differences of one case. */
 async function runCase(seed: number): Promise<string[]> {
-  const pick = listChooser(seed);
+  const pick = chooser(seed);
   const random = testRandom(seed);
   const scheme = pick<Scheme>("password", "token", "token");
   const login = pick<keyof typeof logins>("writer", "writer", "writer", "writer", "reader", "wrong", "none");

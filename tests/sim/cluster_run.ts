@@ -2,9 +2,9 @@ import { errorMessage } from "../../base/errors.ts";
 import type { Deployment, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { deployments, pods } from "../../api/resources.ts";
-import { must } from "../../base/assert.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster/sim/mod.ts";
+import { pick } from "../kit/random.ts";
 import { checkCaches, checkHistory, historyOf } from "./cluster_checks.ts";
 import { deployment } from "./cluster_story.ts";
 import { checkRestart } from "./restart_check.ts";
@@ -92,14 +92,14 @@ class Chaos {
 
   #machine(): string {
     const { machines } = this.#cluster;
-    return must(machines[this.#random.int(machines.length)], "a machine").name;
+    return pick(this.#random, machines).name;
   }
 
   /** Often whoever leads: that is where it hurts. */
   #victim(): string {
     const leading = this.#cluster.machines.filter(({ leads, running }) => leads && running);
     if (this.#random.int(2) === 0 || leading.length === 0) return this.#machine();
-    return must(leading[this.#random.int(leading.length)], "a leader").name;
+    return pick(this.#random, leading).name;
   }
 
   async #kill(): Promise<void> {
@@ -144,7 +144,7 @@ class Chaos {
   }
 
   #scale(): void {
-    const name = must(names[this.#random.int(names.length)], "a name");
+    const name = pick(this.#random, names);
     const replicas = 1 + this.#random.int(maxReplicas);
     const target = { name, namespace: "default" };
     this.#call(

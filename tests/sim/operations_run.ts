@@ -6,6 +6,7 @@ import { must } from "../../base/assert.ts";
 import { errorMessage } from "../../base/errors.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import { type SimCluster, type SimOptions, startSimCluster } from "../../cluster/sim/mod.ts";
+import { pick } from "../kit/random.ts";
 import { checkCaches } from "./cluster_checks.ts";
 import { ClusterFailure } from "./cluster_run.ts";
 import { deployment, podsOf } from "./cluster_story.ts";
@@ -19,7 +20,7 @@ function namesOf(cluster: SimCluster, kind: string): string[] {
 
 async function crash(cluster: SimCluster, random: Prng): Promise<void> {
   const { machines } = cluster;
-  const victim = must(machines[random.int(machines.length)], "a machine");
+  const victim = pick(random, machines);
   const { starts } = victim;
   await cluster.chaos.crash(victim.name);
   equal(victim.running, false);

@@ -1,5 +1,6 @@
-import { type Prng, prng } from "../../base/prng.ts";
+import { prng } from "../../base/prng.ts";
 import type { LinkOptions } from "../../platform/sim/mod.ts";
+import { between } from "../kit/random.ts";
 
 /** The settings of one seed. Each fault is on or off and as strong as the seed says, so that seeds differ in kind. */
 export interface Swarm {
@@ -100,10 +101,6 @@ export function drawSwarm(seed: number): Swarm {
     quiescentTicks: Math.ceil(some(0.6, 12)),
     quiescentRequests: 4 << random.int(8),
   };
-}
-
-function between(random: Prng, min: number, max: number): number {
-  return min + random.int(max - min + 1);
 }
 
 export function describeSwarm(swarm: Swarm): string {

@@ -6,7 +6,7 @@ import { caseName, parseCases } from "../../experiments/chaos/failure_cases.ts";
 import type { ProbeOutage } from "../../experiments/engine/analysis/availability.ts";
 import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
-import { pick } from "../sim/failover/helpers.ts";
+import { pick } from "../kit/random.ts";
 
 const seeds = Number(Deno.env.get("REASON_SEEDS") ?? 10);
 const cases = parseCases("scheduler,controller-manager,control-plane/kill,apiserver/pause");

@@ -1,6 +1,6 @@
 /** Makes up examples/sacct.txt: the accounting records of a busy Slurm cluster that starts its jobs in order. */
-import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
+import { pick } from "../../tests/kit/random.ts";
 
 const nodeCount = 8;
 const cpusPerNode = 32;
@@ -19,24 +19,23 @@ const users = [
 
 export function sacctText(seed = 1): string {
   const random = prng(seed);
-  const pick = <T>(among: readonly T[]) => must(among[random.int(among.length)], "the list is not empty");
   const weighted = users.flatMap((user) => Array.from({ length: user.weight }, () => user));
   const cluster = new FirstComeCluster();
   const lines = ["JobID|User|Submit|Start|End|Timelimit|State|AllocTRES"];
   let submit = firstSecond;
   for (let id = 4100; lines.length <= jobCount; id++) {
     submit += Math.round(-Math.log(1 - random.next()) * meanGapSeconds);
-    const user = pick(weighted);
+    const user = pick(random, weighted);
     const [shortest, longest] = user.minutes;
     const seconds = shortest * 60 + random.int((longest - shortest) * 60);
-    const limit = limitText(pick(limitsMinutes.filter((minutes) => minutes * 60 > seconds).slice(0, 3)));
+    const limit = limitText(pick(random, limitsMinutes.filter((minutes) => minutes * 60 > seconds).slice(0, 3)));
     const head = `${id}|${user.name}|${dateText(submit)}`;
     if (lines.length % 60 === 18) {
       lines.push(`${head}|None|${dateText(submit + 90)}|${limit}|CANCELLED by 1001|`);
       continue;
     }
-    const cpus = pick<number>(user.cpus);
-    const nodes = pick<number>(user.nodes);
+    const cpus = pick<number>(random, user.cpus);
+    const nodes = pick<number>(random, user.nodes);
     const start = cluster.start({ submit, seconds, cpus, nodes });
     const resources = `cpu=${cpus * nodes},mem=${cpus * nodes * 4}G,node=${nodes}`;
     lines.push(`${head}|${dateText(start)}|${dateText(start + seconds)}|${limit}|COMPLETED|${resources}`);

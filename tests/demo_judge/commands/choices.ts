@@ -1,5 +1,5 @@
-import { must } from "../../../base/assert.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { chance, pick } from "../../kit/random.ts";
 
 /** The seeded choices from which commands and objects are generated. */
 export class Choices {
@@ -10,11 +10,11 @@ export class Choices {
   }
 
   chance(probability: number): boolean {
-    return this.#random.next() < probability;
+    return chance(this.#random, probability);
   }
 
   one<T>(options: readonly T[]): T {
-    return must(options[this.#random.int(options.length)], "an option");
+    return pick(this.#random, options);
   }
 
   some<T>(options: readonly T[]): T[] {

@@ -1,6 +1,6 @@
 import type { Json } from "../../../api/json_value.ts";
-import { must } from "../../../base/assert.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { between, chance, pick, sample } from "../../kit/random.ts";
 
 /** Makes the random choices of one story. */
 export class Draw {
@@ -11,22 +11,20 @@ export class Draw {
   }
 
   chance(probability: number): boolean {
-    return this.#random.next() < probability;
+    return chance(this.#random, probability);
   }
 
   one<T>(...choices: readonly T[]): T {
-    return must([...choices.entries()][this.#random.int(choices.length)], "there is a choice")[1];
+    return pick(this.#random, choices);
   }
 
   /** Returns between `least` and `most` distinct choices, in random order. */
   some<T>(least: number, most: number, choices: readonly T[]): T[] {
-    const left = [...choices];
-    const count = least + this.#random.int(most - least + 1);
-    return Array.from({ length: count }).flatMap(() => left.splice(this.#random.int(left.length), 1));
+    return sample(this.#random, choices, between(this.#random, least, most));
   }
 
   times<T>(least: number, most: number, make: (index: number) => T): T[] {
-    return Array.from({ length: least + this.#random.int(most - least + 1) }, (_, index) => make(index));
+    return Array.from({ length: between(this.#random, least, most) }, (_, index) => make(index));
   }
 
   /** Returns one of the sets of fields, or none, for spreading into an object. */

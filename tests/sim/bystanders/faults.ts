@@ -1,7 +1,7 @@
 /** The faults that the judge of bystanders draws. */
 import type { Prng } from "../../../base/prng.ts";
 import type { SimCluster, SimKind } from "../../../cluster/sim/mod.ts";
-import { pick } from "../failover/helpers.ts";
+import { pick } from "../../kit/random.ts";
 
 export interface Fault {
   readonly verb: "crash" | "kill" | "power loss" | "pause" | "partition";

@@ -2,7 +2,7 @@
 import type { Prng } from "../../../base/prng.ts";
 import type { ClusterTimers } from "../../../cluster/model/mod.ts";
 import type { SimCluster } from "../../../cluster/sim/mod.ts";
-import { pick } from "../failover/helpers.ts";
+import { pick } from "../../kit/random.ts";
 import { drawControlPlaneFault, drawWorkerPartition, type Fault } from "./faults.ts";
 
 export interface TimedFault extends Fault {

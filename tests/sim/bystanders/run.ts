@@ -7,7 +7,7 @@ import { nodes, pods, storageClasses } from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { type ClusterTimers, type TimerProfile, timersOf } from "../../../cluster/model/mod.ts";
 import { type SimCluster, startSimCluster } from "../../../cluster/sim/mod.ts";
-import { pick } from "../failover/helpers.ts";
+import { pick } from "../../kit/random.ts";
 import { beginFault, cutsWorkersOff, endFaults, workersOf } from "./faults.ts";
 import { History } from "./history.ts";
 import { describe, type Episode, judge, recoveryMs, seconds } from "./judge.ts";

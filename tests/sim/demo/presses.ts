@@ -3,6 +3,7 @@ import { type AccountLine, type Countdown, englishOf } from "../../../addons/das
 import { type Prng, prng } from "../../../base/prng.ts";
 import type { SitePlan } from "../../../experiments/demo/plan.ts";
 import { DemoSession } from "../../../experiments/demo/virtual/session.ts";
+import { pick } from "../../kit/random.ts";
 import { type Evidence, isTrue, linesOutOfOrder, type Request } from "./verdicts.ts";
 import { Witness } from "./witness.ts";
 
@@ -21,11 +22,10 @@ const lookMs = 250;
 const overdueMs = 16_000;
 
 function randomCommand(random: Prng): string {
-  const pick = <T>(list: readonly T[]) => list[random.int(list.length)] as T;
   const index = random.int(3);
   const node = `worker-${index + 1}`;
-  const target = pick([node, `zone=zone-${"abc"[index]}`]);
-  return pick([
+  const target = pick(random, [node, `zone=zone-${"abc"[index]}`]);
+  return pick(random, [
     `sauropod chaos kill ${target}`,
     `sauropod chaos kill ${target}`,
     `sauropod chaos partition ${target}`,

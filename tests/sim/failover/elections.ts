@@ -2,9 +2,9 @@
 import { leases } from "../../../api/resources.ts";
 import { type LeaderElection, type RestClient, runLeaderElection } from "../../../client/mod.ts";
 import type { LeaseObject } from "../../../client/leader_election.ts";
+import { pick } from "../../kit/random.ts";
 import { ControlPlane } from "./control_plane.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { pick } from "./helpers.ts";
 import { Nemesis } from "./nemesis.ts";
 
 export const electionTimers = { leaseDurationMs: 2_000, renewDeadlineMs: 1_600, retryPeriodMs: 600 };

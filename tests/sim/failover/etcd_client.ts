@@ -4,9 +4,9 @@ import { connectedPair } from "../../../platform/http2/testing.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { connectEtcd, createGateway } from "../../../store/etcd/mod.ts";
 import type { Store } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { memberIds } from "../cluster.ts";
 import type { ControlPlane } from "./control_plane.ts";
-import { pick } from "./helpers.ts";
 
 export interface EtcdClient {
   readonly platform: Platform;

@@ -1,9 +1,10 @@
 /** Watches at etcd's API follow all keys, and ask for progress, as those of a kube-apiserver do. */
 import { fromUtf8, prefixEnd, utf8 } from "../../../base/bytes.ts";
 import type { StoreError } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import type { ControlPlane } from "./control_plane.ts";
 import type { EtcdClient } from "./etcd_client.ts";
-import { ignoreStoreError, pick } from "./helpers.ts";
+import { ignoreStoreError } from "./helpers.ts";
 
 const prefix = utf8("/");
 const busyWrite = {

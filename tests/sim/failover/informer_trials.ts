@@ -3,9 +3,9 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { configMaps } from "../../../api/resources.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { createInformer, type Informer, type RestClient, type WatchOptions } from "../../../client/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { type ControlPlane, Violation } from "./control_plane.ts";
 import { describeObjects, describeStored } from "./expected_events.ts";
-import { pick } from "./helpers.ts";
 import { objectsMax, putObjects, writeSurely } from "./object_writes.ts";
 
 /** With the least jitter, an informer's back-off allows seven watches in this time, and one more after a 410. */

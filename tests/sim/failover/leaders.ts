@@ -11,10 +11,10 @@ import { startHollowNodes } from "../../../kubelet/hollow_nodes.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { createSimAuthority } from "../../../platform/sim/mod.ts";
 import { startScheduler } from "../../../scheduler/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { ControlPlane, Violation } from "./control_plane.ts";
 import { electionTimers, takeLease } from "./elections.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { pick } from "./helpers.ts";
 import { Nemesis } from "./nemesis.ts";
 import { findUnfinished, mayBind, mayDelete, stateAt, statesBetween } from "./workload_state.ts";
 

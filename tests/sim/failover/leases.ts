@@ -3,11 +3,12 @@ import { fromUtf8, utf8 } from "../../../base/bytes.ts";
 import { GrpcError } from "../../../platform/grpc/mod.ts";
 import { etcdCodec } from "../../../store/etcd/messages.ts";
 import { type LeaseId, StoreError } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { ControlPlane, Violation } from "./control_plane.ts";
 import { addEtcdClient, type EtcdClient } from "./etcd_client.ts";
 import type { StoreHistory } from "./history.ts";
 import type { FailoverJudge } from "./judge.ts";
-import { ignoreStoreError, pick } from "./helpers.ts";
+import { ignoreStoreError } from "./helpers.ts";
 import { Nemesis } from "./nemesis.ts";
 
 /** A session is what one client knows of one lease. All times are virtual. */

@@ -1,10 +1,11 @@
 /** An operator adds, promotes and removes members, the leader among them, and is told the truth about each change. */
 import { etcdIdOf, formatEtcdId } from "../../../store/etcd/ids.ts";
 import { type ClusterMember, StoreError } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { everyId, memberIds, placeOf } from "../cluster.ts";
 import { type ControlPlane, Violation } from "./control_plane.ts";
 import { addEtcdClient } from "./etcd_client.ts";
-import { ignoreStoreError, pick } from "./helpers.ts";
+import { ignoreStoreError } from "./helpers.ts";
 
 interface MemberChange {
   readonly name: string;

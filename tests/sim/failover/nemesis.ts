@@ -1,8 +1,9 @@
 import type { Prng } from "../../../base/prng.ts";
 import { bumpRevision, readBackupState, saveBackup } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { memberIds } from "../cluster.ts";
 import type { ControlPlane } from "./control_plane.ts";
-import { ignoreStoreError, pick } from "./helpers.ts";
+import { ignoreStoreError } from "./helpers.ts";
 import { changeMembers } from "./member_changes.ts";
 
 type Role = "member" | "apiserver" | "client";

@@ -2,9 +2,10 @@
 import { prefixEnd, utf8 } from "../../../base/bytes.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { Operation } from "../../../store/mod.ts";
+import { pick } from "../../kit/random.ts";
 import type { ControlPlane } from "./control_plane.ts";
 import { configMapPrefix } from "./counter_clients.ts";
-import { ignoreStoreError, pick } from "./helpers.ts";
+import { ignoreStoreError } from "./helpers.ts";
 
 export const objectsMax = 24;
 

@@ -1,5 +1,6 @@
 /** Clients create, increment, set and delete a few counters, often with equal bytes. */
 import type { Timers } from "../../../platform/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { memberIds } from "../cluster.ts";
 import { ControlPlane, Violation } from "./control_plane.ts";
 import {
@@ -22,7 +23,6 @@ import { addEtcdClient } from "./etcd_client.ts";
 import { EtcdWatchers } from "./etcd_watches.ts";
 import type { StoredValue } from "./history.ts";
 import type { FailoverJudge, JudgeReport } from "./judge.ts";
-import { pick } from "./helpers.ts";
 import { Nemesis } from "./nemesis.ts";
 
 interface Caller {

@@ -9,11 +9,11 @@ import {
   persistentVolumeClaims,
   type ResourceInfo,
 } from "../../../api/resources.ts";
-import { must } from "../../../base/assert.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import type { Prng } from "../../../base/prng.ts";
 import { ApiError, nullIfNotFound, type RestClient } from "../../../client/mod.ts";
 import * as federation from "../../../federation/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { type Ledger, titleOf } from "./ledger.ts";
 import { claim, volumes, widgetDefinition, widgetDefinitionName, widgets, workload } from "./objects.ts";
 import { type FederationWorld, selecting } from "./world.ts";
@@ -84,7 +84,7 @@ export class Users {
   }
 
   pick<T>(choices: readonly T[]): T {
-    return must(choices[this.#random.int(choices.length)], "there is a choice");
+    return pick(this.#random, choices);
   }
 
   async deploy(): Promise<string> {

@@ -2,13 +2,14 @@
 import assert from "node:assert/strict";
 import { prng } from "../../../base/prng.ts";
 import { type PathPart, pathParts } from "../../../experiments/bench/report/latency_types.ts";
+import { chooser } from "../../kit/random.ts";
 import { measureKnown, type Planted } from "./run.ts";
 
 const toleranceMs = 0.01;
 
 export function plantedOf(seed: number): Planted {
   const random = prng(seed);
-  const pick = <T>(...values: readonly T[]) => values[random.int(values.length)] as T;
+  const pick = chooser(random);
   const rate = pick(20, 50, 100);
   const limit = pick("none", "none", "scheduler", "store", "ample");
   const factor = pick(0.4, 0.6, 0.8);

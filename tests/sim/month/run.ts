@@ -8,12 +8,13 @@ import { getPath } from "../../../api/json_value.ts";
 import * as resources from "../../../api/resources.ts";
 import { must } from "../../../base/assert.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import { type Prng, prng } from "../../../base/prng.ts";
+import { prng } from "../../../base/prng.ts";
 import { SimulationDriver } from "../../../cluster/sim/driver.ts";
 import { SimMachineSet } from "../../../cluster/sim/fleet.ts";
 import { defaultCapacity } from "../../../cluster/sim/limits.ts";
 import { Simulation } from "../../../cluster/sim/sim_cluster.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
+import { pick } from "../../kit/random.ts";
 import { checkCaches } from "../cluster_checks.ts";
 import { DatedCertificates, holdToken, synchronousSigningKeys } from "./credentials.ts";
 import { beginCrashLoop, checkNothingEnded, createWorkloads, readProgress } from "./workloads.ts";
@@ -62,10 +63,6 @@ export function randomEpisodes(seed: number, count: number): Episode[] {
     stepMs: pick(random, [1, -1]) * pick(random, stepsMs),
     stepped: pick(random, ["all", "one"] as const),
   }));
-}
-
-function pick<T>(random: Prng, among: readonly T[]): T {
-  return must(among[random.int(among.length)], "the list is not empty");
 }
 
 /** @throws Error that names the episode in which a check failed */

@@ -3,10 +3,7 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../../experiments/engine/file/read.ts";
 import type { Experiment } from "../../../experiments/engine/file/types.ts";
-
-function pick<T>(random: Prng, choices: readonly T[]): T {
-  return choices[random.int(choices.length)] as T;
-}
+import { pick } from "../../kit/random.ts";
 
 interface Workload {
   /** Such as `deployment/app-0`. */

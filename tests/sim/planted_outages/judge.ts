@@ -7,6 +7,7 @@ import { resultOf, type RunResult } from "../../../experiments/engine/analysis/r
 import { readExperiment } from "../../../experiments/engine/file/read.ts";
 import { driveRun } from "../../../experiments/engine/run/run.ts";
 import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
+import { pick } from "../../kit/random.ts";
 import { type Plant, type Service, StandInApi } from "./stand_in_api.ts";
 
 const services: readonly Service[] = ["write", "read", "watch", "schedule", "reconcile"];
@@ -24,10 +25,6 @@ export interface Draw {
   readonly plants: readonly Plant[];
   /** Released traffic to the API, with this `probe`, stands in for the item `controlPlane`. */
   readonly released?: "bind" | "reconcile";
-}
-
-function pick<T>(random: Prng, items: readonly T[]): T {
-  return must(items[random.int(items.length)], "there are items");
 }
 
 export function drawOf(seed: number): Draw {

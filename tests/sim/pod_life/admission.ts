@@ -3,9 +3,8 @@ import type { Node } from "../../../api/gen/types.ts";
 import { formatTime } from "../../../api/time.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
 import { podOf, TestNode } from "../../../kubelet/testing.ts";
-import type { Choose } from "../pods/random_pod.ts";
+import { type Choose, chooser } from "../../kit/random.ts";
 import { admit, type AdmittingNode, type Amounts, type Applicant } from "./admission_model.ts";
-import { chooser } from "./generate.ts";
 
 const podsPerNode = 8;
 

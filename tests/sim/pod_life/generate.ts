@@ -1,6 +1,5 @@
 /** Generates the story of a pod from a seed. */
-import { testRandom } from "../../../platform/testing.ts";
-import type { Choose } from "../pods/random_pod.ts";
+import { type Choose, chooser } from "../../kit/random.ts";
 import type { ContainerStory, Incident, Outcome, PodStory, ProbeKind, ProbeStory, Run } from "./story.ts";
 
 const initLayouts: ContainerStory["role"][][] = [
@@ -12,11 +11,6 @@ const initLayouts: ContainerStory["role"][][] = [
   ["sidecar", "sidecar"],
   ["sidecar", "init", "sidecar"],
 ];
-
-export function chooser(seed: number): Choose {
-  const random = testRandom(seed);
-  return (...choices) => choices[random.int(choices.length)] as typeof choices[0];
-}
 
 /** @param isReal makes the story short, and leaves out what a real runtime cannot be told to do */
 export function generateStory(seed: number, isReal: boolean): PodStory {

@@ -5,8 +5,9 @@ import { milliValue, parseQuantity } from "../../../api/quantity.ts";
 import { nodes, pods } from "../../../api/resources.ts";
 import { ApiError } from "../../../api/status.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
+import type { Choose } from "../../kit/random.ts";
 import { type Invariants, isDisruptionTarget, reactionMs } from "./invariants.ts";
-import { type Choose, taint, tooManyCpus } from "./random_pod.ts";
+import { taint, tooManyCpus } from "./random_pod.ts";
 import type { PodWorld } from "./world.ts";
 
 export const podNames = ["p", "q", "r"] as const;

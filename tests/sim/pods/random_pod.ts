@@ -1,7 +1,6 @@
 import type { Container } from "../../../api/gen/types.ts";
 import type { PodObject } from "../../../kubelet/node_agent.ts";
-
-export type Choose = <T>(...choices: [T, ...T[]]) => T;
+import type { Choose } from "../../kit/random.ts";
 
 export const labels = { app: "random" };
 /** More than the node has. */

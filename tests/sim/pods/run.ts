@@ -4,9 +4,10 @@ import { isPodTerminal } from "../../../api/pods.ts";
 import { podDisruptionBudgets, pods, serviceAccounts } from "../../../api/resources.ts";
 import { start } from "../../../apiserver/testing.ts";
 import { testRandom } from "../../../platform/testing.ts";
+import { chooser } from "../../kit/random.ts";
 import { Faults, podNames } from "./faults.ts";
 import { Invariants } from "./invariants.ts";
-import { type Choose, labels, randomPod } from "./random_pod.ts";
+import { labels, randomPod } from "./random_pod.ts";
 import { PodWorld } from "./world.ts";
 
 const turns = 14;
@@ -32,7 +33,7 @@ export async function runPodsSeed(
   { onLog }: { onLog?: (line: string) => void } = {},
 ): Promise<PodsReport> {
   const random = testRandom(seed);
-  const pick: Choose = (...choices) => choices[random.int(choices.length)] as typeof choices[0];
+  const pick = chooser(random);
   await using server = await start({ seed });
   const log = (line: string) => onLog?.(`${server.time.monotonic()} ${line}`);
   await using world = new PodWorld(server, seed, log);

@@ -2,8 +2,7 @@
 import type { EndpointSlice, Service } from "../../../api/gen/types.ts";
 import { endpointSlices, services } from "../../../api/resources.ts";
 import { type Objects, serviceAt, sliceAt } from "../../../proxy/testing/objects.ts";
-import { chooser } from "../pod_life/generate.ts";
-import type { Choose } from "../pods/random_pod.ts";
+import { type Choose, chooser } from "../../kit/random.ts";
 import { type EndpointStory, type Frontend, type ServiceState, staysOpen, targetsOf } from "./model.ts";
 
 /** The clients of the cluster IP are pods of this node, and the node port is this node's. */

@@ -1,6 +1,7 @@
 /** The objects with which a story begins, each with the moves that it makes possible. */
 import type { Json } from "../../../../api/json_value.ts";
 import type { Prng } from "../../../../base/prng.ts";
+import { chance, pick } from "../../../kit/random.ts";
 import {
   claim,
   claimSpec,
@@ -15,7 +16,6 @@ import {
   volume,
 } from "../manifests.ts";
 import { create, evict, patch, remove, tell } from "../scenario.ts";
-import { chance, pick } from "./draw.ts";
 import { type Move, rest, type StoryStep } from "./story.ts";
 
 export interface Part {

@@ -2,10 +2,10 @@
 import type { Json } from "../../../../api/json_value.ts";
 import { bindingAnnotations, localProvisioner, zonalParameter } from "../../../../api/volume_binding.ts";
 import type { Prng } from "../../../../base/prng.ts";
+import { chance, pick, sample } from "../../../kit/random.ts";
 import { claimSpec, object, staying, volume } from "../manifests.ts";
 import { create, evict, patch, remove } from "../scenario.ts";
 import { hastySeconds, move, storyPodSpec, tolerating } from "./cast.ts";
-import { chance, pick, sample } from "./draw.ts";
 import { becomes, kubeletRestart, orphanGcMs, outOfService, podGcMs } from "./node_steps.ts";
 import { attaching } from "./storage_stand_ins.ts";
 import { type Move, rest, type Setting, type StoryStep } from "./story.ts";

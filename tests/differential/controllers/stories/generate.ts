@@ -2,13 +2,13 @@
 import type { Taint } from "../../../../api/gen/types.ts";
 import { must } from "../../../../base/assert.ts";
 import { type Prng, prng } from "../../../../base/prng.ts";
+import { chance, pick, sample } from "../../../kit/random.ts";
 import type { NodeState } from "../kubelet.ts";
 import { hold, object } from "../manifests.ts";
 import { create, patch, remove } from "../scenario.ts";
 import * as cast from "./cast.ts";
 import { barePod, brokenTaint, move, storyPodSpec, tolerating } from "./cast.ts";
 import { diskMoves } from "./disks.ts";
-import { chance, pick, sample } from "./draw.ts";
 import { becomes, evictionMs, orphanGcMs, outOfService, podGcMs } from "./node_steps.ts";
 import { replacementMoves } from "./replacements.ts";
 import { type Move, type NodeName, rest, type Setting, type Story, type StoryStep, wait } from "./story.ts";

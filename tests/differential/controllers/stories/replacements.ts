@@ -1,10 +1,10 @@
 /** Draws stories about when and how one workload replaces its pods, under the options of its spec that decide this. */
 import type { Json } from "../../../../api/json_value.ts";
 import type { Prng } from "../../../../base/prng.ts";
+import { chance, pick, sample } from "../../../kit/random.ts";
 import { claimSpec, object, running, slowToStop, staying, terminating, withImage } from "../manifests.ts";
 import { create, evict, patch, remove, type Target, tell } from "../scenario.ts";
 import { move, storyPodSpec } from "./cast.ts";
-import { chance, pick, sample } from "./draw.ts";
 import { type Move, rest, type StoryStep, wait } from "./story.ts";
 
 const allPods: Target = { key: "Pod/*", where: staying };

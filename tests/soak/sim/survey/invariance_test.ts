@@ -6,6 +6,7 @@ import { must } from "../../../../base/assert.ts";
 import { type Prng, prng } from "../../../../base/prng.ts";
 import { variedDump } from "../../../../bench/virtual/varied_dump.ts";
 import { kubectlGet, Scratch } from "../../../../experiments/input/dumps/test_layouts.ts";
+import { shuffled } from "../../../kit/random.ts";
 import type { Report } from "../../../long/capacity/survey_comparison.ts";
 import { inNamespace, surveyOf } from "../../../sim/survey/manifests.ts";
 import { planted } from "../../../sim/survey/planted.ts";
@@ -78,11 +79,7 @@ const unrelated = [
 const changes: Readonly<Record<string, (objects: readonly KubeObject[], random: Prng) => Variant>> = {
   "other names": (objects, random) => renamed(objects, ownNames, () => letters(random, 8)),
   "names of 63 characters": withLongNames,
-  "another order": (objects, random) => ({
-    objects: objects.map((object) => ({ object, rank: random.next() })).sort((a, b) => a.rank - b.rank).map((
-      { object },
-    ) => object),
-  }),
+  "another order": (objects, random) => ({ objects: shuffled(random, objects) }),
   "another namespace": (objects, random) => renamed(objects, /\bteam-\d+\b/g, () => letters(random, 8)),
   "unrelated objects": (objects) => ({ objects: [...unrelated, ...objects] }),
   "another file layout": (objects) => ({ objects, isSplit: true }),
