@@ -5,6 +5,7 @@ import { type Prng, prng } from "../../base/prng.ts";
 import { typeLines } from "../../experiments/demo/shell/testing.ts";
 import { programPath, skipIf, testWith } from "../../platform/deno/test_tools.ts";
 import { pick } from "../kit/random.ts";
+import { seedsOfVariable } from "../kit/seeds.ts";
 
 const words = [
   "a",
@@ -131,10 +132,10 @@ for (const [dialect, name, ...args] of shells) {
   const title = skipIf(skipReason, `the demo's ${dialect} prints and exits as the real one, or reports what it lacks`);
   testWith([name], title, async () => {
     const program = programPath(name);
-    const seeds = Number(Deno.env.get("SHELL_SEEDS") ?? 80);
+    const seeds = seedsOfVariable("SHELL_SEEDS", 80);
     const differences: string[] = [];
     let compared = 0;
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of seeds) {
       const random = prng(seed);
       const script = pick(random, [commandScript, commandScript, fileScript, patternScript, jobScript])(random);
       const own = await typeLines([script], { dialect });
@@ -161,6 +162,6 @@ for (const [dialect, name, ...args] of shells) {
     const shortest = differences.toSorted((a, b) => a.length - b.length).slice(0, 8).join("\n");
     assert.ok(differences.length === 0, `${differences.length} of ${compared} scripts differ:\n${shortest}`);
     // Many generated scripts have an error or a feature of bash on purpose, which the other shells report.
-    assert.ok(compared > seeds / 3, `only ${compared} scripts were modelled`);
+    assert.ok(compared > seeds.length / 3, `only ${compared} scripts were modelled`);
   });
 }

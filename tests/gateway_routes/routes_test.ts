@@ -2,11 +2,12 @@ import assert from "node:assert/strict";
 import type { RouteMatch, ValueMatch } from "../../addons/ingress/core/gateway/objects.ts";
 import { type Prng, prng } from "../../base/prng.ts";
 import { pick } from "../kit/random.ts";
+import { seedsOfVariable } from "../kit/seeds.ts";
 import { arbitraryExpression, several, shortText, supportedExpression } from "./expressions.ts";
 import { expectedRule, matchesWhole } from "./model.ts";
 import { clientAddress, host, planRoutes, type Request, type RouteKind, type Routes } from "./planned.ts";
 
-const seeds = Array.from({ length: Number(Deno.env.get("ROUTE_SEEDS") ?? 400) }, (_, index) => index + 1);
+const seeds = seedsOfVariable("ROUTE_SEEDS", 400);
 
 /** Compares the add-on with the model, and returns how many of the requests have found a rule. */
 function compare(kind: RouteKind, routes: Routes, requests: readonly Request[], mayRefuse = false): number {

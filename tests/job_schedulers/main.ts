@@ -15,10 +15,11 @@ import { readSchedulerFile } from "../../experiments/bench/scheduler_file/read.t
 import type { SchedulerFile } from "../../experiments/bench/scheduler_file/types.ts";
 import { mean } from "../../experiments/report/statistics.ts";
 import { requires } from "../../platform/deno/test_tools.ts";
+import { seedsOfVariable } from "../kit/seeds.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { onKubernetes, onSauropod, underFcfs } from "./runs.ts";
 
-const seeds = Array.from({ length: Number(Deno.env.get("JOB_SEEDS") ?? 5) }, (_, i) => i + 1);
+const seeds = seedsOfVariable("JOB_SEEDS", 5);
 
 function exampleFile(name: string): Promise<SchedulerFile> {
   return readSchedulerFile(`${import.meta.dirname}/../../examples/schedulers/${name}.yaml`, []);

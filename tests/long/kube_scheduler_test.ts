@@ -12,6 +12,7 @@ import type { ScoringStrategy } from "../../scheduler/plugins/scoring_strategy.t
 import { type ProfileSettings, profileWithUserPlugins } from "../../scheduler/plugins/settings.ts";
 import { createSources } from "../../scheduler/sources.ts";
 import { randomStrategy } from "../../scheduler/testing.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { clusterWithDevices, clusterWithWorkloads, type RandomCluster } from "./random_scheduling.ts";
 import {
   createAll,
@@ -30,9 +31,9 @@ import { testWith } from "../../platform/deno/test_tools.ts";
  * has the best score there too, and both clusters stay in the same state. The extender also sees the feasible nodes.
  */
 
-const firstSeed = Number(Deno.env.get("SCHEDULER_SEED") ?? 1);
+const firstSeed = numberVariable("SCHEDULER_SEED", 1);
 /** `deno task soak:kube-scheduler` runs more. */
-const seeds = Number(Deno.env.get("KUBE_SCHEDULER_SEEDS") ?? 3);
+const seeds = seedsOfVariable("KUBE_SCHEDULER_SEEDS", 3, firstSeed);
 
 /** These are upstream's weights times 1,000, which is more than the extender's bonus of 10. */
 const weights = {
@@ -149,7 +150,7 @@ function testAgainst(version: UpstreamVersion, title: string, body: () => Promis
   testWith(upstreamPrograms(version), title, body);
 }
 
-for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+for (const seed of seeds) {
   const kubernetesVersion = seed % 2 === 0 ? "1.33" : "1.34";
   const title =
     `our scheduler, live and in virtual time, decides as kube-scheduler ${kubernetesVersion} does: seed ${seed}`;

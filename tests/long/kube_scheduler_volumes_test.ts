@@ -10,6 +10,7 @@ import { nullIfNotFound, type RestClient } from "../../client/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { node, pod } from "../../scheduler/testing.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { type Change, randomVolumeCase } from "./random_volumes.ts";
 import { disabledAdmission, startOurs } from "./scheduling_clusters.ts";
 import { startUpstream, upstreamPrograms } from "./upstream.ts";
@@ -20,9 +21,9 @@ import { startUpstream, upstreamPrograms } from "./upstream.ts";
  * kube-scheduler accepts, since upstream's own hints leave some pods to the retry after five minutes.
  */
 
-const seed = Number(Deno.env.get("SCHEDULER_SEED") ?? 1);
+const seed = numberVariable("SCHEDULER_SEED", 1);
 /** `deno task soak:kube-scheduler` draws more. Above 100 nodes, kube-scheduler would not look at all of them. */
-const rounds = Number(Deno.env.get("KUBE_SCHEDULER_SEEDS") ?? 1);
+const seeds = seedsOfVariable("KUBE_SCHEDULER_SEEDS", 1, seed);
 const casesPerRound = 80;
 const accepted = "accepted";
 
@@ -75,7 +76,7 @@ async function agree(read: () => Promise<[ours: object, upstream: object]>): Pro
   await until(isSame, { timeoutMs: 30_000, intervalMs: 200 }).catch(async () => assert.deepEqual(...await read()));
 }
 
-for (let round = seed; round < seed + rounds; round++) {
+for (const round of seeds) {
   const title = `our scheduler filters and retries pods with volumes as kube-scheduler does: seed ${round}`;
   testWith(upstreamPrograms(), title, async () => {
     const random = prng(round);

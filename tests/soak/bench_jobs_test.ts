@@ -4,6 +4,7 @@ import { prng } from "../../base/prng.ts";
 import type { BenchReport } from "../../experiments/bench/api.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { numberVariable } from "../kit/seeds.ts";
 
 const header = "name,user,cpu,nodes,arrival,duration";
 const shared = ["--nodes=3", "--node-shape=cpu=1", "--all-in-one", "--warm-up=0", "--output=json"];
@@ -64,7 +65,7 @@ Deno.test("a scheduler that overfills a node fails, and one that does not start 
 
 Deno.test("the built-in scheduler finishes all work of a generated live trace with priorities and minimums", async () => {
   await using test = await TestHome.make();
-  const random = prng(Number(Deno.env.get("JOB_SEED") ?? 1));
+  const random = prng(numberVariable("JOB_SEED", 1));
   const rows = Array.from({ length: 8 }, (_, job) => {
     const size = 1 + random.int(3);
     const cells = `${job / 10},${random.int(3)},g${job},${1 + random.int(size)}`;

@@ -6,9 +6,10 @@ import { adminTransport, cliPlatform } from "../../cluster/host/access/mod.ts";
 import { liveSubject } from "../../experiments/engine/subjects/live.ts";
 import { CommandJudge } from "../demo_judge/commands/judge.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 
-const firstSeed = Number(Deno.env.get("CONSOLE_SEED") ?? 1);
-const seeds = Number(Deno.env.get("CONSOLE_SEEDS") ?? 3);
+const firstSeed = numberVariable("CONSOLE_SEED", 1);
+const seeds = seedsOfVariable("CONSOLE_SEEDS", 3, firstSeed);
 
 Deno.test("the console prints what kubectl prints, exits as it does, and leaves the same objects", async (t) => {
   const tool = await fetchedTool(kubectlTool);
@@ -36,6 +37,6 @@ Deno.test("the console prints what kubectl prints, exits as it does, and leaves 
       ok(differences.length === 0, differences.join("\n"));
     });
   await step("the fixed lines", () => judge.runFixedLines());
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) await step(`seed ${seed}`, () => judge.runSeed(seed));
+  for (const seed of seeds) await step(`seed ${seed}`, () => judge.runSeed(seed));
   console.log(judge.counts);
 });

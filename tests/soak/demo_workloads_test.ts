@@ -10,11 +10,9 @@ import { playLive, startLiveCluster } from "../demo_judge/workloads/live.ts";
 import { differencesOf, type PageRound, playOnPage, refused } from "../demo_judge/workloads/page.ts";
 import { generateSequence } from "../demo_judge/workloads/sequence.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { seedsOfList } from "../kit/seeds.ts";
 
-const seeds = (Deno.env.get("DEMO_SEEDS") ?? "1-24").split(",").flatMap((range) => {
-  const [first = NaN, last = first] = range.split("-").map(Number);
-  return Array.from({ length: last - first + 1 }, (_, i) => first + i);
-});
+const seeds = seedsOfList(Deno.env.get("DEMO_SEEDS") ?? "1-24");
 const sequencesAtOnce = 24;
 
 asRootInOwnNetwork(import.meta.url, () => {

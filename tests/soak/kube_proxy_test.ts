@@ -1,9 +1,10 @@
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
+import { numberVariable } from "../kit/seeds.ts";
 import { compareInKernel } from "../sim/service_flows/kernel.ts";
 import { startKubeProxy } from "../sim/service_flows/kube_proxy.ts";
 
-const seeds = Number(Deno.env.get("SERVICE_SEEDS") ?? 20);
+const seeds = numberVariable("SERVICE_SEEDS", 20);
 
 asRootInOwnNetwork(import.meta.url, () => {
   testWith(

@@ -7,8 +7,9 @@ import type { ProbeOutage } from "../../experiments/engine/analysis/availability
 import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 import { pick } from "../kit/random.ts";
+import { seedsOfVariable } from "../kit/seeds.ts";
 
-const seeds = Number(Deno.env.get("REASON_SEEDS") ?? 10);
+const seeds = seedsOfVariable("REASON_SEEDS", 10);
 const cases = parseCases("scheduler,controller-manager,control-plane/kill,apiserver/pause");
 const longerByMs = 10_000;
 /** Events that are closer to the healing than this cannot be told from it. */
@@ -22,7 +23,7 @@ async function outagesOf(settings: ControlPlaneSettings): Promise<(ProbeOutage |
   return probeNames.map((name) => run.availability?.[name].outages.at(-1));
 }
 
-for (let seed = 1; seed <= seeds; seed++) {
+for (const seed of seeds) {
   const random = prng(seed);
   const failure = pick(random, cases);
   // The faults end before, during and after the takeover and the work that it has left.

@@ -1,11 +1,12 @@
 import { ok } from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
+import { numberVariable } from "../kit/seeds.ts";
 import { generateStory } from "../sim/pod_life/generate.ts";
 import { judge } from "../sim/pod_life/judge.ts";
 import { playWithRealContainers } from "../sim/pod_life/real.ts";
 
-const pods = Number(Deno.env.get("POD_LIFE_PODS") ?? 50);
+const pods = numberVariable("POD_LIFE_PODS", 50);
 /** This is less than half of the shortest period of a probe. */
 const slackMs = 1_000;
 

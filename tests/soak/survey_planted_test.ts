@@ -11,11 +11,12 @@ import { plainCluster } from "../../experiments/survey/of_files.ts";
 import { selectionOf } from "../../experiments/survey/selection.ts";
 import type { Finding } from "../../experiments/survey/survey.ts";
 import type { Cause } from "../../experiments/survey/weakness.ts";
+import { seedsOfVariable } from "../kit/seeds.ts";
 import { inNamespace, surveyOf } from "../sim/survey/manifests.ts";
 import { type Planted, planted } from "../sim/survey/planted.ts";
 
 /** `SURVEY_SEEDS=20` repeats the surveys with that many seeds, and `SURVEY_ALONE=1` gives each application its own. */
-const seeds = Array.from({ length: Number(Deno.env.get("SURVEY_SEEDS") ?? 1) }, (_, i) => i + 1);
+const seeds = seedsOfVariable("SURVEY_SEEDS", 1);
 const isAlone = Deno.env.get("SURVEY_ALONE") !== undefined;
 
 /** No patch can widen a required node affinity, since only its author knows where the pods may run. */

@@ -1,6 +1,7 @@
 /** Generated stories of authorization, admission and quotas. @see docs/development/differential.md */
 import { getPath, text } from "../../../api/json_value.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
+import { numberVariable, seedsOfVariable } from "../../kit/seeds.ts";
 import { type Difference, separator } from "../compare.ts";
 import { startKubernetes, startSauropod } from "../servers.ts";
 import type { Result, SuiteOptions } from "../suite.ts";
@@ -75,8 +76,8 @@ async function createOnAll(sides: readonly Side[], call: Call): Promise<void> {
 }
 
 export async function decisionsSuite({ only, slice, target }: SuiteOptions): Promise<Result[]> {
-  const first = Number(Deno.env.get("DECISION_SEED") ?? 1);
-  const count = Number(Deno.env.get("DECISION_SEEDS") ?? (slice ? concurrentStories : 20));
+  const first = numberVariable("DECISION_SEED", 1);
+  const seeds = seedsOfVariable("DECISION_SEEDS", slice ? concurrentStories : 20, first);
   await using kubernetes = await startKubernetes(target, ["--enable-admission-plugins=NodeRestriction"]);
   await using sauropod = await startSauropod(target);
   await using second = await startSauropod(target);
@@ -99,7 +100,6 @@ export async function decisionsSuite({ only, slice, target }: SuiteOptions): Pro
   }
   const settings = { hasDevices, certificateRequests: await certificateRequests() };
   const clusterRoles = new Map<string, Promise<void>>();
-  const seeds = Array.from({ length: count }, (_, i) => first + i);
   const results: Result[] = [];
   await Promise.all(Array.from({ length: concurrentStories }, async () => {
     for (let seed = seeds.shift(); seed !== undefined; seed = seeds.shift()) {

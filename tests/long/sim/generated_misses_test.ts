@@ -9,6 +9,7 @@ import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
 import { deployment, objectOf } from "../../../experiments/input/testing.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { Draw } from "../../differential/decisions/draw.ts";
+import { seedsOfVariable } from "../../kit/seeds.ts";
 import { run, steady } from "../../sim/scripted_client.ts";
 import { withManifest } from "../../sim/virtual_experiment.ts";
 
@@ -162,6 +163,6 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
 
 Deno.test("a client's data passes exactly if a fault has hit one of its own databases", async () => {
   await withManifest([objectOf("v1", "ConfigMap", "settings")], async (file) => {
-    for (let seed = 1; seed <= Number(Deno.env.get("MISS_SEEDS") ?? 20); seed++) await judge(seed, file);
+    for (const seed of seedsOfVariable("MISS_SEEDS", 20)) await judge(seed, file);
   });
 });

@@ -1,8 +1,9 @@
 /** The nftables table and the kernel's connection tracking meet the model, in a network namespace of their own. */
 import { inOwnNetwork } from "../../../containers/testing/own_network.ts";
+import { numberVariable } from "../../kit/seeds.ts";
 import { compareInKernel } from "./kernel.ts";
 
-const seeds = Number(Deno.env.get("SERVICE_SEEDS") ?? 5);
+const seeds = numberVariable("SERVICE_SEEDS", 5);
 
 inOwnNetwork(import.meta.url, () => {
   Deno.test("nftables places and keeps the flows of generated histories as the model of kube-proxy does", async () => {

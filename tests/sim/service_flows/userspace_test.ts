@@ -6,9 +6,10 @@ import type { ByteConnection, Platform } from "../../../platform/mod.ts";
 import { createWorld } from "../../../platform/sim/mod.ts";
 import { startProxy } from "../../../proxy/mod.ts";
 import { Objects } from "../../../proxy/testing/objects.ts";
+import { seedsOfVariable } from "../../kit/seeds.ts";
 import { compareHistory, endpointPort, type Flow, type FlowNetwork, place } from "./history.ts";
 
-const seeds = Number(Deno.env.get("SERVICE_SEEDS") ?? 15);
+const seeds = seedsOfVariable("SERVICE_SEEDS", 15);
 const nodeAddress = "127.64.1.1";
 const endpoints = ["n1", "n1", "n2", "n2"].map((nodeName, i) => ({ ip: `127.64.16.${i + 2}`, nodeName }));
 const question = utf8("?");
@@ -75,7 +76,7 @@ async function compareSeed(seed: number, platform: Platform): Promise<number> {
 
 Deno.test("the userspace proxy places and keeps the flows of generated histories as the model of kube-proxy does", async () => {
   let flows = 0;
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of seeds) {
     const world = createWorld({ seed });
     flows += await world.complete(compareSeed(seed, world.host("node").platform), 600_000);
   }

@@ -5,9 +5,10 @@ import { CliError } from "../../../../cluster/system/portable.ts";
 import { apart, zonedNodes } from "../../../../experiments/bench/test_cluster.ts";
 import { causes } from "../../../../experiments/survey/causes/mod.ts";
 import { app, type AppShape, budget, service, threeNodes } from "../../../../experiments/survey/testing.ts";
+import { numberVariable } from "../../../kit/seeds.ts";
 import { hostKey, surveyOf } from "../../../sim/survey/manifests.ts";
 
-const numRuns = Number(Deno.env.get("SURVEY_UPDATES") ?? 8);
+const numRuns = numberVariable("SURVEY_UPDATES", 8);
 const labels = { tier: "front" };
 const cluster = [
   ...zonedNodes(3).map((node) => ({ ...node, spec: { taints: [{ key: "pool", effect: "NoSchedule" }] } })),

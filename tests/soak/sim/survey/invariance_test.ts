@@ -7,13 +7,14 @@ import { type Prng, prng } from "../../../../base/prng.ts";
 import { variedDump } from "../../../../bench/virtual/varied_dump.ts";
 import { kubectlGet, Scratch } from "../../../../experiments/input/dumps/test_layouts.ts";
 import { shuffled } from "../../../kit/random.ts";
+import { numberVariable, seedsOfVariable } from "../../../kit/seeds.ts";
 import type { Report } from "../../../long/capacity/survey_comparison.ts";
 import { inNamespace, surveyOf } from "../../../sim/survey/manifests.ts";
 import { planted } from "../../../sim/survey/planted.ts";
 
-const firstSeed = Number(Deno.env.get("INVARIANCE_SEED") ?? 1);
+const firstSeed = numberVariable("INVARIANCE_SEED", 1);
 /** Each seed gives a dump, and each but the first also one of the planted applications. */
-const seeds = Number(Deno.env.get("INVARIANCE_SEEDS") ?? 1);
+const seeds = seedsOfVariable("INVARIANCE_SEEDS", 1, firstSeed);
 
 interface Variant {
   readonly objects: readonly KubeObject[];
@@ -140,7 +141,7 @@ for (const [name, loss] of [["no-probe", "rollout"], ["selector", "installation"
   });
 }
 
-for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+for (const seed of seeds) {
   const nodes = 3 + seed % 4;
   testInvariance(`dump ${seed}`, seed, {
     objects: variedDump({ nodes, pods: 6 * nodes }, { seed, weakPeriod: 2 }),
