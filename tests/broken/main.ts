@@ -1,38 +1,27 @@
 /** `deno task soak:broken`: holds lasting faults side by side, each in a process and a network namespace of its own. */
-import { parseArgs } from "node:util";
 import { tryRead } from "../../cluster/system/files.ts";
 import { onSignals, signalProcess } from "../../cluster/system/processes.ts";
 import { unshareArgs } from "../../containers/testing/own_network.ts";
 import { findTool } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
+import { CommandLine } from "../kit/task.ts";
 import { faults } from "./faults.ts";
 import { failuresOf, type FaultResult, reportOf } from "./report.ts";
 
-function refuse(message: string): never {
-  console.error(`${message}\nUsage: deno task soak:broken [--minutes 20] [--only ${Object.keys(faults)}] [--keep]`);
-  Deno.exit(2);
-}
-
-function readFlags() {
-  const options = {
-    minutes: { type: "string", default: "20" },
-    only: { type: "string" },
-    keep: { type: "boolean" },
-  } as const;
-  try {
-    return parseArgs({ args: Deno.args, options }).values;
-  } catch (error) {
-    refuse(String(error));
-  }
-}
-
-const { minutes, only, keep } = readFlags();
+const commandLine = new CommandLine(`deno task soak:broken [--minutes 20] [--only ${Object.keys(faults)}] [--keep]`);
+const { minutes, only, keep } = commandLine.flags({
+  minutes: { type: "string", default: "20" },
+  only: { type: "string" },
+  keep: { type: "boolean" },
+});
 const names = [...new Set(only?.split(",") ?? Object.keys(faults))];
-for (const name of names) if (!Object.hasOwn(faults, name)) refuse(`There is no fault "${name}".`);
-if (!(Number(minutes) >= 1 && Number(minutes) < Infinity)) refuse("--minutes must be a number, and at least 1.");
-if (Deno.uid() !== 0) refuse("soak:broken needs root, for its network namespaces and containers.");
+for (const name of names) if (!Object.hasOwn(faults, name)) commandLine.refuse(`There is no fault "${name}".`);
+if (!(Number(minutes) >= 1 && Number(minutes) < Infinity)) {
+  commandLine.refuse("--minutes must be a number, and at least 1.");
+}
+if (Deno.uid() !== 0) commandLine.refuse("soak:broken needs root, for its network namespaces and containers.");
 const missing = ["unshare", "nsenter", "ip", "nft", "curl", "busybox"].filter((tool) => findTool(tool) === null);
-if (missing.length > 0) refuse(`soak:broken needs ${missing.join(", ")}.`);
+if (missing.length > 0) commandLine.refuse(`soak:broken needs ${missing.join(", ")}.`);
 
 const directory = await Deno.makeTempDir({ prefix: "sauropod-broken-" });
 const children = new Set<number>();

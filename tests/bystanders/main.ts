@@ -7,6 +7,7 @@ import { findCondition } from "../../api/conditions.ts";
 import type { Node, Pod } from "../../api/gen/types.ts";
 import { timersOf } from "../../cluster/model/mod.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { CommandLine } from "../kit/task.ts";
 
 const replicas = 6;
 const { monitorGraceMs, podEvictionMs, evictionIntervalMs } = timersOf("fast").node;
@@ -83,10 +84,7 @@ async function soak(faults: number): Promise<number> {
 }
 
 if (import.meta.main) {
-  const [flag = "--faults", text = "100", ...rest] = Deno.args;
-  if (flag === "--faults" && /^[1-9]\d*$/.test(text) && rest.length === 0) Deno.exitCode = await soak(Number(text));
-  else {
-    console.error("Usage: deno task soak:bystanders-real [--faults N]");
-    Deno.exitCode = 2;
-  }
+  const commandLine = new CommandLine("deno task soak:bystanders-real [--faults N]");
+  const { faults } = commandLine.flags({ faults: { type: "string", default: "100" } });
+  Deno.exitCode = await soak(commandLine.wholeNumber("--faults", faults, 1));
 }

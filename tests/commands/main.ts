@@ -5,27 +5,29 @@
  * `kills` takes `--seed N`, `--draws N` for so many interruptions of each verb, `--kind TEXT` to draw only from
  * some kinds, `--jobs N` for verbs at once, and `--at KIND:STEP[:DELAY_MS][:start]`, which repeats one that it has printed.
  */
-import { parseArgs } from "node:util";
 import { ownNetworkVariable, skipReason, unshareArgs } from "../../containers/testing/own_network.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { CommandLine } from "../kit/task.ts";
 import { badCommands, tryBadCommands } from "./bad_values.ts";
 import { populate } from "./fixture.ts";
 import { Site } from "./interruptions.ts";
 import { allScenarios, parseInterruption, playScenario } from "./kills.ts";
 
-const { values, positionals } = parseArgs({
-  args: Deno.args,
-  allowPositionals: true,
-  options: {
-    seed: { type: "string", default: "1" },
-    draws: { type: "string" },
-    kind: { type: "string", multiple: true },
-    jobs: { type: "string", default: "1" },
-    at: { type: "string", multiple: true },
-    // The process of one scenario gets its title by this option.
-    scenario: { type: "string" },
-  },
+const commandLine = new CommandLine(
+  "deno task soak:commands [values|kills] [TITLE...] [--draws N] [--seed N] [--kind TEXT] [--jobs N]",
+);
+const { values, positionals } = commandLine.flagsAndWords({
+  seed: { type: "string", default: "1" },
+  draws: { type: "string" },
+  kind: { type: "string", multiple: true },
+  jobs: { type: "string", default: "1" },
+  at: { type: "string", multiple: true },
+  // The process of one scenario gets its title by this option.
+  scenario: { type: "string" },
 });
+const seed = commandLine.wholeNumber("--seed", values.seed);
+const jobs = commandLine.wholeNumber("--jobs", values.jobs, 1);
+const draws = values.draws === undefined ? undefined : commandLine.wholeNumber("--draws", values.draws);
 const only = positionals.filter((word) => word !== "values" && word !== "kills");
 const isChosen = (title: string) => only.length === 0 || only.some((text) => title.startsWith(text));
 const interruptions = values.at?.map(parseInterruption);
@@ -63,7 +65,7 @@ async function tryKills(): Promise<void> {
     console.log("Not tried without root: real containers, full disks, losses of power, other machines");
   }
   const titles = (await chosenTitles()).values();
-  await Promise.all(Array.from({ length: Number(values.jobs) }, async () => {
+  await Promise.all(Array.from({ length: jobs }, async () => {
     for (const title of titles) {
       const child = again([...Deno.args, "--scenario", title], "piped");
       let output = "";
@@ -80,8 +82,7 @@ async function tryKills(): Promise<void> {
 }
 
 if (values.scenario !== undefined) {
-  const draws = values.draws === undefined ? undefined : Number(values.draws);
-  await playScenario(values.scenario, { seed: Number(values.seed), draws, kinds: values.kind, interruptions });
+  await playScenario(values.scenario, { seed, draws, kinds: values.kind, interruptions });
 } else if (isPrivileged && Deno.env.get(ownNetworkVariable) !== "own") {
   Deno.exit((await again(Deno.args, "inherit").status).code);
 } else {

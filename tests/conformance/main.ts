@@ -11,6 +11,7 @@ import { clusterPaths } from "../../cluster/directory/paths.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { connectStore } from "../../store/mod.ts";
 import { cliFlags, findKubectl } from "../e2e/harness.ts";
+import { refuse } from "../kit/task.ts";
 import { type Api, apiOver } from "./api.ts";
 import { catalogue, catalogueVersions } from "./catalogue.ts";
 import { containerChecks } from "./checks.ts";
@@ -21,11 +22,6 @@ import { type CheckResult, report, runCatalogue, selectChecks } from "./run.ts";
 
 function option(flag: string): string | undefined {
   return Deno.args.includes(flag) ? Deno.args[Deno.args.indexOf(flag) + 1] ?? "" : undefined;
-}
-
-function refuse(message: string): never {
-  console.error(message);
-  Deno.exit(2);
 }
 
 const version = catalogueVersions.find((it) => it === (option("--kubernetes-version") ?? catalogueVersions[0])) ??

@@ -3,25 +3,16 @@
  * The file keeps CoreDNS's answers, and only the seeds that it lacks run there.
  */
 import { existsSync } from "node:fs";
-import { parseArgs } from "node:util";
 import { requires } from "../../platform/deno/test_tools.ts";
+import { CommandLine, refuse } from "../kit/task.ts";
 import { startOracle } from "./coredns.ts";
 import { generateScenario, render } from "./generate.ts";
 import { type Answers, count, differencesOf, readAnswers, type Tally } from "./outcome.ts";
 import { runSauropod } from "./sauropod.ts";
 
-function refuse(reason: string): never {
-  console.error(reason);
-  Deno.exit(2);
-}
-
-const { positionals, values } = parseArgs({ options: { answers: { type: "string" } }, allowPositionals: true });
-const from = Number(positionals[0] ?? 1);
-const to = Number(positionals[1] ?? positionals[0] ?? 200);
-if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) {
-  refuse("Usage: deno task soak:corefiles [FROM [TO]] [--answers FILE]");
-}
-const seeds = Array.from({ length: to - from + 1 }, (_, i) => from + i);
+const commandLine = new CommandLine("deno task soak:corefiles [FROM [TO]] [--answers FILE]");
+const { positionals, values } = commandLine.flagsAndWords({ answers: { type: "string" } });
+const seeds = commandLine.seeds(positionals, { lastByDefault: 200 });
 const theirs: Answers = values.answers !== undefined && existsSync(values.answers)
   ? await readAnswers(values.answers)
   : {};

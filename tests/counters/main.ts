@@ -12,6 +12,7 @@ import { createDenoPlatform } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { kubeconfigHost } from "../../platform/node/mod.ts";
 import { TestHome } from "../e2e/harness.ts";
+import { CommandLine } from "../kit/task.ts";
 
 interface Tally {
   readonly name: string;
@@ -116,10 +117,7 @@ async function soak(faults: number): Promise<number> {
 }
 
 if (import.meta.main) {
-  const [flag = "--faults", text = "200", ...rest] = Deno.args;
-  if (flag === "--faults" && /^[1-9]\d*$/.test(text) && rest.length === 0) Deno.exitCode = await soak(Number(text));
-  else {
-    console.error("Usage: deno task soak:counters [--faults N]");
-    Deno.exitCode = 2;
-  }
+  const commandLine = new CommandLine("deno task soak:counters [--faults N]");
+  const { faults } = commandLine.flags({ faults: { type: "string", default: "200" } });
+  Deno.exitCode = await soak(commandLine.wholeNumber("--faults", faults, 1));
 }

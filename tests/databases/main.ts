@@ -1,30 +1,39 @@
 /** Usage: `deno task soak:databases [--seeds N] [--from SEED] [--image FILE] [--program SAUROPOD] [--keep DIR [--resume]] [EXAMPLE...]`. */
 import { cp } from "node:fs/promises";
-import { parseArgs } from "node:util";
 import { parse, stringify } from "yaml";
 import { exitCode, readTextIfPresent, writeDurableFile } from "../../cluster/system/mod.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
 import { percentile } from "../../experiments/report/statistics.ts";
 import { type Ran, root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { seedRange } from "../kit/seeds.ts";
+import { CommandLine, refuse } from "../kit/task.ts";
 import { type Example, examples, type LatencyShift } from "./examples.ts";
 import { standInArchive, standInName } from "./image.ts";
 
 const text = { type: "string" } as const;
-const { values: flags, positionals } = parseArgs({
-  args: Deno.args,
-  options: { seeds: text, from: text, image: text, program: text, keep: text, resume: { type: "boolean" } },
-  allowPositionals: true,
+const commandLine = new CommandLine(
+  "deno task soak:databases [--seeds N] [--from SEED] [--keep DIR [--resume]] [EXAMPLE...]",
+);
+const { values: flags, positionals } = commandLine.flagsAndWords({
+  seeds: text,
+  from: text,
+  image: text,
+  program: text,
+  keep: text,
+  resume: { type: "boolean" },
 });
+const seeds = seedRange(
+  commandLine.wholeNumber("--from", flags.from ?? "1"),
+  commandLine.wholeNumber("--seeds", flags.seeds ?? "1", 1),
+);
 if (flags.resume && flags.keep === undefined) {
-  console.error("--resume needs --keep DIR, the directory that has the earlier results");
-  Deno.exit(2);
+  refuse("--resume needs --keep DIR, the directory that has the earlier results");
 }
 const chosen = (positionals.length > 0 ? positionals : Object.keys(examples)).map((name) => {
   const example = examples[name];
   if (example !== undefined) return { name, example };
-  console.error(`There is no example "${name}": choose from ${Object.keys(examples).join(", ")}`);
-  Deno.exit(2);
+  refuse(`There is no example "${name}": choose from ${Object.keys(examples).join(", ")}`);
 }).filter(({ name, example }) => {
   const unset = example.preparation?.variables.filter((variable) => !Deno.env.get(variable)) ?? [];
   if (unset.length === 0) return true;
@@ -181,19 +190,18 @@ async function outcomeOf(name: string, example: Example, seed: number): Promise<
 
 try {
   await cp(`${root}examples/databases`, `${home}/examples`, { recursive: true });
-  const seedCount = Number(flags.seeds ?? 1);
   const lossCounts = new Map<string, number>();
-  for (let i = 0; i < seedCount; i++) {
+  for (const seed of seeds) {
     for (const { name, example } of chosen) {
-      const { checks, showsLoss } = await outcomeOf(name, example, Number(flags.from ?? 1) + i);
+      const { checks, showsLoss } = await outcomeOf(name, example, seed);
       for (const [title, holds] of checks) check(title, holds);
       if (showsLoss !== undefined) lossCounts.set(name, (lossCounts.get(name) ?? 0) + Number(showsLoss));
     }
   }
   for (const [name, count] of lossCounts) {
     check(
-      `${name}: the unsafe variant is red with ${count} of ${seedCount} seeds`,
-      count / seedCount >= lossShareMin,
+      `${name}: the unsafe variant is red with ${count} of ${seeds.length} seeds`,
+      count / seeds.length >= lossShareMin,
     );
   }
 } finally {

@@ -3,26 +3,17 @@
  * builder. The file keeps BuildKit's answers, and only the cases that it lacks are built there.
  */
 import { existsSync } from "node:fs";
-import { parseArgs } from "node:util";
 import { requires } from "../../platform/deno/test_tools.ts";
+import { CommandLine, refuse } from "../kit/task.ts";
 import { judge, keyOf, readAnswers } from "./answers.ts";
 import { type Builder, openWorkspace, runCase } from "./builder.ts";
 import { buildkitPrograms, startBuildkit } from "./buildkit.ts";
 import { generateCase } from "./generate.ts";
 import { openSauropod } from "./sauropod.ts";
 
-function refuse(reason: string): never {
-  console.error(reason);
-  Deno.exit(2);
-}
-
-const options = { answers: { type: "string" }, show: { type: "boolean" } } as const;
-const { positionals, values } = parseArgs({ options, allowPositionals: true });
-const from = Number(positionals[0] ?? 1);
-const to = Number(positionals[1] ?? positionals[0] ?? 500);
-if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) {
-  refuse("Usage: deno task soak:dockerfiles [FROM [TO]] [--answers FILE] [--show]");
-}
+const commandLine = new CommandLine("deno task soak:dockerfiles [FROM [TO]] [--answers FILE] [--show]");
+const { positionals, values } = commandLine.flagsAndWords({ answers: { type: "string" }, show: { type: "boolean" } });
+const seeds = commandLine.seeds(positionals, { lastByDefault: 500 });
 const obstacle = Deno.uid() === 0 ? requires("busybox", ...buildkitPrograms) : "This task needs root";
 if (obstacle !== null) refuse(obstacle);
 
@@ -36,7 +27,7 @@ let buildkit: Builder | undefined;
 stack.defer(async () => {
   if (values.answers !== undefined) await Deno.writeTextFile(values.answers, `${JSON.stringify(answers, null, 2)}\n`);
 });
-for (let seed = from; seed <= to; seed++) {
+for (const seed of seeds) {
   const generated = generateCase(seed);
   const ours = await runCase(workspace, sauropod, generated);
   const { kinds, differences } = await judge(generated, ours, async (asked) => {
@@ -53,5 +44,5 @@ for (const [kind, count] of [...counts].sort()) console.log(`${String(count).pad
 console.log(
   "Not compared: times, extended attributes, the history, the division into layers, and the reason if both refuse",
 );
-console.log(`${differing} of ${to - from + 1} Dockerfiles differ`);
+console.log(`${differing} of ${seeds.length} Dockerfiles differ`);
 if (differing > 0) Deno.exitCode = 1;

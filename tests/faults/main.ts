@@ -2,29 +2,30 @@
  * `deno task soak:faults [--mode nft|userspace|virtual] [--from N] [--seeds N] [--plant TEXT]`: random faults and changes
  * on one cluster, after which every pair is probed. With `--plant`, the run passes only if the probes catch that fault.
  */
-import { parseArgs } from "node:util";
 import { errorMessage } from "../../base/errors.ts";
+import { seedRange } from "../kit/seeds.ts";
+import { CommandLine, refuse } from "../kit/task.ts";
 import { runProbes } from "./run.ts";
 import { plantedFaults } from "./scenario.ts";
 
-const { values } = parseArgs({
-  args: Deno.args,
-  options: {
-    mode: { type: "string", default: "nft" },
-    from: { type: "string", default: "1" },
-    seeds: { type: "string", default: "200" },
-    plant: { type: "string" },
-  },
+const commandLine = new CommandLine(
+  "deno task soak:faults [--mode nft|userspace|virtual] [--from N] [--seeds N] [--plant TEXT]",
+);
+const values = commandLine.flags({
+  mode: { type: "string", default: "nft" },
+  from: { type: "string", default: "1" },
+  seeds: { type: "string", default: "200" },
+  plant: { type: "string" },
 });
 const mode = (["nft", "userspace", "virtual"] as const).find((each) => each === values.mode);
 const plants = Object.keys(plantedFaults) as (keyof typeof plantedFaults)[];
 const plant = plants.find((name) => values.plant !== undefined && name.includes(values.plant));
-const seeds = Array.from({ length: Number(values.seeds) }, (_, i) => Number(values.from) + i);
-if (mode === undefined || seeds.length === 0 || values.plant !== undefined && plant === undefined) {
-  console.error(
-    `--mode is nft, userspace or virtual, --seeds is at least 1, and --plant is part of: ${plants.join("; ")}`,
-  );
-  Deno.exit(2);
+const seeds = seedRange(
+  commandLine.wholeNumber("--from", values.from),
+  commandLine.wholeNumber("--seeds", values.seeds, 1),
+);
+if (mode === undefined || values.plant !== undefined && plant === undefined) {
+  refuse(`--mode is nft, userspace or virtual, and --plant is part of: ${plants.join("; ")}`);
 }
 
 // The second planted fault also keeps its first addresses, so only a probe of an apiserver shows that it was noticed.

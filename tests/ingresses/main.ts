@@ -2,29 +2,23 @@
  * `deno task soak:ingresses [FROM [TO]] [--record FILE | --replay FILE]`: generated sets of Ingresses behind
  * ingress-nginx and behind the add-on. FROM and TO number configurations of 20 sets.
  */
-import { parseArgs } from "node:util";
 import { requires } from "../../platform/deno/test_tools.ts";
+import { CommandLine, refuse } from "../kit/task.ts";
 import { startUpstream } from "../long/upstream.ts";
 import { checksumOf, formatAnswer, readRecording, recordedAnswers, type Recording } from "./answers.ts";
 import { Comparison } from "./compare.ts";
 import { generateConfiguration } from "./generate.ts";
 import { plannedAnswers } from "./planned.ts";
 
-const usage = "Usage: INGRESS_NGINX=PROGRAM deno task soak:ingresses [FROM [TO]] [--record FILE | --replay FILE]";
-
-function refuse(reason: string): never {
-  console.error(reason);
-  Deno.exit(2);
-}
-
-const { positionals, values } = parseArgs({
-  options: { record: { type: "string" }, replay: { type: "string" }, isolated: { type: "boolean" } },
-  allowPositionals: true,
+const commandLine = new CommandLine(
+  "INGRESS_NGINX=PROGRAM deno task soak:ingresses [FROM [TO]] [--record FILE | --replay FILE]",
+);
+const { positionals, values } = commandLine.flagsAndWords({
+  record: { type: "string" },
+  replay: { type: "string" },
+  isolated: { type: "boolean" },
 });
-const from = Number(positionals[0] ?? 1);
-const to = Number(positionals[1] ?? positionals[0] ?? 25);
-if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) refuse(usage);
-const numbers = Array.from({ length: to - from + 1 }, (_, index) => from + index);
+const numbers = commandLine.seeds(positionals, { lastByDefault: 25 });
 const comparison = new Comparison();
 
 async function replay(path: string): Promise<void> {
@@ -47,7 +41,7 @@ async function isolate(): Promise<never> {
 }
 
 async function runLive(): Promise<void> {
-  const nginx = Deno.env.get("INGRESS_NGINX") ?? refuse(usage);
+  const nginx = Deno.env.get("INGRESS_NGINX") ?? commandLine.refuse("INGRESS_NGINX is not set");
   const obstacle = Deno.uid() === 0 ? requires(nginx, "kube-apiserver", "etcd", "ip") : "This task needs root";
   if (obstacle !== null) refuse(obstacle);
   if (!values.isolated) await isolate();

@@ -2,8 +2,10 @@
  * Runs kubectl, and our client on Deno and on Node, against the same mock servers and proxies.
  * Arguments: `--seeds N` generated cases after one for each feature, or `--seed S`, or `--only TEXT` for some features.
  */
-import { isDeepStrictEqual, parseArgs } from "node:util";
+import { isDeepStrictEqual } from "node:util";
 import { Semaphore } from "../../platform/async/mod.ts";
+import { seedRange } from "../kit/seeds.ts";
+import { CommandLine } from "../kit/task.ts";
 import { type Case, generatedCase, problemOf, runCase, type Setting, singleCases } from "./cases.ts";
 import { createCertificates } from "./certificates.ts";
 
@@ -12,7 +14,8 @@ const stallTimeoutMs = 14_000;
 const casesAtOnce = 8;
 
 const text = { type: "string" } as const;
-const { values: { seeds = "100", seed, only } } = parseArgs({ options: { seeds: text, seed: text, only: text } });
+const commandLine = new CommandLine("deno task soak:kubeconfig [--seeds N | --seed N | --only TEXT]");
+const { seeds = "100", seed, only } = commandLine.flags({ seeds: text, seed: text, only: text });
 
 async function execute(words: readonly string[], { env, hasTerminal }: Setting): Promise<string> {
   const line = words.map((word) => `'${word.replaceAll("'", "'\\''")}'`).join(" ");
@@ -74,9 +77,9 @@ const runtimes = {
 };
 const generated = (each: number) => [`--seed ${each}: `, generatedCase(each)] as const;
 const singles = singleCases().filter((each) => [...each.keys()].join().includes(only ?? ""));
-const cases = seed !== undefined ? [generated(Number(seed))] : [
+const cases = seed !== undefined ? [generated(commandLine.wholeNumber("--seed", seed))] : [
   ...singles.map((each) => ["", each] as const),
-  ...only === undefined ? Array.from({ length: Number(seeds) }, (_, i) => generated(i + 1)) : [],
+  ...only === undefined ? seedRange(1, commandLine.wholeNumber("--seeds", seeds)).map(generated) : [],
 ];
 let failed = 0;
 try {

@@ -1,4 +1,5 @@
 /** Usage: `deno task soak:node-monitor [--virtual] [SCENARIO...]`. With `--virtual`, Kubernetes is left out. */
+import { refuse } from "../kit/task.ts";
 import { isMet, measure, scenarios } from "./scenarios.ts";
 
 /** Kubernetes's writes are rate-limited and share the machine. It is below 1, so that counts must be exact. */
@@ -11,8 +12,7 @@ let failed = 0;
 for (const name of names.length > 0 ? names : Object.keys(scenarios)) {
   const scenario = scenarios[name];
   if (scenario === undefined) {
-    console.error(`There is no scenario "${name}": choose from ${Object.keys(scenarios).join(", ")}`);
-    Deno.exit(2);
+    refuse(`There is no scenario "${name}": choose from ${Object.keys(scenarios).join(", ")}`);
   }
   for (const { variant, figures } of await measure(scenario, { against })) {
     for (const figure of figures) {

@@ -2,27 +2,24 @@
  * `deno task soak:pairs [--seed N] [--list] [--limit N] [--jobs N] [WORD...]`: one life on each cluster of a set in which every two
  * values of options meet. Words select the rows whose line contains them all, such as `#3 ` or `all-in-one`. It needs root.
  */
-import { parseArgs } from "node:util";
 import { errorMessage } from "../../base/errors.ts";
 import { ownNetworkVariable, unshareArgs } from "../../containers/testing/own_network.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import { run } from "../e2e/harness.ts";
+import { CommandLine } from "../kit/task.ts";
 import { ownModule } from "../long/background.ts";
 import { runLife } from "./life.ts";
 import { type ClusterRow, clusterRows, flagsOf } from "./rows.ts";
 
 const lifeTimeoutMs = 30 * 60_000;
 
-const { values, positionals } = parseArgs({
-  args: Deno.args,
-  allowPositionals: true,
-  options: {
-    seed: { type: "string", default: "1" },
-    limit: { type: "string" },
-    jobs: { type: "string", default: "1" },
-    list: { type: "boolean" },
-    row: { type: "string" },
-  },
+const commandLine = new CommandLine("deno task soak:pairs [WORD...] [--seed N] [--limit N] [--jobs N] [--list]");
+const { values, positionals } = commandLine.flagsAndWords({
+  seed: { type: "string", default: "1" },
+  limit: { type: "string" },
+  jobs: { type: "string", default: "1" },
+  list: { type: "boolean" },
+  row: { type: "string" },
 });
 
 async function runHere({ row, number }: { row: ClusterRow; number: number }): Promise<number> {
@@ -48,16 +45,16 @@ async function runHere({ row, number }: { row: ClusterRow; number: number }): Pr
 
 /** Runs each row in a network namespace of its own, so that nothing leaves the machine or meets another cluster. */
 async function runAll(): Promise<number> {
-  const rows = (await clusterRows(Number(values.seed)))
+  const rows = (await clusterRows(commandLine.wholeNumber("--seed", values.seed)))
     .map((row, i) => ({
       row,
       number: i + 1,
       line: `#${i + 1} ${row.rootless ? "rootless" : "root"} ${flagsOf(row).join(" ")}`,
     }))
     .filter(({ line }) => positionals.every((word) => line.includes(word)))
-    .slice(0, Number(values.limit ?? Infinity));
+    .slice(0, values.limit === undefined ? Infinity : commandLine.wholeNumber("--limit", values.limit));
   let failed = 0;
-  await mapLimit(rows, Number(values.jobs), async ({ line, ...life }) => {
+  await mapLimit(rows, commandLine.wholeNumber("--jobs", values.jobs, 1), async ({ line, ...life }) => {
     if (values.list) return console.log(line);
     const args = unshareArgs(...ownModule("tests/pairs/main.ts", "--row", JSON.stringify(life)));
     const env = { [ownNetworkVariable]: "own" };

@@ -9,6 +9,7 @@ import { probeNames, resolutionOf } from "../../experiments/engine/clients/probe
 import type { Span } from "../../experiments/engine/recording/rows.ts";
 import type { ExperimentReport } from "../../experiments/mod.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
+import { refuse } from "../kit/task.ts";
 
 interface PeerProbe {
   readonly downMs: number;
@@ -77,7 +78,6 @@ async function compare(cases: typeof failureCases): Promise<number> {
 }
 
 if (Deno.args.length > 1 || Deno.args[0]?.startsWith("-")) {
-  console.error("Usage: deno task soak:probe-peer [CASES]");
-  Deno.exit(2);
+  refuse("Usage: deno task soak:probe-peer [CASES]");
 }
 Deno.exit(await compare(Deno.args[0] === undefined ? failureCases : parseCases(Deno.args[0])));

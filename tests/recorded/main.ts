@@ -1,27 +1,17 @@
 /** Compares the whole outputs of the virtual commands with their recordings. tests/README.md describes the method. */
 import { dirname } from "node:path";
-import { parseArgs } from "node:util";
+import { CommandLine } from "../kit/task.ts";
 import { allCases } from "./cases.ts";
 import { differencesOf, differenceText, readRecording, writeRecording } from "./compare.ts";
 import { isQuick } from "./quick_cases.ts";
 import { recordingOf } from "./recording.ts";
 import { type Output, outputOf } from "./run.ts";
 
-const usage = `Usage: deno task recorded [WORD...] [--quick] [--record] [--keep DIR]
+const usage = `deno task recorded [WORD...] [--quick] [--record] [--keep DIR]
   WORD      only the cases that have one of the words in their name
   --quick   only the cases of deno task test
   --record  rewrite the recordings that differ
   --keep    write each case's input and whole output into DIR/NAME, to see what is behind a digest`;
-
-function parsedArgs() {
-  const options = { quick: { type: "boolean" }, record: { type: "boolean" }, keep: { type: "string" } } as const;
-  try {
-    return parseArgs({ args: Deno.args, allowPositionals: true, options });
-  } catch {
-    console.error(usage);
-    Deno.exit(2);
-  }
-}
 
 async function keep(directory: string, { texts }: Output): Promise<void> {
   for (const [name, text] of texts) {
@@ -30,13 +20,15 @@ async function keep(directory: string, { texts }: Output): Promise<void> {
   }
 }
 
-const { values, positionals: words } = parsedArgs();
+const commandLine = new CommandLine(usage);
+const { values, positionals: words } = commandLine.flagsAndWords({
+  quick: { type: "boolean" },
+  record: { type: "boolean" },
+  keep: { type: "string" },
+});
 const offered = allCases().filter((each) => !values.quick || isQuick(each));
 const unknownWord = words.find((word) => !offered.some(({ name }) => name.includes(word)));
-if (unknownWord !== undefined) {
-  console.error(`No case has "${unknownWord}" in its name.\n${usage}`);
-  Deno.exit(2);
-}
+if (unknownWord !== undefined) commandLine.refuse(`No case has "${unknownWord}" in its name.`);
 const cases = offered.filter(({ name }) => words.length === 0 || words.some((word) => name.includes(word)));
 let otherData = 0;
 let otherText = 0;

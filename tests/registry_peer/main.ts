@@ -10,19 +10,12 @@ import { requires } from "../../platform/deno/test_tools.ts";
 import { testRandom } from "../../platform/testing.ts";
 import { unpackingInProcess } from "../dockerfiles/sauropod.ts";
 import { chooser } from "../kit/random.ts";
+import { CommandLine, judgeSeeds, refuse } from "../kit/task.ts";
 import { createTokenIssuer, logins, type Scheme, startDistribution } from "./distribution.ts";
 import { calm, type Conditions, faultKinds, type Proxy, startProxy } from "./proxy.ts";
 
-function refuse(reason: string): never {
-  console.error(reason);
-  Deno.exit(2);
-}
-
-const from = Number(Deno.args[0] ?? 1);
-const to = Number(Deno.args[1] ?? Deno.args[0] ?? 100);
-if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to) || from < 1 || to < from) {
-  refuse("Usage: deno task soak:registry [FROM [TO]]");
-}
+const commandLine = new CommandLine("deno task soak:registry [FROM [TO]]");
+const seeds = commandLine.seeds(Deno.args, { lastByDefault: 100 });
 const missing = requires("docker-registry", "skopeo", "openssl");
 if (missing !== null) refuse(missing);
 
@@ -158,13 +151,7 @@ async function runCase(seed: number): Promise<string[]> {
   return differences.map((line) => `seed ${seed} (${[scheme, login, ...struck].join(", ")}): ${line}`);
 }
 
-let differing = 0;
-for (let seed = from; seed <= to; seed++) {
-  const differences = await runCase(seed);
-  for (const line of differences) console.log(line);
-  if (differences.length > 0) differing++;
-}
+const differing = await judgeSeeds(seeds, runCase);
 for (const [what, count] of [...counts].sort()) console.log(`${String(count).padStart(5)} ${what}`);
 console.log("Not tried: TLS, mirrors, redirects and credential helpers");
-console.log(`${differing} of ${to - from + 1} cases differ`);
-if (differing > 0) Deno.exitCode = 1;
+console.log(`${differing} of ${seeds.length} cases differ`);

@@ -2,7 +2,7 @@
  * `main.ts [WORD]` runs the live scenarios of the released commits with today's code, or those whose title has the word.
  * `main.ts --record` runs the scenarios that the corpus lacks with their own release, and adds them.
  */
-import { parseArgs } from "node:util";
+import { CommandLine } from "../kit/task.ts";
 import { readCorpus, replay, titleOf, writeCorpus } from "./corpus.ts";
 import { outcomesOf } from "./outcomes.ts";
 import { documentedCommands, releases, type Scenario, scenariosOf, unique } from "./scenarios.ts";
@@ -53,10 +53,7 @@ async function replayLive(word: string): Promise<number> {
   return failed === 0 ? 0 : 1;
 }
 
-const { values, positionals: [word = ""] } = parseArgs({
-  args: Deno.args,
-  allowPositionals: true,
-  options: { record: { type: "boolean" } },
-});
+const commandLine = new CommandLine("deno task soak:released [WORD] [--record]");
+const { values, positionals: [word = ""] } = commandLine.flagsAndWords({ record: { type: "boolean" } });
 if (values.record) await record(word);
 else Deno.exit(await replayLive(word));

@@ -1,7 +1,6 @@
 /** `deno task test:vm`: Sauropod on a stock Debian under qemu. tests/README.md says what it covers. */
-import { parseArgs } from "node:util";
-import { errorMessage } from "../../base/errors.ts";
 import { findOnPath } from "../../cluster/system/find_program.ts";
+import { CommandLine } from "../kit/task.ts";
 import { arm64Installation } from "./arm64_image.ts";
 import { amd64Installation, type BaseImage, baseImage, user } from "./base_image.ts";
 import { step } from "./commands.ts";
@@ -19,38 +18,25 @@ const usage = `deno task test:vm [--suite bookworm] [--mirror URL] [--only ${Obj
 Run it as root on x86-64, after: apt install qemu-system-x86 debootstrap e2fsprogs openssh-client busybox-static
 The scenario arm64 also needs: apt install qemu-system-arm kmod xz-utils npm`;
 
-function refuse(reason: string): never {
-  console.error(`${reason}\n\n${usage}`);
-  Deno.exit(2);
-}
-
-function readFlags() {
-  const options = {
-    suite: { type: "string", default: "bookworm" },
-    mirror: { type: "string" },
-    only: { type: "string", default: Object.keys(scenarios).join(",") },
-    keep: { type: "boolean", default: false },
-  } as const;
-  try {
-    return parseArgs({ args: Deno.args, options }).values;
-  } catch (error) {
-    return refuse(errorMessage(error));
-  }
-}
-
-const flags = readFlags();
+const commandLine = new CommandLine(usage);
+const flags = commandLine.flags({
+  suite: { type: "string", default: "bookworm" },
+  mirror: { type: "string" },
+  only: { type: "string", default: Object.keys(scenarios).join(",") },
+  keep: { type: "boolean", default: false },
+});
 const chosen = flags.only.split(",").map((name) => ({
   name,
-  scenario: name === "none" ? async () => {} : scenarios[name] ?? refuse(`There is no scenario "${name}".`),
+  scenario: name === "none" ? async () => {} : scenarios[name] ?? commandLine.refuse(`There is no scenario "${name}".`),
   architecture: name === "arm64" ? "arm64" as const : "amd64" as const,
 }));
-if (!/^[a-z]+$/.test(flags.suite)) refuse(`"${flags.suite}" is not the name of a Debian release.`);
-if (Deno.uid() !== 0 || Deno.build.arch !== "x86_64") refuse("Building the guest needs root on x86-64.");
+if (!/^[a-z]+$/.test(flags.suite)) commandLine.refuse(`"${flags.suite}" is not the name of a Debian release.`);
+if (Deno.uid() !== 0 || Deno.build.arch !== "x86_64") commandLine.refuse("Building the guest needs root on x86-64.");
 const arm64Programs = chosen.some(({ architecture }) => architecture === "arm64")
   ? [qemuFor.arm64, "depmod", "xz", "npm"]
   : [];
 for (const program of [qemuFor.amd64, "debootstrap", "mke2fs", "ssh", "busybox", "kubectl", ...arm64Programs]) {
-  if (await findOnPath(program) === null) refuse(`${program} is missing.`);
+  if (await findOnPath(program) === null) commandLine.refuse(`${program} is missing.`);
 }
 
 const interrupted = Promise.withResolvers<"interrupted">();

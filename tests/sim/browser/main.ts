@@ -3,9 +3,10 @@
  * A browser's CPU time is that of all its processes, and its first row counts from the request for the worker.
  */
 import process from "node:process";
-import { isDeepStrictEqual, parseArgs } from "node:util";
+import { isDeepStrictEqual } from "node:util";
 import { buildWorker } from "../../../cluster/host/addons/mod.ts";
 import { tableText } from "../../../experiments/report/text.ts";
+import { CommandLine, refuse } from "../../kit/task.ts";
 import { browserNames } from "./browsers.ts";
 import { type Measured, runInBrowser } from "./in_browser.ts";
 import { type Job, type Result, runJob } from "./job.ts";
@@ -40,25 +41,24 @@ function printTable(runtime: string, results: readonly Measured<Result>[]): void
 function choose<T extends string>(what: string, given: readonly string[], known: readonly T[]): T[] {
   const unknown = given.find((name) => !known.some((each) => each === name));
   if (unknown === undefined) return known.filter((name) => given.includes(name));
-  console.error(`There is no ${what} "${unknown}", but ${known.join(", ")}`);
-  Deno.exit(2);
+  refuse(`There is no ${what} "${unknown}", but ${known.join(", ")}`);
 }
 
-const { values, positionals } = parseArgs({
-  args: Deno.args,
-  allowPositionals: true,
-  options: {
-    browser: { type: "string", multiple: true, default: [...browserNames] },
-    seed: { type: "string", default: "1" },
-    workers: { type: "string", default: "3" },
-  },
+const commandLine = new CommandLine("deno task soak:browsers [JOB...] [--browser NAME] [--seed N] [--workers N]");
+const { values, positionals } = commandLine.flagsAndWords({
+  browser: { type: "string", multiple: true, default: [...browserNames] },
+  seed: { type: "string", default: "1" },
+  workers: { type: "string", default: "3" },
 });
 const names = choose("job", positionals.length > 0 ? positionals : jobNames, jobNames);
 const browsers = choose("browser", values.browser, browserNames);
 const files = await buildWorker("tests/sim/browser/worker.ts");
 const counts = { passed: 0, failed: 0 };
 for (const name of names) {
-  const job = await readJob(name, { seed: Number(values.seed), workers: Number(values.workers) });
+  const job = await readJob(name, {
+    seed: commandLine.wholeNumber("--seed", values.seed),
+    workers: commandLine.wholeNumber("--workers", values.workers, 1),
+  });
   const expected = await runInDeno(job);
   printTable(`${name} in Deno`, expected);
   for (const browser of browsers) {

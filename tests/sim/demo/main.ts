@@ -1,17 +1,17 @@
 /** Usage: `deno task soak:demo [FROM [TO]]`. With one seed, it also prints the account. */
 import { readSitePlan } from "../../../experiments/demo/site.ts";
+import { CommandLine, judgeSeeds } from "../../kit/task.ts";
 import { pressAtRandom } from "./presses.ts";
 
-const [from = 1, to = Deno.args.length === 0 ? 200 : from] = Deno.args.map(Number);
+const commandLine = new CommandLine("deno task soak:demo [FROM [TO]]");
+const seeds = commandLine.seeds(Deno.args, { lastByDefault: 200, lowest: 0 });
 const plan = await readSitePlan({ file: undefined, tour: undefined, workers: 3 }, console.log);
 let sentences = 0;
-let failed = 0;
-for (let seed = from; seed <= to; seed++) {
+const failed = await judgeSeeds(seeds, async (seed) => {
   const { sentenceCount, falsehoods, account } = await pressAtRandom(plan, seed);
   sentences += sentenceCount;
-  failed += Number(falsehoods.length > 0);
-  if (from === to) console.log(account.join("\n"));
-  for (const each of falsehoods) console.log(`seed ${seed}: FALSE: ${each}`);
-}
-console.log(`${sentences} sentences checked\n${to + 1 - from - failed} passed, ${failed} failed`);
-Deno.exit(failed === 0 ? 0 : 1);
+  if (seeds.length === 1) console.log(account.join("\n"));
+  return falsehoods.map((each) => `seed ${seed}: FALSE: ${each}`);
+});
+console.log(`${sentences} sentences checked\n${seeds.length - failed} passed, ${failed} failed`);
+Deno.exit();

@@ -1,11 +1,11 @@
 /** `deno task soak:month [SEED [DAYS]]`: 30 simulated days, with one episode each. */
+import { CommandLine } from "../../kit/task.ts";
 import { checkNoGrowth, randomEpisodes, runMonth } from "./run.ts";
 
 if (import.meta.main) {
-  const seed = Number(Deno.args[0] ?? 1);
-  if (!Number.isSafeInteger(seed)) throw new RangeError(`Cannot use the seed "${Deno.args[0]}"`);
-  const days = Number(Deno.args[1] ?? 30);
-  if (!Number.isSafeInteger(days) || days < 1) throw new RangeError(`Cannot run ${Deno.args[1]} days`);
+  const commandLine = new CommandLine("deno task soak:month [SEED [DAYS]]");
+  const seed = commandLine.wholeNumber("SEED", Deno.args[0] ?? "1");
+  const days = commandLine.wholeNumber("DAYS", Deno.args[1] ?? "30", 1);
   const { samples, ...report } = await runMonth({
     seed,
     episodes: randomEpisodes(seed, days),

@@ -1,15 +1,15 @@
 /** `deno task soak:oracle [FROM [TO]]`: generated experiments in the abridged and the full simulation. */
+import { CommandLine } from "../../kit/task.ts";
 import { generateExperiment } from "./generate.ts";
 import { askOracle } from "./oracle.ts";
 
 if (import.meta.main) {
-  const from = Number(Deno.args[0] ?? 1);
-  const to = Number(Deno.args[1] ?? Deno.args[0] ?? 200);
-  if (!Number.isSafeInteger(from) || !Number.isSafeInteger(to)) throw new RangeError("The seeds must be whole numbers");
+  const commandLine = new CommandLine("deno task soak:oracle [FROM [TO]]");
+  const seeds = commandLine.seeds(Deno.args, { lastByDefault: 200, lowest: 0 });
   const directory = await Deno.makeTempDir({ prefix: "sauropod-oracle-" });
   const counts = { agrees: 0, race: 0, "full only": 0, disagrees: 0 };
   try {
-    for (let seed = from; seed <= to; seed++) {
+    for (const seed of seeds) {
       const experiment = await generateExperiment(seed, directory);
       const { outcome, differences } = await askOracle(experiment);
       counts[outcome]++;

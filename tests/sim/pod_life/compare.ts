@@ -14,11 +14,10 @@ export async function comparePodLife(seed: number): Promise<string | null> {
 /** Returns a line for each seed that differs from its model. */
 export async function differencesOf(
   compare: (seed: number) => Promise<string | null>,
-  from: number,
-  to: number,
+  seeds: readonly number[],
 ): Promise<string[]> {
   const differences: string[] = [];
-  for (let seed = from; seed <= to; seed++) {
+  for (const seed of seeds) {
     const difference = await compare(seed);
     if (difference !== null) differences.push(`seed ${seed}: ${difference}`);
   }

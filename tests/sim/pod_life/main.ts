@@ -1,22 +1,23 @@
 /** `deno task soak:pod-life [FROM [TO]]`: generated pods beside the models, in virtual time. One seed prints its record. */
+import { CommandLine } from "../../kit/task.ts";
 import { compareAdmission } from "./admission.ts";
 import { comparePodLife, differencesOf } from "./compare.ts";
 import { generateStory } from "./generate.ts";
 import { playInVirtualTime } from "./play.ts";
 
 if (import.meta.main) {
-  const from = Number(Deno.args[0] ?? 1);
-  const to = Number(Deno.args[1] ?? Deno.args[0] ?? 10_000);
-  if (!Number.isSafeInteger(from) || !(to >= from)) throw new RangeError("The seeds must be a range of whole numbers");
-  if (from === to) {
-    const story = generateStory(from, false);
+  const commandLine = new CommandLine("deno task soak:pod-life [FROM [TO]]");
+  const seeds = commandLine.seeds(Deno.args, { lastByDefault: 10_000, lowest: 0 });
+  const [first, second] = seeds;
+  if (first !== undefined && second === undefined) {
+    const story = generateStory(first, false);
     for (const each of [story, ...await playInVirtualTime(story)]) console.log(JSON.stringify(each));
   }
   for (
     const [what, compare] of [["lives of pods", comparePodLife], ["nodes that admit pods", compareAdmission]] as const
   ) {
-    const differences = await differencesOf(compare, from, to);
-    console.log([...differences, `${differences.length} of ${to - from + 1} ${what} differ from the model`].join("\n"));
+    const differences = await differencesOf(compare, seeds);
+    console.log([...differences, `${differences.length} of ${seeds.length} ${what} differ from the model`].join("\n"));
     if (differences.length > 0) Deno.exitCode = 1;
   }
 }
