@@ -27,7 +27,7 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
       },
     }).finally(progress.clear);
     if (output === "json") print(JSON.stringify(report, null, 2));
-    else print(report.capacity.length > 0 ? capacityText(report, terminalWidth(defaultTextWidth)) : benchText(report));
+    else print((report.capacity.length > 0 ? capacityText : benchText)(report, terminalWidth(defaultTextWidth)));
     if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   }, "cleaning up");

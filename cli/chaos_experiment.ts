@@ -19,10 +19,11 @@ import { standardInput } from "../experiments/engine/report/junit.ts";
 import { runTitle } from "../experiments/engine/report/tables.ts";
 import { experimentText } from "../experiments/engine/report/text.ts";
 import type { ManifestOptions } from "../experiments/input/mod.ts";
-import { oneLine, timeText } from "../experiments/report/text.ts";
+import { defaultTextWidth, oneLine, timeText } from "../experiments/report/text.ts";
 import { reexecInOwnNetwork } from "./chaos_machines.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
+import { terminalWidth } from "./terminal_width.ts";
 import { fetchImages } from "./up.ts";
 
 export interface OutputOptions {
@@ -86,7 +87,7 @@ export async function runAndReport(
   return await runInterruptible(async (signal) => {
     const report = await runPipeline(experiment, { ...pipeline, signal, onProgress }, fetchImages);
     if (paths.html !== undefined) await Deno.writeTextFile(paths.html, experimentHtml(report));
-    if (options.output === "text") print(experimentText(report));
+    if (options.output === "text") print(experimentText(report, terminalWidth(defaultTextWidth)));
     const outcome = outcomeOf(report);
     if (outcome.json !== undefined) {
       const json = JSON.stringify(outcome.json, null, 2);

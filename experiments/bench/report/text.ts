@@ -1,5 +1,5 @@
 import { alignColumns } from "../../../base/text_table.ts";
-import { oneLine, type Table } from "../../report/text.ts";
+import { oneLine, type Table, wrapped } from "../../report/text.ts";
 import { shownGroups } from "../limits.ts";
 import { conclusionsOf } from "./conclusion.ts";
 import { groupTables, jobTable } from "./job_tables.ts";
@@ -49,11 +49,14 @@ function latencyParts(report: BenchReport): string[] {
   ];
 }
 
-export function benchText(result: BenchReport): string {
+/** @param width the columns at which sentences wrap. Tables never do. */
+export function benchText(result: BenchReport, width = Infinity): string {
   const report = withoutUnrequested(withLabels(result));
-  return (isAboutLatency(report) ? latencyParts(report) : placementParts(report)).filter((part) => part !== "").join(
-    "\n\n",
-  );
+  const parts = isAboutLatency(report) ? latencyParts(report) : placementParts(report);
+  const lines = parts.filter((part) => part !== "").join("\n\n").split("\n");
+  // Only the row of a table has several spaces between two words.
+  const isKept = (line: string) => line.length <= width || /\S {2,}\S/.test(line);
+  return lines.map((line) => isKept(line) ? line : wrapped(/^ */.exec(line)?.[0] ?? "", line, width)).join("\n");
 }
 
 function placementParts(report: BenchReport): string[] {

@@ -35,7 +35,7 @@ export function gridParagraphs(report: ExperimentReport): string[] {
 }
 
 /** Wraps a text, and indents all its lines as far as the prefix of the first. */
-export function hanging(prefix: string, text: string): string {
+function hanging(prefix: string, text: string): string {
   return wrapped(prefix, text, textWidth);
 }
 

@@ -1,12 +1,12 @@
 import { assumptionLines } from "../../report/assumptions.ts";
-import { oneLine, type Table, tableText } from "../../report/text.ts";
+import { oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { probeNames } from "../clients/probe_paces.ts";
 import { answerOf } from "./answer.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
 import { hasGrid } from "./grid.ts";
-import { gridParagraphs, hanging } from "./grid_text.ts";
+import { gridParagraphs, textWidth } from "./grid_text.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
 
@@ -21,11 +21,15 @@ function shortTableText(table: Table, rowsMax: number, isRightAligned: (column: 
     (more > 0 ? `\nand ${more} more rows, which --out writes` : "");
 }
 
-/** The text opens with the answer and the findings. Its last line is the verdict, which programs read. */
-export function experimentText(report: ExperimentReport): string {
+/**
+ * The text opens with the answer and the findings. Its last line is the verdict, which programs read.
+ * @param width the columns at which paragraphs wrap. Tables and the last line never do.
+ */
+export function experimentText(report: ExperimentReport, width = Infinity): string {
   const isGrid = hasGrid(report);
   // The sentences around a grid keep to its width.
-  const paragraph = (prefix: string, text: string) => isGrid ? hanging(prefix, text) : prefix + oneLine(text);
+  const paragraph = (prefix: string, text: string) =>
+    wrapped(prefix, text, isGrid ? Math.min(width, textWidth) : width);
   const findings = tables.findingsOf(report).map(([label, text]) => paragraph(`${label.padEnd(6)} `, text)).join("\n");
   const setups = report.variants.map(({ setup }) => setup);
   const origin = [
@@ -36,7 +40,7 @@ export function experimentText(report: ExperimentReport): string {
   return [
     paragraph("", answerOf(report)),
     ...isGrid ? [...gridParagraphs(report), findings, ...otherTrafficText(report)] : [findings, ...figuresText(report)],
-    assumptionLines(report.assumptions).map(oneLine).join("\n"),
+    assumptionLines(report.assumptions).map((text) => paragraph("", text)).join("\n"),
     [...tables.otherNotes(report), ...origin].map((text) => paragraph("", text)).join("\n"),
     `Verdict: ${report.verdict}. ${tables.verdictReason(report)}`,
   ].filter((part) => part !== "").join("\n\n");
