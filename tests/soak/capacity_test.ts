@@ -11,6 +11,7 @@ import { runBench } from "../../experiments/bench_command.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import * as generated from "../long/capacity/random_cluster.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { diskDriver } from "../long/capacity/real_storage.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
@@ -23,9 +24,8 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * it counts as a race if the verdict is the same, and either the preempted workloads or those without a node are the same.
  */
 
-const seeds = Number(Deno.env.get("CAPACITY_SEEDS") ?? 2);
 /** Kubernetes races, so the default is two clusters whose outcomes have not depended on that. */
-const firstSeed = Number(Deno.env.get("CAPACITY_SEED") ?? 12);
+const seeds = seedsOfVariable("CAPACITY_SEEDS", 2, numberVariable("CAPACITY_SEED", 12));
 /** A directory of files named NAMESPACE.NAME.yaml, such as rendered charts, which every cluster gets too. */
 const manifests = Deno.env.get("CAPACITY_MANIFESTS");
 const seedsForTies = [5, 15, 60, 220];
@@ -238,7 +238,7 @@ testWith(
     await cluster.create(classesAndNamespaces);
     const installed = await install(cluster, files);
     const comparison = new Comparison(cluster, directory);
-    for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+    for (const seed of seeds) {
       await comparison.run(seed, installed);
       console.log(`seed ${seed}: ${comparison.results.slice(-3).map(({ agreement }) => agreement).join(", ")}`);
     }

@@ -10,6 +10,7 @@ import { runBench } from "../../experiments/bench_command.ts";
 import { dumpText, nameOf } from "../../experiments/input/mod.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
+import { batchesOf, numberVariable, seedRange } from "../kit/seeds.ts";
 import { defaultPriorityClass, firstAdmissionSeed, randomAdmission } from "../long/capacity/random_admission.ts";
 import {
   type Installation,
@@ -34,9 +35,9 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * rules one by one. Without `INSTALLATION_SEED`, half as many of those follow the others.
  */
 
-const seeds = Number(Deno.env.get("INSTALLATION_SEEDS") ?? 20);
-const firstSeed = Deno.env.get("INSTALLATION_SEED");
-const chartPeriod = Number(Deno.env.get("INSTALLATION_CHART_PERIOD") ?? 3);
+const seeds = numberVariable("INSTALLATION_SEEDS", 20);
+const firstSeed = numberVariable("INSTALLATION_SEED", 1);
+const chartPeriod = numberVariable("INSTALLATION_CHART_PERIOD", 3);
 /** The cases of one batch share a control plane. */
 const batchSize = 40;
 /** Quotas and refused pods are retried with a back-off, so a case that differs gets this long to catch up. */
@@ -260,12 +261,6 @@ function caseOf(seed: number): Installation {
   return seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed);
 }
 
-/** Returns the seeds of each control plane. */
-function batchesOf(first: number, count: number): number[][] {
-  const all = Array.from({ length: count }, (_, i) => first + i);
-  return [...Map.groupBy(all, (_, i) => Math.floor(i / batchSize)).values()];
-}
-
 async function ask(options: BenchOptions): Promise<CapacityAnswer> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
   const { capacity } = await runBench({ virtual: true, kubernetesVersion: "1.34", ...options }, hooks);
@@ -278,9 +273,10 @@ testWith(
   async () => {
     const wrong: string[] = [];
     let fitting = 0;
-    const batches = firstSeed === undefined
-      ? [...batchesOf(1, seeds), ...batchesOf(firstAdmissionSeed, Math.floor(seeds / 2))]
-      : batchesOf(Number(firstSeed), seeds);
+    const admissionSeeds = Deno.env.has("INSTALLATION_SEED")
+      ? []
+      : seedRange(firstAdmissionSeed, Math.floor(seeds / 2));
+    const batches = [seedRange(firstSeed, seeds), admissionSeeds].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;
     for (const batchSeeds of batches) {
       await using stack = new AsyncDisposableStack();

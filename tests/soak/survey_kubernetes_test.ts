@@ -6,14 +6,14 @@ import assert from "node:assert/strict";
 import { errorMessage } from "../../base/errors.ts";
 import { kubectlGet, Scratch } from "../../experiments/input/dumps/test_layouts.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import type { Recording } from "../long/capacity/real_disruption.ts";
 import { readRecording, record } from "../long/capacity/recordings.ts";
 import { type Difference, differenceKinds, differencesOf, needsOf } from "../long/capacity/survey_comparison.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { surveyOf } from "../sim/survey/manifests.ts";
 
-const firstSeed = Number(Deno.env.get("SURVEY_SEED") ?? 1);
-const seeds = Array.from({ length: Number(Deno.env.get("SURVEY_CLUSTERS") ?? 15) }, (_, i) => firstSeed + i);
+const seeds = seedsOfVariable("SURVEY_CLUSTERS", 15, numberVariable("SURVEY_SEED", 1));
 const replayed = Deno.env.get("SURVEY_REPLAY");
 
 async function judge({ dump, outcome }: Recording): Promise<Difference[]> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { prng } from "../../../base/prng.ts";
+import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { nodeWith, podWith } from "../../objects/shapes.ts";
 import { JobLog } from "../job_log.ts";
 import { PodLog } from "../pod_log.ts";
@@ -96,7 +97,7 @@ Deno.test("a scheduler gains nothing by starving a job, by destroying work or by
 
 Deno.test("every policy finishes exactly the work of generated traces with gangs and priorities", async () => {
   let destroyed = 0;
-  for (let seed = 1; seed <= Number(Deno.env.get("AUDIT_SEEDS") ?? 15); seed++) {
+  for (const seed of seedsOfVariable("AUDIT_SEEDS", 15)) {
     const random = prng(seed);
     let cpuSeconds = 0;
     const rows = Array.from({ length: 20 }, (_, job) => {

@@ -5,6 +5,7 @@ import { must } from "../../../base/assert.ts";
 import { prng } from "../../../base/prng.ts";
 import { simulatedStopMs } from "../../../kubelet/portable.ts";
 import { testWith } from "../../../platform/deno/test_tools.ts";
+import { pick } from "../../../tests/kit/random.ts";
 import { Redactor } from "../redact.ts";
 import { containerAssumptionsOf } from "./simulated_containers.ts";
 
@@ -37,14 +38,14 @@ const operandsMs: Record<string, number> = {
 testWith(["sh"], "a generated hook lasts as long as in a real shell, or the report states its length", async () => {
   for (let seed = 1; seed <= 300; seed++) {
     const random = prng(seed);
-    const pick = (list: readonly string[]) => must(list[random.int(list.length)], "an item");
-    const operand = () => pick([...Object.keys(operandsMs), "$D", '"${D}"', "'3'", "${D:-3}"]);
-    const sleep = () => `sleep ${operand()}${pick(["", "", ` ${operand()}`, " >/dev/null 2>&1"])}`;
-    const plain = () => pick([sleep(), sleep(), "echo hunter2 sleep 3", "echo 'a; sleep 3'", "D=3", "export D=7s"]);
+    const operand = () => pick(random, [...Object.keys(operandsMs), "$D", '"${D}"', "'3'", "${D:-3}"]);
+    const sleep = () => `sleep ${operand()}${pick(random, ["", "", ` ${operand()}`, " >/dev/null 2>&1"])}`;
+    const plain = () =>
+      pick(random, [sleep(), sleep(), "echo hunter2 sleep 3", "echo 'a; sleep 3'", "D=3", "export D=7s"]);
     const isPlain = seed % 3 > 0;
     const open = [`for i in a b; do ${sleep()}; done`, `true || ${sleep()}`, "sleep $HIDDEN", "sleep $((1+2))", "exit"];
-    const commands = [...Array.from({ length: random.int(4) }, plain), ...isPlain ? [] : [pick(open)]];
-    const script = commands.map((each) => each + pick([";", " && ", "\n", " # sleep 3\n"])).join("") +
+    const commands = [...Array.from({ length: random.int(4) }, plain), ...isPlain ? [] : [pick(random, open)]];
+    const script = commands.map((each) => each + pick(random, [";", " && ", "\n", " # sleep 3\n"])).join("") +
       (seed % 7 === 0 ? "'sleep 3'; true" : sleep());
     const args = ["-c", `exec 3>&1 >/dev/null; sleep() { echo "$@" >&3; }; ${script}`];
     const { stdout, success } = await new Deno.Command("sh", { args, env: { D: "12", HIDDEN: "3" } }).output();

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { resources } from "../../../api/resources.ts";
+import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { runBench } from "../../bench_command.ts";
 import { dumpText } from "../mod.ts";
 import { deployment, manifestText } from "../testing.ts";
@@ -8,7 +9,7 @@ import { generateCluster } from "./test_cluster.ts";
 import { Scratch } from "./test_layouts.ts";
 
 /** `DUMP_SEEDS=100` tries more clusters. */
-const seeds = Array.from({ length: Number(Deno.env.get("DUMP_SEEDS") ?? 1) }, (_, i) => i + 1);
+const seeds = seedsOfVariable("DUMP_SEEDS", 1);
 
 /** The objects are planted in a generated cluster. The question adds a workload, or else removes `node-0`. */
 interface Question {

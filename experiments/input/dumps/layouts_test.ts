@@ -5,16 +5,18 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { prng } from "../../../base/prng.ts";
 import { CliError, exitCode } from "../../../cluster/system/mod.ts";
+import { shuffled } from "../../../tests/kit/random.ts";
+import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import type { BenchReport } from "../../bench/report/types.ts";
 import type { BenchOptions } from "../../bench/setup.ts";
 import { runBench } from "../../bench_command.ts";
 import { dumpText, readCluster } from "../mod.ts";
-import { generateCluster, type GeneratedCluster, shuffled } from "./test_cluster.ts";
+import { generateCluster, type GeneratedCluster } from "./test_cluster.ts";
 import * as layouts from "./test_layouts.ts";
 import { type Files, Scratch } from "./test_layouts.ts";
 
 /** `DUMP_SEEDS=100` tries more clusters. */
-const seeds = Array.from({ length: Number(Deno.env.get("DUMP_SEEDS") ?? 1) }, (_, i) => i + 1);
+const seeds = seedsOfVariable("DUMP_SEEDS", 1);
 const formats = ["json", "yaml"] as const;
 
 function bench(input: string, options: BenchOptions = { withoutNodes: ["node-0"] }): Promise<BenchReport> {
@@ -51,7 +53,7 @@ async function assertSame(scratch: Scratch, objects: readonly KubeObject[], path
 }
 
 function inBothForms(scratch: Scratch, name: string, files: Files, seed: number): Record<string, string> {
-  const packed = layouts.tarGzOf(new Map(shuffled([...files], prng(seed))), ["./", "a/", "tmp/b/"][seed % 3]);
+  const packed = layouts.tarGzOf(new Map(shuffled(prng(seed), [...files])), ["./", "a/", "tmp/b/"][seed % 3]);
   return { [name]: scratch.write(files), [`${name} as an archive`]: scratch.write(packed, "dump.tar.gz") };
 }
 
@@ -70,7 +72,7 @@ Deno.test("a List, a support bundle and a must-gather of one cluster give the sa
   using scratch = new Scratch();
   for (const seed of seeds) {
     const cluster = generateCluster(seed);
-    const yaml = layouts.kubectlGet(shuffled(cluster.objects, prng(seed)), "yaml");
+    const yaml = layouts.kubectlGet(shuffled(prng(seed), cluster.objects), "yaml");
     const byKind = [...Map.groupBy(cluster.objects, ({ kind }) => kind).values()];
     await assertSame(scratch, cluster.objects, {
       "reordered YAML": scratch.write(yaml, "dump.yaml"),

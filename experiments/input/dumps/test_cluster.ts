@@ -1,6 +1,7 @@
 /** Generates the objects of a running cluster from a seed, for the tests of the dumps' layouts. */
 import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { shuffled } from "../../../tests/kit/random.ts";
 
 export interface GeneratedCluster {
   /** The names are sorted, as the API lists them. */
@@ -10,10 +11,6 @@ export interface GeneratedCluster {
 
 /** Some of these names are also those of a dump's own files and directories. */
 const ownNamespaces = ["apps", "events", "logs", "nodes", "pods-errors", "shop", "zoo"];
-
-export function shuffled<T>(items: readonly T[], random: Prng): T[] {
-  return items.map((item) => ({ item, key: random.next() })).sort((a, b) => a.key - b.key).map(({ item }) => item);
-}
 
 function objectOf(type: string, namespace: string | null, name: string, fields: object = {}, meta = {}): KubeObject {
   const [apiVersion = "", kind = ""] = type.split(" ");
@@ -77,5 +74,5 @@ export function generateCluster(seed: number): GeneratedCluster {
       Array.from({ length: 1 + random.int(2) }, (_, i) => workloadOf(namespace, `app${i}`, nodes, random)).flat()
     ),
   ];
-  return { namespaces, objects: shuffled(objects, random) };
+  return { namespaces, objects: shuffled(random, objects) };
 }

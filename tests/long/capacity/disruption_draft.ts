@@ -3,7 +3,8 @@ import type { Node, Pod, PodSpec, PodTemplateSpec } from "../../../api/gen/types
 import type { KubeObject, OwnerReference } from "../../../api/meta.ts";
 import * as resources from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
-import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
+import { pick } from "../../kit/random.ts";
+import { hostLabel, nodeOf } from "./random_cluster.ts";
 import type { RealCluster } from "./real_cluster.ts";
 import { zoneLabel } from "./real_storage.ts";
 

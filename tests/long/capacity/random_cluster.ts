@@ -1,8 +1,8 @@
 /** Generates the nodes and workloads of a cluster, and an application to add to it. */
 import type { Node, PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { must } from "../../../base/assert.ts";
 import type { Prng } from "../../../base/prng.ts";
+import { pick } from "../../kit/random.ts";
 import { zoneLabel } from "./real_storage.ts";
 
 export const poolLabel = "eks.amazonaws.com/nodegroup";
@@ -27,10 +27,6 @@ export function nodeOf(name: string, pool: string, zone: string): Node {
     spec: { taints: pool === "gpu" ? [{ key: "nvidia.com/gpu", effect: "NoSchedule" }] : [] },
     status: { capacity: allocatable, allocatable, conditions: [{ type: "Ready", status: "True" }] },
   };
-}
-
-export function pick<T>(random: Prng, choices: readonly T[]): T {
-  return must(choices[random.int(choices.length)], "there is a choice");
 }
 
 /** @param spare further general nodes, for workloads that are not generated */

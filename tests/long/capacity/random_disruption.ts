@@ -4,8 +4,9 @@
  */
 import { mirrorAnnotation } from "../../../api/pods.ts";
 import { must } from "../../../base/assert.ts";
+import { pick } from "../../kit/random.ts";
 import { dedicatedTaint, DisruptionDraft, type Feature, sidecarLabel } from "./disruption_draft.ts";
-import { hostLabel, pick } from "./random_cluster.ts";
+import { hostLabel } from "./random_cluster.ts";
 import { finishesLabel } from "./real_cluster.ts";
 import { zoneLabel } from "./real_storage.ts";
 import { replacementFeatures } from "./replacement_features.ts";

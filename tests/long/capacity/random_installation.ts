@@ -4,7 +4,8 @@ import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
-import { hostLabel, nodeOf, pick } from "./random_cluster.ts";
+import { pick } from "../../kit/random.ts";
+import { hostLabel, nodeOf } from "./random_cluster.ts";
 import { diskDriver, hostDrivers, zoneLabel } from "./real_storage.ts";
 
 export interface Installation {
@@ -246,7 +247,9 @@ function service(draft: Draft): void {
 
 function serviceAccount(draft: Draft): void {
   draft.pod.serviceAccountName = "account";
-  pick(draft.random, [draft.present, draft.others, []]).push(draft.object("v1 ServiceAccount", "account"));
+  pick<KubeObject[]>(draft.random, [draft.present, draft.others, []]).push(
+    draft.object("v1 ServiceAccount", "account"),
+  );
 }
 
 /** The API accepts a projected token only in a pod with a ServiceAccount, which admission may have to give it. */

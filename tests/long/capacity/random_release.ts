@@ -3,7 +3,7 @@ import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
-import { pick } from "./random_cluster.ts";
+import { pick } from "../../kit/random.ts";
 import { type Installation, installationOf, namespaceFeatures } from "./random_installation.ts";
 import { annotated, asHook, neededKinds, ReleaseDraft, use } from "./release_draft.ts";
 import { upgradeFeatures } from "./upgrade_features.ts";

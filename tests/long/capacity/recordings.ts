@@ -1,4 +1,5 @@
 /** Makes, writes and reads recordings. Each is a dump, which `chaos survey --cluster` reads, and an outcome beside it. */
+import { batchesOf } from "../../kit/seeds.ts";
 import { randomDisruption } from "./random_disruption.ts";
 import { disrupt, type Recording } from "./real_disruption.ts";
 
@@ -11,9 +12,9 @@ const features = Deno.env.get("SURVEY_FEATURES")?.split(",");
 /** @param directory where to keep the recordings */
 export async function record(seeds: readonly number[], directory?: string): Promise<Recording[]> {
   const recordings: Recording[] = [];
-  for (let i = 0; i < seeds.length; i += batchSize) {
+  for (const batch of batchesOf(seeds, batchSize)) {
     for (
-      const recording of await disrupt(seeds.slice(i, i + batchSize).map((seed) => randomDisruption(seed, features)))
+      const recording of await disrupt(batch.map((seed) => randomDisruption(seed, features)))
     ) {
       recordings.push(recording);
       if (directory !== undefined) await write(recording, directory);
