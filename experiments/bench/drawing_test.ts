@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { apart, node, podsOf, requesting, workload, zonedNodes } from "../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../objects/shapes.ts";
-import { apart, benchOn, type BenchOutcome, node, podsOf, requesting, workload, zonedNodes } from "./test_cluster.ts";
+import { benchOn, type BenchOutcome } from "./test_cluster.ts";
 
 function nodesOf({ placed }: BenchOutcome, prefix = ""): string[] {
   return placed.filter(([name]) => name.startsWith(prefix)).map(([, node]) => node).sort();

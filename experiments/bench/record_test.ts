@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { createRestClient, TransportError } from "../../client/mod.ts";
 import { createDenoPlatform } from "../../platform/deno/mod.ts";
+import { node, podsOf, requesting } from "../../tests/kit/objects.ts";
 import { parseTolerations, tolerationsCell } from "./input/taint_cells.ts";
 import { recordTrace } from "./record.ts";
-import { benchOn, node, podsOf, requesting } from "./test_cluster.ts";
+import { benchOn } from "./test_cluster.ts";
 
 /** Records an empty cluster. @param watch the response to a resource's nth watch, or undefined for an open one */
 function record(watch: (attempt: number) => Response | undefined) {

@@ -1,16 +1,7 @@
 import assert from "node:assert/strict";
+import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
 import type { BenchOptions } from "../bench/setup.ts";
-import {
-  answerIn,
-  apart,
-  benchOn,
-  node,
-  podsOf,
-  requesting,
-  workload,
-  zonalClaim,
-  zonedNodes,
-} from "../bench/test_cluster.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { hostLabel, zoneLabel } from "../objects/shapes.ts";
 
 async function fewest(objects: readonly object[], options: BenchOptions = {}) {

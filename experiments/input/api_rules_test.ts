@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { deployment, objectOf } from "../../tests/kit/objects.ts";
 import { defaultRules } from "./api_rules.ts";
-import { deployment, objectOf } from "./testing.ts";
 
 const rules = defaultRules();
 

@@ -2,8 +2,8 @@ import assert from "node:assert/strict";
 import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { createRestClient } from "../../client/mod.ts";
+import { deployment, manifestText } from "../../tests/kit/objects.ts";
 import { dumpText, listCluster, nameOf, readCluster, readObjects } from "./mod.ts";
-import { deployment, manifestText } from "./testing.ts";
 
 const password = "hunter2";
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../api/meta.ts";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { classOriginOf, editsOf, isPinnedByCreator, markFieldOrigins } from "./field_origins.ts";
-import { objectOf } from "./testing.ts";
 
 const owning = (spec: object, entry: object = {}) => ({ fieldsV1: { "f:spec": spec }, ...entry });
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { GeneratedNames } from "./generated_names.ts";
-import { objectOf } from "./testing.ts";
 
 const pod = (metadata: object) => objectOf("v1", "Pod", "", { metadata });
 

@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { getPath } from "../../api/json_value.ts";
+import { deployment, objectOf } from "../../tests/kit/objects.ts";
 import { acceptSources, refuseProblems } from "./manifests.ts";
 import { complete, nameOf, readObjects } from "./mod.ts";
-import { deployment, inputOf, objectOf, refusalOf, uncheckedInput } from "./testing.ts";
+import { inputOf, refusalOf, uncheckedInput } from "./testing.ts";
 
 Deno.test("readObjects() applies the API's defaults, takes null for absent, and keeps each object's line", async () => {
   const service = "apiVersion: v1\nkind: Service\nmetadata: { name: db }\nspec:\n  type: ExternalName\n" +

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { defaultRules } from "./api_rules.ts";
 import { withNamespaces } from "./namespaces.ts";
-import { objectOf, uncheckedInput } from "./testing.ts";
+import { uncheckedInput } from "./testing.ts";
 
 Deno.test("a custom resource gets the namespace only if its CRD is namespaced, and the CRD never does", () => {
   for (const [scope, expected] of [["Cluster", undefined], ["Namespaced", "shop"]]) {

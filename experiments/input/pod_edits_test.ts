@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { markFieldOrigins } from "./field_origins.ts";
 import { type PodEdits, podEditsOf } from "./pod_edits.ts";
-import { objectOf } from "./testing.ts";
 
 const none = { hasAddedTolerations: false, hasOtherImage: false, isResizedByProgram: false, sizes: [], labels: [] };
 const unknown = { hasAddedTolerations: true, hasOtherImage: true, isResizedByProgram: true };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { Redactor } from "./redact.ts";
-import { objectOf } from "./testing.ts";
 
 const containers = [{
   name: "c",

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import { shellWord } from "../../base/shell.ts";
 import { CliError } from "../../cluster/system/mod.ts";
 import { programPath, testWith } from "../../platform/deno/test_tools.ts";
+import { deployment, manifestText } from "../../tests/kit/objects.ts";
 import { type ManifestOptions, nameOf, readCluster, readObjects, requireChartForValues } from "./mod.ts";
 import { redactedAssignments } from "./option_values.ts";
 import { isPackagedChart, joined } from "./sources.ts";
-import { deployment, manifestText } from "./testing.ts";
 
 /** Creates the files, and makes their `bin` the PATH while `work` runs. */
 async function withFiles(

@@ -1,7 +1,6 @@
-/** Builds manifests for the tests of the reader. */
+/** Reads objects as manifests, and looks into the result, for the tests of the reader. */
 import assert from "node:assert/strict";
-import { stringify } from "yaml";
-import { asRecord, getPath } from "../../api/json_value.ts";
+import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { readConfiguration } from "../../cluster/compat/config/mod.ts";
@@ -9,29 +8,10 @@ import type { UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
 import { configurableFlags, defaultValues } from "../../cluster/options/mod.ts";
 import { resolveConfiguration, upRequestOf } from "../../cluster/request/mod.ts";
 import { CliError, exitCode } from "../../cluster/system/mod.ts";
+import { manifestText } from "../../tests/kit/objects.ts";
 import { nameOf } from "../objects/objects.ts";
 import { readObjects } from "./sources.ts";
 import type { Input } from "./types.ts";
-
-/** @param pod fields of the pod's spec */
-export function deployment(
-  name: string,
-  pod: object = {},
-  { namespace, replicas }: { readonly namespace?: string; readonly replicas?: number } = {},
-): Record<string, unknown> {
-  const labels = { app: name };
-  const spec = { containers: [{ name: "c", image: "sauropod.dev/echo:1" }], ...pod };
-  return {
-    apiVersion: "apps/v1",
-    kind: "Deployment",
-    metadata: { name, namespace },
-    spec: { replicas, selector: { matchLabels: labels }, template: { metadata: { labels }, spec } },
-  };
-}
-
-export function manifestText(objects: readonly object[]): string {
-  return objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join("---\n");
-}
 
 export function inputOf(objects: readonly object[]): Promise<Input> {
   return readObjects([{ name: "a.yaml", text: manifestText(objects) }]);
@@ -42,11 +22,6 @@ export async function refusalOf(objects: readonly object[]): Promise<string> {
   const error = await inputOf(objects).catch((error) => error);
   assert.ok(error instanceof CliError && error.code === exitCode.usage, String(error));
   return error.message;
-}
-
-/** The object is not validated, so that it needs only the fields that a test is about. */
-export function objectOf(apiVersion: string, kind: string, name: string, fields: object = {}): KubeObject {
-  return { apiVersion, kind, ...fields, metadata: { name, ...asRecord(getPath(fields, "metadata")) } };
 }
 
 export function uncheckedInput(objects: readonly KubeObject[]): Input {

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { deployment, manifestText, objectOf } from "../../tests/kit/objects.ts";
 import { readCluster } from "./cluster.ts";
-import { deployment, manifestText, objectOf } from "./testing.ts";
 
 Deno.test("a cluster has value hashes for Jobs and for pods without an owner, but none of redacted values", async () => {
   const specWith = (value: string) => ({ containers: [{ name: "c", env: [{ name: "A", value }] }] });

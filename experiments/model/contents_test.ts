@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { benchOn, podsOf, requesting, workload, zonedNodes } from "../bench/test_cluster.ts";
+import { podsOf, requesting, workload, zonedNodes } from "../../tests/kit/objects.ts";
+import { benchOn } from "../bench/test_cluster.ts";
 import { app, type AppShape, inputOf } from "../survey/testing.ts";
 import { belongsToNode } from "./contents.ts";
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload } from "../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
 
 /** Returns the verdict and the reasons after the loss of `n0`. */
 async function lose(...objects: object[]): Promise<string> {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { objectOf } from "../input/testing.ts";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { claimsOf, isSuspended, someOf } from "./objects.ts";
 
 const template = { spec: { containers: [] } };

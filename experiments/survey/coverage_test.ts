@@ -1,20 +1,9 @@
 import assert from "node:assert/strict";
-import { node, zonedNodes } from "../bench/test_cluster.ts";
+import { node, objectOf, zonedNodes } from "../../tests/kit/objects.ts";
 import { checksOf, coverageOf, namesText } from "./coverage.ts";
 import { missingWorkloadsOf } from "./input/missing_workloads.ts";
 import { pendingMax } from "./placement/model.ts";
-import {
-  app,
-  autoscaler,
-  budget,
-  examined,
-  ingress,
-  objectOf,
-  type Objects,
-  quorum,
-  service,
-  webhook,
-} from "./testing.ts";
+import { app, autoscaler, budget, examined, ingress, type Objects, quorum, service, webhook } from "./testing.ts";
 
 async function covered(objects: Objects, only: string[] = []) {
   const { input, examination, options } = await examined(objects, only);

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { node, zonedNodes } from "../bench/test_cluster.ts";
+import { node, objectOf, zonedNodes } from "../../tests/kit/objects.ts";
 import { examine } from "./examination.ts";
 import { casesOf, sightingsOf } from "./findings.ts";
 import {
@@ -9,7 +9,6 @@ import {
   budget,
   examined,
   manifestInputOf,
-  objectOf,
   type Objects,
   service,
   threeNodes,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
-import { zonedNodes } from "../bench/test_cluster.ts";
+import { zonedNodes } from "../../tests/kit/objects.ts";
 import { readExperiment } from "../engine/file/read.ts";
 import { requireSound } from "../engine/pipeline.ts";
 import { groupsOf } from "../engine/plan/runs.ts";

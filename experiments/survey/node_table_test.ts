@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node } from "../bench/test_cluster.ts";
+import { node } from "../../tests/kit/objects.ts";
 import { unreachable } from "../model/placement/hung_nodes.ts";
 import { nodeRowsOf } from "./node_table.ts";
 import { app, budget, examined } from "./testing.ts";

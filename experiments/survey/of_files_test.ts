@@ -1,6 +1,5 @@
 import assert from "node:assert/strict";
-import { zonedNodes } from "../bench/test_cluster.ts";
-import { manifestText } from "../input/testing.ts";
+import { manifestText, zonedNodes } from "../../tests/kit/objects.ts";
 import { survey, type SurveyOptions } from "./of_files.ts";
 import { app, service } from "./testing.ts";
 

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { manifestText } from "../input/testing.ts";
+import { manifestText } from "../../tests/kit/objects.ts";
 import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
 import { app, clusterOf } from "./testing.ts";

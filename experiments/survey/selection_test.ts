@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, requesting, workload } from "../bench/test_cluster.ts";
+import { node, requesting, workload } from "../../tests/kit/objects.ts";
 import { singleLossesOf } from "./losses.ts";
 import { selectionOf } from "./selection.ts";
 import { app, budget, fixture, inputOf, lossOf, podNameLabel, quorum, service } from "./testing.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { node } from "../bench/test_cluster.ts";
+import { node, objectOf } from "../../tests/kit/objects.ts";
 import { unreachable } from "../model/placement/hung_nodes.ts";
 import { applicationOf } from "./input/application.ts";
 import { ClusterAtRest } from "./placement/model.ts";
@@ -10,7 +10,6 @@ import {
   fixture,
   ingress,
   inputOf,
-  objectOf,
   type Objects,
   podNameLabel,
   service,

@@ -1,10 +1,11 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { Runner } from "./runs/runner.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
-import { app, budget, inputOf, manifestInputOf, objectOf, service } from "./testing.ts";
+import { app, budget, inputOf, manifestInputOf, service } from "./testing.ts";
 
 /** Surveys by placement alone, with a pool that skips every run. */
 function judged(input: SurveyInput, options: Partial<JudgeOptions> = {}): Promise<SurveyResult> {

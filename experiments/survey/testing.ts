@@ -3,11 +3,17 @@ import type { Container, Pod, PodSpec, ServiceSpec } from "../../api/gen/types.t
 import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
-import { podsOf, requesting, workload as workloadObject, zonedNodes } from "../bench/test_cluster.ts";
+import {
+  manifestText,
+  objectOf,
+  podsOf,
+  requesting,
+  workload as workloadObject,
+  zonedNodes,
+} from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { type Input, readCluster } from "../input/mod.ts";
 import { objectsOfText } from "../input/portable.ts";
-import { manifestText, objectOf } from "../input/testing.ts";
 import { applyTo, type Damage, type DamageKind } from "./damage.ts";
 import type { Evidence, RefusedEviction } from "./evidence.ts";
 import { type Examination, type ExaminationOptions, examine } from "./examination.ts";
@@ -23,8 +29,6 @@ import type { Scene } from "./scene.ts";
 import { selectionOf } from "./selection.ts";
 import { standingDamagesOf } from "./standing_damage.ts";
 import type { Cause, Diagnosis } from "./weakness.ts";
-
-export { objectOf };
 
 export interface AppShape {
   readonly name?: string;

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { parseAllDocuments, stringify } from "yaml";
-import { manifestText } from "../../experiments/input/testing.ts";
 import { allowOneEviction, rollOneByOne } from "../../experiments/survey/remedies/remedies.ts";
 import { app, budget, fixture } from "../../experiments/survey/testing.ts";
+import { manifestText } from "../kit/objects.ts";
 import { web } from "../sim/survey/manifests.ts";
 import { findKubectl, run, succeeded, TestHome } from "./harness.ts";
 

@@ -1,7 +1,7 @@
 /** Plants a marker in each field of the input that may hold a password, and looks for it in all that is written. */
 import assert from "node:assert/strict";
-import { manifestText } from "../../experiments/input/testing.ts";
 import { type Ran, TestHome } from "../e2e/harness.ts";
+import { manifestText } from "../kit/objects.ts";
 import { budget, node, service, web } from "../sim/survey/manifests.ts";
 
 const annotated = (where: string) => ({

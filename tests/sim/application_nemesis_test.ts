@@ -3,7 +3,7 @@ import type { RunResult } from "../../experiments/engine/analysis/run_result.ts"
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
-import { deployment, manifestText } from "../../experiments/input/testing.ts";
+import { deployment, manifestText } from "../kit/objects.ts";
 import { run as runWithClient, steady } from "./scripted_client.ts";
 import { runWith, withManifest } from "./virtual_experiment.ts";
 

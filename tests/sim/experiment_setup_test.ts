@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import { defineResource, pods } from "../../api/resources.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
-import { deployment, objectOf } from "../../experiments/input/testing.ts";
 import { widget, widgets } from "../fuzz/definition.ts";
+import { deployment, objectOf } from "../kit/objects.ts";
 import { dial, run, steady } from "./scripted_client.ts";
 import { runWith, withManifest } from "./virtual_experiment.ts";
 

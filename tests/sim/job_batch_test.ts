@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { objectOf } from "../../experiments/input/testing.ts";
+import { objectOf } from "../kit/objects.ts";
 import { runWith } from "./virtual_experiment.ts";
 
 Deno.test("a Job completes one period of jobBatch after its pod, and not two", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployment, objectOf } from "../../experiments/input/testing.ts";
+import { deployment, objectOf } from "../kit/objects.ts";
 import { run, steady } from "./scripted_client.ts";
 import { withManifest } from "./virtual_experiment.ts";
 

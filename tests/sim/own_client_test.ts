@@ -3,7 +3,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { deployments } from "../../api/resources.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { experimentHtml } from "../../experiments/engine/report/html.ts";
-import { deployment } from "../../experiments/input/testing.ts";
+import { deployment } from "../kit/objects.ts";
 import { dial, found, run, steady, trafficOf } from "./scripted_client.ts";
 
 Deno.test("a client's ok line with too many words counts, a lost ID has one row, and Go's units are no servers", async () => {

@@ -11,7 +11,8 @@ import { driveRun } from "../../experiments/engine/run/run.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 import { restoredCluster } from "../../experiments/input/completion/restored_cluster.ts";
 import { listCluster, nameOf } from "../../experiments/input/portable.ts";
-import { deployment, inputOf } from "../../experiments/input/testing.ts";
+import { inputOf } from "../../experiments/input/testing.ts";
+import { deployment } from "../kit/objects.ts";
 import { runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 2 };

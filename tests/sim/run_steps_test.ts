@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import { asRecord } from "../../api/json_value.ts";
 import { timelineTable } from "../../experiments/engine/report/tables.ts";
-import { deployment } from "../../experiments/input/testing.ts";
+import { deployment } from "../kit/objects.ts";
 import { run, runWith } from "./virtual_experiment.ts";
 
 Deno.test("a step that writes goes to another apiserver if its own has just been killed", async () => {

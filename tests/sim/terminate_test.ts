@@ -4,7 +4,7 @@ import { must } from "../../base/assert.ts";
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { expectedCluster, problemsOf } from "../../experiments/engine/plan/check.ts";
-import { deployment } from "../../experiments/input/testing.ts";
+import { deployment } from "../kit/objects.ts";
 import { run, runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 2, timers: "upstream" };

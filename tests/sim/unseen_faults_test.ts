@@ -4,7 +4,7 @@ import { pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { prng } from "../../base/prng.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
-import { deployment, objectOf } from "../../experiments/input/testing.ts";
+import { deployment, objectOf } from "../kit/objects.ts";
 import { run, type Script, steady } from "./scripted_client.ts";
 import { withManifest } from "./virtual_experiment.ts";
 

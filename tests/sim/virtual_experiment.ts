@@ -3,7 +3,7 @@ import type { ExperimentReport } from "../../experiments/engine/analysis/report.
 import { experimentFormat } from "../../experiments/engine/file/fields.ts";
 import { readExperiment } from "../../experiments/engine/file/read.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
-import { manifestText } from "../../experiments/input/testing.ts";
+import { manifestText } from "../kit/objects.ts";
 
 export const examples = new URL("../../examples/", import.meta.url).pathname;
 

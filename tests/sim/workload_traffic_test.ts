@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployment } from "../../experiments/input/testing.ts";
+import { deployment } from "../kit/objects.ts";
 import { runWith } from "./virtual_experiment.ts";
 
 const cluster = { controlPlanes: 1, workers: 3, timers: "upstream" };

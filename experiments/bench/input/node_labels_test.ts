@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { requesting, workload } from "../../../tests/kit/objects.ts";
 import type { BenchOptions } from "../setup.ts";
-import { benchOn, requesting, workload } from "../test_cluster.ts";
+import { benchOn } from "../test_cluster.ts";
 
 const files = {
   "nodes.csv": "name,cpu,memory\nnode-1,2,4Gi\n",

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { ObjectMeta, PodSpec } from "../../../api/gen/types.ts";
-import { benchOn, node, podsOf, requesting, workload } from "../test_cluster.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { benchOn } from "../test_cluster.ts";
 
 interface Spelling {
   readonly apiVersion: string;

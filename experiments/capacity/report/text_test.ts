@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { answerIn, benchOn, node, podsOf, requesting, workload, zonedNodes } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { capacityText } from "./text.ts";
 
 function adding(cluster: readonly object[], app: readonly object[], repeat = 1) {

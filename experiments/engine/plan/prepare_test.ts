@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { must } from "../../../base/assert.ts";
-import { manifestText } from "../../input/testing.ts";
+import { manifestText } from "../../../tests/kit/objects.ts";
 import { experimentFormat } from "../file/fields.ts";
 import { readExperiment } from "../file/read.ts";
 import { prepareVariant } from "./prepare.ts";

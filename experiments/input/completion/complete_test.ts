@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { assumedIn, deployment, fieldOf, namesIn, objectOf, uncheckedInput } from "../testing.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
+import { assumedIn, fieldOf, namesIn, uncheckedInput } from "../testing.ts";
 import { complete } from "./complete.ts";
 
 const metadata = { namespace: "default" };

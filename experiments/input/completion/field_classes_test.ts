@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { schemaOf } from "../../../api/schema.ts";
-import { deployment, inputOf, objectOf } from "../testing.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
+import { inputOf } from "../testing.ts";
 import { fieldClasses, ignoredFieldsOf } from "./field_classes.ts";
 
 Deno.test("every field of the pod, Service, workload, budget and volume schemas has exactly one class", () => {

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { zoneLabel } from "../../../cluster/model/mod.ts";
-import { deployment, objectOf, requestOf } from "../testing.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
+import { requestOf } from "../testing.ts";
 import { replaceNamesOfStep, withNodePools } from "./node_pools.ts";
 
 const request = await requestOf();

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { maxPodsLimit } from "../../../cluster/model/mod.ts";
+import { deployment } from "../../../tests/kit/objects.ts";
 import { simulatedNodeSize } from "../limits.ts";
-import { deployment, requestOf } from "../testing.ts";
+import { requestOf } from "../testing.ts";
 import { withNodeSizes } from "./node_sizes.ts";
 
 const request = await requestOf();

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { diskAnnotation } from "../../../api/volume_binding.ts";
-import { assumedIn, deployment, fieldOf, namesIn, objectOf, uncheckedInput } from "../testing.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
+import { assumedIn, fieldOf, namesIn, uncheckedInput } from "../testing.ts";
 import { restoredCluster } from "./restored_cluster.ts";
 
 Deno.test("each restored object keeps the file and the line that it has in the dump", () => {

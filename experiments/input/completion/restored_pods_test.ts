@@ -2,8 +2,9 @@ import assert from "node:assert/strict";
 import type { Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { mirrorAnnotation } from "../../../api/pods.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
 import type { Assumption } from "../../objects/assumption.ts";
-import { assumedIn, deployment, fieldOf, objectOf, uncheckedInput } from "../testing.ts";
+import { assumedIn, fieldOf, uncheckedInput } from "../testing.ts";
 import type { Input } from "../types.ts";
 import { clearAdmittedFields, restoredOwnerOf, restorePods, revisionLabel } from "./restored_pods.ts";
 

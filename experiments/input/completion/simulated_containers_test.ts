@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { deployment, objectOf } from "../testing.ts";
+import { deployment, objectOf } from "../../../tests/kit/objects.ts";
 import { containerAssumptionsOf } from "./simulated_containers.ts";
 
 Deno.test("the owner of an undeclared port is assumed only among several containers that a Service selects", () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { deployment, fieldOf, namesIn, uncheckedInput } from "../testing.ts";
+import { deployment } from "../../../tests/kit/objects.ts";
+import { fieldOf, namesIn, uncheckedInput } from "../testing.ts";
 import { complete } from "./complete.ts";
 
 const completed = (...pods: object[]) => complete(uncheckedInput(pods.map((pod, i) => deployment(`web-${i}`, pod))));

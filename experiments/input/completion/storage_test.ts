@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { localProvisioner, zonalParameter } from "../../../api/volume_binding.ts";
-import { assumedIn, fieldOf, objectOf, uncheckedInput } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { assumedIn, fieldOf, uncheckedInput } from "../testing.ts";
 import { complete } from "./complete.ts";
 
 const claim = (spec: object) => objectOf("v1", "PersistentVolumeClaim", "a", { spec });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { objectOf } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { clusterInfo, lacksLastLogs, readDumpText } from "./cluster_info.ts";
 import { listMetadataOf } from "./completeness.ts";
 import { missingPodsOf, systemNamespaces } from "./gaps.ts";

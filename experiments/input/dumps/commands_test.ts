@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { deployment, manifestText } from "../../../tests/kit/objects.ts";
 import { runBench } from "../../bench_command.ts";
 import { experimentFormat } from "../../engine/file/fields.ts";
 import { readExperiment } from "../../engine/file/read.ts";
@@ -9,7 +10,7 @@ import { conclusionOf } from "../../survey/report/sentences.ts";
 import { selectionOf } from "../../survey/selection.ts";
 import { restoredCluster } from "../completion/restored_cluster.ts";
 import { dumpText, nameOf, readCluster } from "../mod.ts";
-import { deployment, inputOf, manifestText } from "../testing.ts";
+import { inputOf } from "../testing.ts";
 import { generateCluster } from "./test_cluster.ts";
 import { clusterInfoDirectory, kubectlGet, Scratch, supportBundle } from "./test_layouts.ts";
 

@@ -1,10 +1,10 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { resources } from "../../../api/resources.ts";
+import { deployment, manifestText } from "../../../tests/kit/objects.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { runBench } from "../../bench_command.ts";
 import { dumpText } from "../mod.ts";
-import { deployment, manifestText } from "../testing.ts";
 import { generateCluster } from "./test_cluster.ts";
 import { Scratch } from "./test_layouts.ts";
 

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { objectOf, uncheckedInput } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { uncheckedInput } from "../testing.ts";
 import type { Completeness } from "../types.ts";
 import { completenessOf, listMetadataOf } from "./completeness.ts";
 import { gapsOfKinds, gapsOfObjects, podGap } from "./gaps.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
+import { manifestText, objectOf } from "../../../tests/kit/objects.ts";
 import { nameOf } from "../../objects/objects.ts";
-import { manifestText, objectOf } from "../testing.ts";
 import type { ManifestOptions } from "../types.ts";
 import { systemNamespaces } from "./gaps.ts";
 import { type DumpSource, readDump } from "./mod.ts";

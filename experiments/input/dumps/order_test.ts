@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { objectOf, uncheckedInput } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { uncheckedInput } from "../testing.ts";
 import { inKubectlOrder } from "./order.ts";
 
 const node = objectOf("v1", "Node", "n");

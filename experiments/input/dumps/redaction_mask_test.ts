@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { objectOf } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { maskStandIn, redactionMask, replaceMaskedLabels } from "./redaction_mask.ts";
 
 Deno.test("only a node whose hostname is redacted gets its own name as the hostname", () => {

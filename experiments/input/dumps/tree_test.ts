@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { nameOf } from "../../objects/objects.ts";
-import { objectOf } from "../testing.ts";
 import { findDump } from "./layouts.ts";
 import { readTree } from "./tree.ts";
 

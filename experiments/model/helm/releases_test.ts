@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { setPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { Redactor } from "../../input/redact.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {

@@ -1,8 +1,9 @@
 /** A script stands in for Helm here, and prints given objects. `tests/soak/installation_test.ts` has the real one. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import type { BenchOptions } from "../../bench/setup.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { Redactor } from "../../input/redact.ts";
 
 interface Chart {

@@ -3,17 +3,8 @@ import assert from "node:assert/strict";
 import { asRecord, setPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
-import {
-  answerIn,
-  apart,
-  benchOn,
-  node,
-  podsOf,
-  requesting,
-  workload,
-  zonalClaim,
-  zonedNodes,
-} from "../../bench/test_cluster.ts";
+import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 
 /** Returns the verdict, the summary and the reasons. */

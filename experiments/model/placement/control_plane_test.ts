@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { Node, Pod } from "../../../api/gen/types.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload, zonedNodes } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 function withRoles(name: string, ...roles: string[]): Node {
   const plain = node(name, { zone: "d" });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node } from "../../bench/test_cluster.ts";
+import { node } from "../../../tests/kit/objects.ts";
 import { app, budget, fixture, type Objects } from "../../survey/testing.ts";
 import { drain } from "./drain.ts";
 

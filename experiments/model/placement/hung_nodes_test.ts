@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { must } from "../../../base/assert.ts";
-import { apart, node } from "../../bench/test_cluster.ts";
+import { apart, node } from "../../../tests/kit/objects.ts";
 import { zoneLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, fixture } from "../../survey/testing.ts";
 import { dependsOnDeletion, hangNodes, unreachableKey } from "./hung_nodes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { node } from "../../bench/test_cluster.ts";
+import { node, objectOf } from "../../../tests/kit/objects.ts";
 import type { Loss } from "../../survey/losses.ts";
-import { app, type AppShape, fixture, lossOf, objectOf, type Objects } from "../../survey/testing.ts";
+import { app, type AppShape, fixture, lossOf, type Objects } from "../../survey/testing.ts";
 import { hasAutoscaler } from "./new_nodes.ts";
 
 const status = objectOf("v1", "ConfigMap", "cluster-autoscaler-status");

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { answerIn, benchOn, node, podsOf, requesting } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { ordersOf } from "./orders.ts";
 
 Deno.test("ordersOf() tries the smallest pods first once, and fewer orders for many pods", () => {

@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 const names = ["n0", "n1", "n2"];
 

@@ -1,16 +1,7 @@
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
-import {
-  answerIn,
-  apart,
-  benchOn,
-  node,
-  podsOf,
-  requesting,
-  workload,
-  zonalClaim,
-  zonedNodes,
-} from "../../bench/test_cluster.ts";
+import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { capacityText } from "../../capacity/report/text.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { apart, zonedNodes } from "../../bench/test_cluster.ts";
+import { apart, objectOf, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
-import { app, budget, disk, fixture, lossOf, objectOf, withDisk } from "../../survey/testing.ts";
+import { app, budget, disk, fixture, lossOf, withDisk } from "../../survey/testing.ts";
 import { Simulation } from "./simulation.ts";
 
 const hosts = ["n0", "n1", "n2", "n3"];

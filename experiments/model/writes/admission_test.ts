@@ -2,7 +2,8 @@
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { answerIn, benchOn, node, podsOf, requesting, workload } from "../../bench/test_cluster.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 /** Returns the verdict, the summary and the reasons. */
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { answerIn, benchOn, node } from "../../bench/test_cluster.ts";
+import { node } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise taken to be deleted first", async () => {
   const spec = { nodeName: "n0", containers: [{ name: "c", image: "i" }] };

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { CustomResourceDefinition } from "../../../api/gen/types.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
-import { objectOf } from "../../input/testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { CustomChecks } from "./custom_checks.ts";
 import { InMemoryApiServer } from "./in_memory_apiserver.ts";
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
-import { objectOf } from "../../input/testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { InMemoryApiServer } from "./in_memory_apiserver.ts";
 
 const pod = objectOf("v1", "Pod", "a", { spec: { containers: [{ name: "c", image: "a" }] } });

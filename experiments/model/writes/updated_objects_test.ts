@@ -1,9 +1,10 @@
 import assert from "node:assert/strict";
 import { formatPaths } from "../../../api/apply/field_set.ts";
 import { must } from "../../../base/assert.ts";
+import { deployment } from "../../../tests/kit/objects.ts";
 import { defaultRules } from "../../input/api_rules.ts";
 import { editsOf, markFieldOrigins } from "../../input/field_origins.ts";
-import { assumedIn, deployment, uncheckedInput } from "../../input/testing.ts";
+import { assumedIn, uncheckedInput } from "../../input/testing.ts";
 import { updatedObjectOf, withKeptFields } from "./updated_objects.ts";
 
 const decoded = (pod: object) => defaultRules().decode(deployment("web", pod)).object;

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { Labels } from "../../../api/labels.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { named } from "../input/application.ts";
-import { app, fixture, objectOf, type Objects, service } from "../testing.ts";
+import { app, fixture, type Objects, service } from "../testing.ts";
 import { mayGetPods, meantBy } from "./_selectors.ts";
 
 /** Gives an account one right on pods, beside a rule, a subject and a binding that do not matter. */

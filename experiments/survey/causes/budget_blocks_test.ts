@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
-import { requesting } from "../../bench/test_cluster.ts";
+import { objectOf, requesting } from "../../../tests/kit/objects.ts";
 import type { RefusedEviction } from "../evidence.ts";
 import type { Loss } from "../losses.ts";
-import { app, type AppShape, budget, fixture, lossOf, objectOf } from "../testing.ts";
+import { app, type AppShape, budget, fixture, lossOf } from "../testing.ts";
 import { budgetBlocks } from "./budget_blocks.ts";
 
 Deno.test("budgetBlocks says why a budget refuses, and leaves overlapping budgets alone", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node } from "../../bench/test_cluster.ts";
+import { node } from "../../../tests/kit/objects.ts";
 import { sightingsOf } from "../findings.ts";
 import { app, examined, fixture } from "../testing.ts";
 import { controlPlaneLost } from "./control_plane_lost.ts";

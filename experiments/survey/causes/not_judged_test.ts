@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { sightingsOf } from "../findings.ts";
-import { app, asManifests, examined, fixture, objectOf } from "../testing.ts";
+import { app, asManifests, examined, fixture } from "../testing.ts";
 import { notJudged } from "./not_judged.ts";
 
 Deno.test("notJudged warns of a custom resource of manifests, with the command that would judge it", async () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { app, asManifests, fixture, objectOf, service, updateInputOf } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { app, asManifests, fixture, service, updateInputOf } from "../testing.ts";
 import { portMatchesNothing } from "./port_matches_nothing.ts";
 
 Deno.test("portMatchesNothing is an error if no port of a Service of manifests has endpoints", async () => {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, zonedNodes } from "../../bench/test_cluster.ts";
+import { node, zonedNodes } from "../../../tests/kit/objects.ts";
 import type { Evidence } from "../evidence.ts";
 import { app, fixture, lossOf, type Objects, quorum } from "../testing.ts";
 import { quorumLost } from "./quorum_lost.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { app, asManifests, fixture, objectOf, type Objects, service } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { app, asManifests, fixture, type Objects, service } from "../testing.ts";
 import { selectorMatchesNothing } from "./selector_matches_nothing.ts";
 
 async function selecting(selector: Record<string, string>, ...more: Objects): Promise<string> {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { requesting, workload } from "../../bench/test_cluster.ts";
+import { objectOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import {
   app,
   autoscaler,
@@ -8,7 +8,6 @@ import {
   inputOf,
   manifestInputOf,
   metricsOnly,
-  objectOf,
   type Objects,
   service,
   withDisk,

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { requesting } from "../../bench/test_cluster.ts";
-import { app, objectOf, type Objects } from "../testing.ts";
+import { objectOf, requesting } from "../../../tests/kit/objects.ts";
+import { app, type Objects } from "../testing.ts";
 import { applicationOf } from "./application.ts";
 import { mayBringPods, standInWorkloadsOf } from "./custom_workloads.ts";
 

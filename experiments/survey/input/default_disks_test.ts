@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { objectOf, uncheckedInput } from "../../input/testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { uncheckedInput } from "../../input/testing.ts";
 import { defaultDisks, needsDefaultDisks } from "./default_disks.ts";
 
 Deno.test("claims without a class get zonal disks, unless the manifests have a class or share such a claim", () => {

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import {
   app,
   autoscaler,
@@ -8,7 +9,6 @@ import {
   disk,
   inputOf,
   manifestInputOf,
-  objectOf,
   service,
   updateInputOf,
   webhook,

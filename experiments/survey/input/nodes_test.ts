@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, zonedNodes } from "../../bench/test_cluster.ts";
+import { node, zonedNodes } from "../../../tests/kit/objects.ts";
 import { unreachable } from "../../model/placement/hung_nodes.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { app, inputOf } from "../testing.ts";

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { app, fixture, ingress, objectOf, service, webhook } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { app, fixture, ingress, service, webhook } from "../testing.ts";
 import { podWebhooksOf, routesOf, webhooksOf } from "./routes.ts";
 
 Deno.test("routesOf() follows only the backends that are Services", () => {

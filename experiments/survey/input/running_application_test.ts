@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { podsOf, requesting, workload } from "../../bench/test_cluster.ts";
-import { app, fixture, inputOf, objectOf, type Objects } from "../testing.ts";
+import { objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { app, fixture, inputOf, type Objects } from "../testing.ts";
 
 async function workloadsIn(...objects: Objects): Promise<string[]> {
   return (await inputOf(objects)).application.workloads.map(({ name, replicas }) => `${name} ${replicas}`);

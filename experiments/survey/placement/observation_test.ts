@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { apart, node, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import type { Evidence } from "../evidence.ts";
 import {

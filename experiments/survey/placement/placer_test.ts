@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { apart, node, objectOf, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
-import { app, autoscaler, budget, disk, fixture, lossOf, objectOf, type Objects, withDisk } from "../testing.ts";
+import { app, autoscaler, budget, disk, fixture, lossOf, type Objects, withDisk } from "../testing.ts";
 import { Placer } from "./placer.ts";
 
 Deno.test("Placer takes the pods of a node or a zone at once, and those of a drain as their budget allows", async () => {

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
-import { node } from "../../bench/test_cluster.ts";
+import { node, objectOf } from "../../../tests/kit/objects.ts";
 import { markFieldOrigins } from "../../input/field_origins.ts";
 import { causes } from "../causes/mod.ts";
 import { notJudged } from "../causes/not_judged.ts";
@@ -18,7 +18,6 @@ import {
   fixture,
   inputOf,
   lossOf,
-  objectOf,
   type Objects,
   service,
   withDisk,

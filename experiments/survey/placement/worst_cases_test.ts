@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apart, node, zonedNodes } from "../../bench/test_cluster.ts";
+import { apart, node, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, disk, fixture, quorum, service, threeNodes, withDisk } from "../testing.ts";
 import { ClusterAtRest } from "./model.ts";

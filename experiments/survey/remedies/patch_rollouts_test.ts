@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { zonedNodes } from "../../bench/test_cluster.ts";
+import { zonedNodes } from "../../../tests/kit/objects.ts";
 import { app, type AppShape, fixture, service } from "../testing.ts";
 import { unsafeRolloutsOf } from "./patch_rollouts.ts";
 import { podPatch } from "./remedies.ts";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
 import { must } from "../../../base/assert.ts";
-import { app, budget, inputOf, manifestInputOf, objectOf, service, updateInputOf } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { app, budget, inputOf, manifestInputOf, service, updateInputOf } from "../testing.ts";
 import { patchedContents, patchedSubject } from "./patched_subject.ts";
 
 const deletion = { ...budget(), $patch: "delete" };

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
-import { node } from "../../bench/test_cluster.ts";
+import { node } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, budget, disk, fixture, service, withDisk } from "../testing.ts";
 import {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, zonedNodes } from "../../bench/test_cluster.ts";
+import { node, zonedNodes } from "../../../tests/kit/objects.ts";
 import { nameOf } from "../../objects/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { casesOf, sightingsOf } from "../findings.ts";

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { applicationOf } from "../input/application.ts";
-import { app, disk, fixture, objectOf, type Objects, probed, service, withDisk } from "../testing.ts";
+import { app, disk, fixture, type Objects, probed, service, withDisk } from "../testing.ts";
 import { type Behaviour, behaviourOf, clusterOfCopies, copyOf, type Hit, lostNode, webhookCopyOf } from "./copies.ts";
 
 const down = { isDown: true, isServed: false, returns: true };

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { deployment, inputOf } from "../../input/testing.ts";
+import { deployment } from "../../../tests/kit/objects.ts";
+import { inputOf } from "../../input/testing.ts";
 import { independentGroups } from "./groups.ts";
 
 async function groupsOf(objects: readonly object[]): Promise<string[]> {

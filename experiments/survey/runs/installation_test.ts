@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { app, manifestInputOf, objectOf, withDisk } from "../testing.ts";
+import { objectOf } from "../../../tests/kit/objects.ts";
+import { app, manifestInputOf, withDisk } from "../testing.ts";
 import { install } from "./installation.ts";
 
 Deno.test("pods that share a ReadWriteOnce claim do not start, unlike a pod that has it to itself", async () => {

@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { restoredCluster } from "../../input/completion/restored_cluster.ts";
 import { nameOf } from "../../objects/objects.ts";
-import { app, budget, disk, fixture, objectOf, type Objects, service, withDisk } from "../testing.ts";
+import { app, budget, disk, fixture, type Objects, service, withDisk } from "../testing.ts";
 import { SavedState } from "./saved_state.ts";
 
 /** Returns the part of a cluster that the run of its first workload gets. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apart } from "../../bench/test_cluster.ts";
+import { apart } from "../../../tests/kit/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import type { Evidence } from "../evidence.ts";
 import { app, type AppShape, blocked, fixture, lossOf, updateInputOf } from "../testing.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apart } from "../../bench/test_cluster.ts";
+import { apart } from "../../../tests/kit/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { app, type AppShape, asManifests, Fixture, fixture, lossOf, quorum, service, webhook } from "../testing.ts";
 import { isAtRiskInRollout, mayNotScale, plansOf, webhookLossesOf } from "./timed_losses.ts";

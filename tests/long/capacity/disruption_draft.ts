@@ -3,10 +3,10 @@ import type { Node, Pod, PodSpec, PodTemplateSpec } from "../../../api/gen/types
 import type { KubeObject, OwnerReference } from "../../../api/meta.ts";
 import * as resources from "../../../api/resources.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
+import { hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
-import { hostLabel, nodeOf } from "./random_cluster.ts";
+import { nodeOf } from "./random_cluster.ts";
 import type { RealCluster } from "./real_cluster.ts";
-import { zoneLabel } from "./real_storage.ts";
 
 const tenantLabel = "example.com/tenant";
 

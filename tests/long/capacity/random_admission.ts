@@ -6,8 +6,8 @@ import type { PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
+import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
-import { hostLabel } from "./random_cluster.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
 
 /** The seeds from this one on draw these cases, so that the lower ones keep theirs. */

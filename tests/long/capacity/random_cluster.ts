@@ -2,14 +2,13 @@
 import type { Node, PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Prng } from "../../../base/prng.ts";
+import { apart, hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
-import { zoneLabel } from "./real_storage.ts";
 
 export const poolLabel = "eks.amazonaws.com/nodegroup";
 export const namespaces = ["shop", "staging"] as const;
 export const priorities = { low: -10, high: 1_000 } as const;
 
-export const hostLabel = "kubernetes.io/hostname";
 const zones = ["zone-a", "zone-b", "zone-c"];
 const pools: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   general: { cpu: "3920m", memory: "15000Mi" },
@@ -39,9 +38,6 @@ export function randomNodes(random: Prng, spare: number): Node[] {
 
 function randomPodSpec(random: Prng, app: string, priorityClassName: string): PodSpec {
   const labelSelector = { matchLabels: { app } };
-  const apart = (topologyKey: string) => ({
-    affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ labelSelector, topologyKey }] } },
-  });
   const spread = { maxSkew: 1, topologyKey: zoneLabel, whenUnsatisfiable: "DoNotSchedule", labelSelector };
   const requests = {
     cpu: pick(random, ["250m", "500m", "1", "1500m", "2"]),
@@ -53,8 +49,8 @@ function randomPodSpec(random: Prng, app: string, priorityClassName: string): Po
     {},
     {},
     {},
-    apart(hostLabel),
-    apart(zoneLabel),
+    apart(app, hostLabel),
+    apart(app, zoneLabel),
     { topologySpreadConstraints: [spread] },
     { topologySpreadConstraints: [{ ...spread, nodeTaintsPolicy: "Honor", minDomains: 3 }] },
     { nodeSelector: { [poolLabel]: "large" } },

@@ -4,11 +4,10 @@
  */
 import { mirrorAnnotation } from "../../../api/pods.ts";
 import { must } from "../../../base/assert.ts";
+import { apart, hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { dedicatedTaint, DisruptionDraft, type Feature, sidecarLabel } from "./disruption_draft.ts";
-import { hostLabel } from "./random_cluster.ts";
 import { finishesLabel } from "./real_cluster.ts";
-import { zoneLabel } from "./real_storage.ts";
 import { replacementFeatures } from "./replacement_features.ts";
 
 const oneAtATime = { maxUnavailable: 1 };
@@ -164,17 +163,12 @@ function spreadOver(topologyKey: string, app: string, fields: object = {}) {
   };
 }
 
-function apartBy(topologyKey: string, app: string) {
-  const term = { topologyKey, labelSelector: { matchLabels: { app } } };
-  return { affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } } };
-}
-
 function requiredSpread(draft: DisruptionDraft, app: string): void {
   const { random, nodes } = draft;
   const key = pick(random, [hostLabel, zoneLabel]);
   const domains = new Set(nodes.map(({ metadata }) => metadata?.labels?.[key])).size;
   const pod = pick<object>(random, [
-    apartBy(key, app),
+    apart(app, key),
     ...[{}, { nodeTaintsPolicy: "Honor" }, { minDomains: domains }].map((fields) => spreadOver(key, app, fields)),
   ]);
   draft.addWorkload("Deployment", app, { replicas: "affinity" in pod ? domains : domains * (1 + random.int(2)), pod });
@@ -188,8 +182,8 @@ function missingZoneLabels(draft: DisruptionDraft, app: string): void {
   const pod = pick<object>(
     random,
     labelled === 0
-      ? [apartBy(zoneLabel, app), spreadOver(zoneLabel, app, { whenUnsatisfiable: "ScheduleAnyway" })]
-      : [apartBy(zoneLabel, app), spreadOver(zoneLabel, app), { nodeSelector: { [zoneLabel]: "zone-a" } }],
+      ? [apart(app, zoneLabel), spreadOver(zoneLabel, app, { whenUnsatisfiable: "ScheduleAnyway" })]
+      : [apart(app, zoneLabel), spreadOver(zoneLabel, app), { nodeSelector: { [zoneLabel]: "zone-a" } }],
   );
   draft.addWorkload("Deployment", app, { replicas: 2, pod });
   draft.addBudget(app, [null, oneAtATime]);

@@ -4,9 +4,10 @@ import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { type Prng, prng } from "../../../base/prng.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
+import { hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
-import { hostLabel, nodeOf } from "./random_cluster.ts";
-import { diskDriver, hostDrivers, zoneLabel } from "./real_storage.ts";
+import { nodeOf } from "./random_cluster.ts";
+import { diskDriver, hostDrivers } from "./real_storage.ts";
 
 export interface Installation {
   readonly namespace: string;

@@ -12,8 +12,8 @@ import { parseInteger } from "../../../api/quantity.ts";
 import * as resources from "../../../api/resources.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
+import { zoneLabel } from "../../kit/objects.ts";
 
-export const zoneLabel = "topology.kubernetes.io/zone";
 export const diskDriver = "disks.example.com";
 /** The limited driver has a CSIStorageCapacity for each node, with that node's name, in the namespace of its claims. */
 export const hostDrivers = { unlimited: "rancher.io/local-path", limited: "volumes.example.com" } as const;

@@ -1,8 +1,9 @@
 /** Features of a cluster in which a replacement differs from its pod, or cannot start where that pod could. */
 import * as resources from "../../../api/resources.ts";
+import { zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { brokenImage, dedicatedTaint, type DisruptionDraft, type Feature } from "./disruption_draft.ts";
-import { attachesAnnotation, zoneLabel } from "./real_storage.ts";
+import { attachesAnnotation } from "./real_storage.ts";
 
 const oneAtATime = { maxUnavailable: 1 };
 

@@ -4,8 +4,8 @@ import { asRecord, getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
+import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
-import { hostLabel } from "./random_cluster.ts";
 import { newVersion } from "./random_installation.ts";
 import { type ReleaseDraft, use } from "./release_draft.ts";
 

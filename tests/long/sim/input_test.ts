@@ -1,7 +1,7 @@
 /** Other people's manifests and dumps, from the reader to a virtual run. */
 import assert from "node:assert/strict";
 import type { ExperimentReport } from "../../../experiments/engine/analysis/report.ts";
-import { deployment, manifestText } from "../../../experiments/input/testing.ts";
+import { deployment, manifestText } from "../../kit/objects.ts";
 import { runWith } from "../../sim/virtual_experiment.ts";
 
 const small = { controlPlanes: 1, workers: 2, zones: 2 };

@@ -3,7 +3,8 @@ import { readExperiment } from "../../../experiments/engine/file/read.ts";
 import { parseAccepted } from "../../../experiments/survey/accepted.ts";
 import { surveyFiles } from "../../../experiments/survey/report/files.ts";
 import { surveyText } from "../../../experiments/survey/report/text.ts";
-import { budget, hostKey, node, service, spreadOver, surveyOf, web } from "./manifests.ts";
+import { hostLabel } from "../../kit/objects.ts";
+import { budget, node, service, spreadOver, surveyOf, web } from "./manifests.ts";
 
 const small = { controlPlanes: 1, workers: 2, zones: 1 };
 const hookless = { container: { lifecycle: undefined } };
@@ -74,7 +75,7 @@ Deno.test("the experiment of a worst placement starts the workload in the place 
   const objects = [web({ pod: { topologySpreadConstraints: undefined } })];
   const { findings: [finding] } = await surveyOf(objects, { ...small, only: ["node"] });
   assert.equal(finding?.cause, "replicas on one node");
-  assert.match(finding.patch?.text ?? "", RegExp(hostKey));
+  assert.match(finding.patch?.text ?? "", RegExp(hostLabel));
   const text = finding.experiment.text.replace(/ +manifests:\n.*\n/, "");
   const [variant] = (await readExperiment(text, "a.yaml")).variants;
   assert.equal(`kill ${variant?.cluster?.places?.[0]?.target}`, variant?.steps[0]?.text);
@@ -113,7 +114,7 @@ Deno.test("a survey blames no probe that is there when a control plane is lost i
 });
 
 Deno.test("a pod with matchLabelKeys is restored as it was, and so is replaced after its node's loss", async () => {
-  const topologySpreadConstraints = [spreadOver(hostKey, { matchLabelKeys: ["pod-template-hash"] })];
+  const topologySpreadConstraints = [spreadOver(hostLabel, { matchLabelKeys: ["pod-template-hash"] })];
   const { impacts } = await surveyOf([web({ pod: { topologySpreadConstraints } })], {
     ...small,
     only: ["loss of worker-1"],

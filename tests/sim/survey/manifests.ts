@@ -1,10 +1,8 @@
 /** Builds sound manifests, into which the survey's tests plant one weakness each. */
-import { manifestText } from "../../../experiments/input/testing.ts";
 import { survey, type SurveyOptions } from "../../../experiments/survey/of_files.ts";
 import type { SurveyResult } from "../../../experiments/survey/survey.ts";
+import { hostLabel, manifestText, zoneLabel } from "../../kit/objects.ts";
 
-export const zoneKey = "topology.kubernetes.io/zone";
-export const hostKey = "kubernetes.io/hostname";
 export const labelSelector = { matchLabels: { app: "web" } };
 
 export function spreadOver(topologyKey: string, fields: object = {}): object {
@@ -32,7 +30,7 @@ export function web({ kind = "Deployment", spec, labels, annotations, pod, conta
   };
   const template = {
     metadata: { labels: labels ?? labelSelector.matchLabels, annotations },
-    spec: { topologySpreadConstraints: [spreadOver(zoneKey)], containers: [server], ...pod },
+    spec: { topologySpreadConstraints: [spreadOver(zoneLabel)], containers: [server], ...pod },
   };
   return {
     apiVersion: "apps/v1",
@@ -63,7 +61,7 @@ export function inNamespace(namespace: string, objects: readonly object[]): obje
 
 export function node(name: string, zone: string, cpu: string): object {
   const allocatable = { cpu, memory: "16Gi", pods: "110" };
-  const labels = { [hostKey]: name, [zoneKey]: zone };
+  const labels = { [hostLabel]: name, [zoneLabel]: zone };
   return { apiVersion: "v1", kind: "Node", metadata: { name, labels }, status: { allocatable, capacity: allocatable } };
 }
 

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { app, probed, service } from "../../../experiments/survey/testing.ts";
-import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
+import { zonedNodes } from "../../kit/objects.ts";
 import { surveyOf } from "./manifests.ts";
 
 Deno.test("a second replica announces the missing probe that the single replica's outage has hidden", async () => {

@@ -1,7 +1,7 @@
 /** Manifests on a cluster's nodes meet that cluster's rules, Services and pods, and update what it has. */
 import assert from "node:assert/strict";
-import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
-import { app, budget, objectOf, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { app, budget, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { objectOf, zonedNodes } from "../../kit/objects.ts";
 import { surveyOf } from "./manifests.ts";
 
 async function findingsOf(manifests: Objects, cluster: Objects, ...only: string[]): Promise<string[]> {

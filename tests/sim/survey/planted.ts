@@ -1,5 +1,6 @@
 /** Applications with one weakness each, and for each a twin that differs only in not having it. */
-import { budget, type Changes, hostKey, labelSelector, node, service, spreadOver, web, zoneKey } from "./manifests.ts";
+import { hostLabel, zoneLabel } from "../../kit/objects.ts";
+import { budget, type Changes, labelSelector, node, service, spreadOver, web } from "./manifests.ts";
 
 export interface Planted {
   /** The name is also that of its namespace. */
@@ -21,7 +22,7 @@ const noSurge = { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } 
 const apartBy = (topologyKey: string) => ({
   podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey, labelSelector }] },
 });
-const apart = apartBy(zoneKey);
+const apart = apartBy(zoneLabel);
 const hostPort = (port: number) => ({ ports: [{ name: "http", containerPort: 8080, hostPort: port }] });
 const members = (pod?: object) => web({ kind: "StatefulSet", spec: { replicas: 3 }, ...pod && { pod } });
 const liveness = { livenessProbe: { httpGet: { port: "http" }, periodSeconds: 5 } };
@@ -84,14 +85,14 @@ const twoZones = {
   affinity: {
     nodeAffinity: {
       requiredDuringSchedulingIgnoredDuringExecution: {
-        nodeSelectorTerms: [{ matchExpressions: [{ key: zoneKey, operator: "In", values: ["zone-b", "zone-c"] }] }],
+        nodeSelectorTerms: [{ matchExpressions: [{ key: zoneLabel, operator: "In", values: ["zone-b", "zone-c"] }] }],
       },
     },
   },
 };
 
 function strictSpread(fields: object): Changes {
-  const constraint = spreadOver(zoneKey, { whenUnsatisfiable: "DoNotSchedule", ...fields });
+  const constraint = spreadOver(zoneLabel, { whenUnsatisfiable: "DoNotSchedule", ...fields });
   return { spec: { replicas: 3 }, pod: { topologySpreadConstraints: [constraint] } };
 }
 
@@ -103,7 +104,7 @@ function single(name: string, topologySpreadConstraints: readonly object[] | und
 }
 
 function avoiding(fields: object): Changes {
-  const preferred = [{ weight: 100, podAffinityTerm: { topologyKey: zoneKey, labelSelector, ...fields } }];
+  const preferred = [{ weight: 100, podAffinityTerm: { topologyKey: zoneLabel, labelSelector, ...fields } }];
   const affinity = { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: preferred } };
   return { pod: { topologySpreadConstraints: undefined, affinity } };
 }
@@ -142,7 +143,7 @@ export const planted: readonly Planted[] = [
   {
     name: "one-zone",
     weak: application({
-      pod: { nodeSelector: { [zoneKey]: "zone-b" }, topologySpreadConstraints: [spreadOver(hostKey)] },
+      pod: { nodeSelector: { [zoneLabel]: "zone-b" }, topologySpreadConstraints: [spreadOver(hostLabel)] },
     }),
     twin: sound,
     findings: ["error: replicas in one zone"],
@@ -174,7 +175,7 @@ export const planted: readonly Planted[] = [
   { name: "quota", weak: [...sound, quota(2)], twin: [...sound, quota(5)], findings: ["error: quota blocks"] },
   {
     name: "no-zone-spread",
-    weak: application({ pod: { topologySpreadConstraints: [spreadOver(hostKey)] } }),
+    weak: application({ pod: { topologySpreadConstraints: [spreadOver(hostLabel)] } }),
     twin: sound,
     findings: ["error: replicas in one zone"],
   },
@@ -200,7 +201,7 @@ export const planted: readonly Planted[] = [
   {
     name: "majority-in-one-zone",
     weak: [
-      members({ ...twoZones, topologySpreadConstraints: [spreadOver(zoneKey), spreadOver(hostKey)] }),
+      members({ ...twoZones, topologySpreadConstraints: [spreadOver(zoneLabel), spreadOver(hostLabel)] }),
       service(),
       budget({ minAvailable: 2 }),
     ],
@@ -316,7 +317,7 @@ export const planted: readonly Planted[] = [
   },
   {
     name: "misspelt-key",
-    weak: application({ pod: { topologySpreadConstraints: [spreadOver(`${zoneKey}s`), spreadOver(hostKey)] } }),
+    weak: application({ pod: { topologySpreadConstraints: [spreadOver(`${zoneLabel}s`), spreadOver(hostLabel)] } }),
     twin: sound,
     findings: ["error: replicas on one node", "error: replicas in one zone"],
   },
@@ -337,7 +338,7 @@ export const planted: readonly Planted[] = [
   {
     name: "blue-and-green",
     weak: [...["blue", "green"].map((name) => single(name, undefined)), service()],
-    twin: [...["blue", "green"].map((name) => single(name, [spreadOver(zoneKey)])), service()],
+    twin: [...["blue", "green"].map((name) => single(name, [spreadOver(zoneLabel)])), service()],
     findings: ["one node", "one node", "one zone", "one zone"].map((place) =>
       `error: replicas ${place === "one node" ? "on" : "in"} ${place}`
     ),
@@ -346,9 +347,9 @@ export const planted: readonly Planted[] = [
     name: "apart-only-by-node",
     weak: application({
       spec: { replicas: 3 },
-      pod: { topologySpreadConstraints: undefined, affinity: apartBy(hostKey) },
+      pod: { topologySpreadConstraints: undefined, affinity: apartBy(hostLabel) },
     }),
-    twin: application({ spec: { replicas: 3 }, pod: { affinity: apartBy(hostKey) } }),
+    twin: application({ spec: { replicas: 3 }, pod: { affinity: apartBy(hostLabel) } }),
     findings: ["warning: replicas in one zone"],
   },
   {

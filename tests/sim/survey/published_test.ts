@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import { deployment } from "../../../experiments/input/testing.ts";
 import type { SurveyReport } from "../../../experiments/survey/survey.ts";
+import { deployment } from "../../kit/objects.ts";
 import { surveyOf } from "./manifests.ts";
 
 function publishing(name: string): object {

@@ -1,9 +1,9 @@
 /** A survey of a chart on a cluster follows Helm's rules. A script stands in for Helm. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { zonedNodes } from "../../../experiments/bench/test_cluster.ts";
 import { readExperiment } from "../../../experiments/engine/file/read.ts";
 import { app, budget, ingress, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { zonedNodes } from "../../kit/objects.ts";
 import { surveyOf, type TestOptions } from "./manifests.ts";
 
 function withMetadata(objects: Objects, more: object): KubeObject[] {

@@ -2,11 +2,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
 import { CliError } from "../../../../cluster/system/portable.ts";
-import { apart, zonedNodes } from "../../../../experiments/bench/test_cluster.ts";
 import { causes } from "../../../../experiments/survey/causes/mod.ts";
 import { app, type AppShape, budget, service, threeNodes } from "../../../../experiments/survey/testing.ts";
+import { apart, hostLabel, zonedNodes } from "../../../kit/objects.ts";
 import { numberVariable } from "../../../kit/seeds.ts";
-import { hostKey, surveyOf } from "../../../sim/survey/manifests.ts";
+import { surveyOf } from "../../../sim/survey/manifests.ts";
 
 const numRuns = numberVariable("SURVEY_UPDATES", 8);
 const labels = { tier: "front" };
@@ -30,17 +30,17 @@ const strategies = fc.constantFrom<AppShape>(
   { kind: "DaemonSet", on: threeNodes, spec: { replicas: undefined } },
 );
 const oldChanges = fc.subarray<AppShape>([{ on: threeNodes }, { cpu: 3 }, { unready: 1 }, {
-  pod: apart("web", hostKey),
+  pod: apart("web", hostLabel),
 }]);
 const newChanges = fc.subarray<AppShape>([
   { pod: { tolerations: [] } },
   { pod: { nodeSelector: { pool: "none" } } },
-  { pod: { nodeSelector: { [hostKey]: "n0" } } },
+  { pod: { nodeSelector: { [hostLabel]: "n0" } } },
   { labels: {} },
   { cpu: 9 },
   { cpu: 5, on: threeNodes },
   { on: ["n0"] },
-  { on: [...threeNodes, "n0"], pod: apart("web", hostKey) },
+  { on: [...threeNodes, "n0"], pod: apart("web", hostLabel) },
   { container: { ports: [{ name: "web", containerPort: 80 }] } },
   { container: { readinessProbe: { tcpSocket: { port: "absent" } } } },
 ], { minLength: 1, maxLength: 2 });

@@ -1,9 +1,9 @@
 /** The pod that declares its port judges the same pod without that declaration. */
 import assert from "node:assert/strict";
 import { prng } from "../../../../base/prng.ts";
-import { manifestText } from "../../../../experiments/input/testing.ts";
 import { plainCluster } from "../../../../experiments/survey/of_files.ts";
 import { surveyOfText } from "../../../../experiments/survey/of_text.ts";
+import { manifestText } from "../../../kit/objects.ts";
 import { runWith } from "../../../sim/virtual_experiment.ts";
 
 function application(containers: readonly object[]): object[] {

@@ -1,7 +1,6 @@
 /** An update of a cluster's workload passes only if the survey has seen where it ends. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../../api/meta.ts";
-import { zonedNodes } from "../../../../experiments/bench/test_cluster.ts";
 import type { SurveyResult } from "../../../../experiments/survey/survey.ts";
 import {
   app,
@@ -9,13 +8,13 @@ import {
   autoscaler,
   budget,
   ingress,
-  objectOf,
   type Objects,
   quorum,
   service,
   threeNodes,
 } from "../../../../experiments/survey/testing.ts";
-import { hostKey, labelSelector, surveyOf, type TestOptions, web, zoneKey } from "../../../sim/survey/manifests.ts";
+import { hostLabel, objectOf, zonedNodes, zoneLabel } from "../../../kit/objects.ts";
+import { labelSelector, surveyOf, type TestOptions, web } from "../../../sim/survey/manifests.ts";
 
 function update(cluster: Objects, manifests: Objects, options: TestOptions = {}): Promise<SurveyResult> {
   const dump = [...zonedNodes(3), ...cluster.flat()];
@@ -65,7 +64,7 @@ Deno.test("the old pods are not judged in place of new ones that never get ready
 });
 
 Deno.test("an update keeps what was added since the last apply, and loses what that apply stated", async () => {
-  const pinned: AppShape = { on: ["n0", "n0"], pod: { nodeSelector: { [hostKey]: "n0" } } };
+  const pinned: AppShape = { on: ["n0", "n0"], pod: { nodeSelector: { [hostLabel]: "n0" } } };
   const applied = (shape: AppShape): KubeObject[] => {
     const [live = {}, ...pods] = app(pinned);
     const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(app(shape)[0]) };
@@ -77,7 +76,7 @@ Deno.test("an update keeps what was added since the last apply, and loses what t
 });
 
 Deno.test("damage that depends on the ties of an update is found with any seed, and says so", async () => {
-  const topologySpreadConstraints = [zoneKey, hostKey].map((
+  const topologySpreadConstraints = [zoneLabel, hostLabel].map((
     topologyKey,
   ) => ({ topologyKey, maxSkew: 1, whenUnsatisfiable: "ScheduleAnyway", labelSelector } as const));
   const shape = { on: threeNodes, cpu: 0.01, pod: { topologySpreadConstraints } };
@@ -124,7 +123,7 @@ Deno.test("a manifest that changes nothing leaves the pods where they are", asyn
   const pod = {
     topologySpreadConstraints: [
       {
-        topologyKey: hostKey,
+        topologyKey: hostLabel,
         maxSkew: 1,
         whenUnsatisfiable: "ScheduleAnyway",
         labelSelector,
