@@ -3,8 +3,8 @@ import type { Verb, VerbGroup } from "./verb.ts";
 
 const uses = [
   ["demo", "show how a cluster heals, with a guided tour in the browser"],
-  ["chaos", "break nodes, zones or pods, and measure what that costs your app"],
-  ["bench", "benchmark a scheduler on your own workload"],
+  ["chaos", "break the control plane or a node, and measure the outage"],
+  ["bench", "measure a scheduler's latency, or compare placement policies"],
 ] as const;
 
 const everydayVerbs = [

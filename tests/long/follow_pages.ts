@@ -12,16 +12,17 @@ import { specialCommands, withoutComment } from "../manual/special_commands.ts";
 import { pack, packCommand, tarballName, whyCannotPack } from "./packed.ts";
 
 export const readme = "../README.md";
+export const gettingStarted = "getting-started.md";
 const pageWithSharedCluster = "how-it-works.md";
 const separator = "-- next command --";
 const installTimeoutMs = 300_000;
-/** The README's commands take five minutes on two busy cores. */
+/** The commands of a page take up to five minutes on two busy cores. */
 const pageTimeoutMs = 600_000;
 
 /** Returns a page's steps. Before its last step removes the shared cluster, other pages' first commands use it. */
 function stepsOf(page: string): Step[] {
-  // The README's first block is for a clone, and `install` has run its second.
-  if (page === readme) return consoleBlocks(page).slice(2).flat();
+  // The README's first block runs these tests, and `install` has run that of the other page.
+  if (page === readme || page === gettingStarted) return consoleBlocks(page).slice(1).flat();
   const steps = consoleBlocks(page).flat();
   if (page !== pageWithSharedCluster) return steps;
   const waitForDns = { command: "kubectl -n kube-system rollout status deployment/coredns", shown: [] };
@@ -29,9 +30,9 @@ function stepsOf(page: string): Step[] {
   return steps.toSpliced(-1, 0, waitForDns, ...openings);
 }
 
-/** Runs the README's command that installs the package, and then deletes the clone. @return the directory of the installed programs */
+/** Runs the manual's command that installs the package, and then deletes the clone. @return the directory of the installed programs */
 async function install(directory: string): Promise<string> {
-  const [first, second = ""] = consoleBlocks(readme)[1]?.[0]?.command.split(" && ") ?? [];
+  const [first, second = ""] = consoleBlocks(gettingStarted)[0]?.[0]?.command.split(" && ") ?? [];
   assert.equal(first, packCommand);
   assert.ok(second.includes(tarballName), second);
   const clone = `${directory}/clone`;
@@ -103,7 +104,7 @@ async function followPage(page: string, programs: string, denoCache: string): Pr
     DBUS_SYSTEM_BUS_ADDRESS: "unix:path=/nonexistent",
   };
   const steps = stepsOf(page);
-  assert.ok(steps.length >= 5);
+  assert.ok(steps.length >= 3);
   // One shell, because later commands use the variables of earlier ones.
   const script = [prelude, ...steps.map(({ command }) => scriptOf(command))].join("\n");
   const { code, stdout } = await run("unshare", unshareArgs("bash", "-c", script), {

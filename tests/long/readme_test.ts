@@ -1,3 +1,3 @@
-import { readme, testPages } from "./follow_pages.ts";
+import { gettingStarted, readme, testPages } from "./follow_pages.ts";
 
-testPages([readme]);
+testPages([readme, gettingStarted]);

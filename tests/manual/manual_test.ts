@@ -54,7 +54,7 @@ Deno.test("every tutorial is run as a whole, and each command that needs help th
     pageNames().filter((name) => name.includes("tutorial") && !tutorials.includes(name)),
     tutorialsWithOtherPrograms,
   );
-  const pages = ["../README.md", ...tutorials];
+  const pages = ["../README.md", "getting-started.md", ...tutorials];
   // Only console blocks are run.
   assert.deepEqual(pages.filter((name) => /^```(sh|bash|shell)$/m.test(readPage(name))), []);
   const commands = pages.flatMap(consoleBlocks).flat().map(({ command }) => withoutComment(command));

@@ -2,10 +2,11 @@
 
 /**
  * tests/long/tutorial_test.ts runs every command of these pages as it is written, with the installed
- * package, and checks the output that they show. tests/long/readme_test.ts does so for the README.
+ * package, and checks the output that they show. tests/long/readme_test.ts does so for the README and getting-started.md.
  */
 export const tutorials: readonly string[] = [
   "how-it-works.md",
+  "demo-tutorial.md",
   "federation-tutorial.md",
   "control-plane-tutorial.md",
   "failover-tutorial.md",
@@ -16,6 +17,7 @@ export const tutorials: readonly string[] = [
 
 /** CI has no time for these tutorials, so tests/soak/tutorial_test.ts runs them instead. */
 export const slowTutorials: readonly string[] = [
+  "demo-tutorial.md",
   "control-plane-tutorial.md",
   "federation-tutorial.md",
   "backfill-tutorial.md",
@@ -109,6 +111,7 @@ export const lists: readonly string[] = [
   "glossary.md",
   "performance.md",
   "reference.md",
+  "scope.md",
   "store-format.md",
   "upgrading.md",
   "virtual-time.md",

@@ -20,12 +20,15 @@ export function readPage(name: string): string {
   return Deno.readTextFileSync(new URL(name, docs));
 }
 
+/** The README runs the CLI in a clone by this command, for which the other pages write `sauropod`. */
+const cliInClone = /^npx -y deno@[\d.]+ task cluster\b/;
+
 /** Returns the steps of each console block. A prompt may begin with the letter of a machine, as in `b $`. */
 export function consoleBlocks(name: string): Step[][] {
   return [...readPage(name).matchAll(/^```console\n([^]*?)^```/gm)].map(([, block = ""]) =>
     block.split(/^(?:[a-z] )?\$ /m).slice(1).map((step) => {
       const [command = "", ...shown] = step.trimEnd().split("\n");
-      return { command, shown };
+      return { command: command.replace(cliInClone, "sauropod"), shown };
     })
   );
 }

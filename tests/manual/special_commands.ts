@@ -1,5 +1,5 @@
 /**
- * The commands of the README and the tutorials that need more than a shell. Each still runs as printed. Any other
+ * The commands of the README, getting-started.md and the tutorials that need more than a shell. Each still runs as printed. Any other
  * command that hangs or needs the internet fails its page's test, so none is skipped unnoticed.
  */
 
@@ -16,9 +16,9 @@ const servesPrintedUrl = `curl -fsS --noproxy '*' -o /dev/null "$(grep -om1 '^ht
 
 /** The keys are the commands without their comments. */
 export const specialCommands: Readonly<Record<string, SpecialCommand>> = {
-  "sauropod demo": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
+  "sauropod demo --virtual": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
   "sauropod dashboard": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
-  "kubectl run web --image=nginx --port=80 --expose": {
+  "kubectl create deployment web --image=nginx --replicas=2 --port=80": {
     reason: "It pulls from Docker Hub, so a mirror on the loopback serves busybox's web server under that name.",
     prepare: String.raw`(
       cd "$(mktemp -d)" && cp /bin/busybox . && echo stand-in >index.html &&
@@ -29,7 +29,7 @@ export const specialCommands: Readonly<Record<string, SpecialCommand>> = {
       echo 'server = "http://localhost:5000"' >"$SAUROPOD_HOME/certs.d/docker.io/hosts.toml"
     )`,
   },
-  "kubectl port-forward svc/web 8080:80": {
+  "kubectl port-forward service/web 8080:80": {
     reason: "It runs until Ctrl-C.",
     worksWhen: "curl -fsS --noproxy '*' http://127.0.0.1:8080 | grep -q stand-in",
   },
