@@ -1,15 +1,13 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
-import type { AcceptedInput } from "../input/manifests.ts";
 import type { Input } from "../input/types.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
-import { otherReleasesOf, releaseIn } from "../model/helm/releases.ts";
+import { otherReleasesOf } from "../model/helm/releases.ts";
 import { installApplication, type Installation } from "../model/installation/installation.ts";
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
-import { withKeptFields } from "../model/writes/updated_objects.ts";
 import { assumption } from "../objects/assumption.ts";
 import { groupOf, nameOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
@@ -29,11 +27,9 @@ export async function readForCluster(
 ): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks">> {
   const present = dump.objects.map(({ object }) => object);
   const contents = contentsOf(dump);
-  const { application, release: { isUpgrade } } = await readRelease(present, contents, options, {});
-  const updated = asUpdated(application, present);
-  const release = { ...releaseIn(updated, options, present, contents), isUpgrade };
-  const setup = { version: {}, schedulerNames: ["default-scheduler"] };
-  const installation = await installApplication({ application: updated, release }, dump, contents, options, setup);
+  const { application, release } = await readRelease(present, contents, options, {});
+  const setup = { version: {}, schedulerNames: ["default-scheduler"], keepsEdits: true };
+  const installation = await installApplication({ application, release }, dump, contents, options, setup);
   const remarks = [...installation.remarks, ...await placementRemarks(installation, contents)];
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
@@ -93,16 +89,6 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     })),
     ...remarkOn("unknown", "rollout-may-stick", stuckRollouts),
   ];
-}
-
-/** The survey keeps the fields that others have added, so no remark must say that it leaves them out. */
-function asUpdated(application: AcceptedInput, cluster: readonly KubeObject[]): AcceptedInput {
-  const { objects } = withKeptFields(application, cluster);
-  const fromHelm = new Map(objects.flatMap(({ object }, i) => {
-    const origin = application.fromHelm?.get(application.objects[i]?.object ?? object);
-    return origin === undefined ? [] : [[object, origin] as const];
-  }));
-  return { ...application, objects, fromHelm };
 }
 
 /** Keeps the last definition of each object, since a hook may have the name of another object. */

@@ -18,16 +18,18 @@ import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
-import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { type Remark, remarkOn } from "../remark.ts";
 import { standInClass } from "../volumes.ts";
 import { ClusterApi } from "../writes/cluster_api.ts";
-import { conflictsOf, updateRemarks } from "../writes/conflicts.ts";
+import { conflictsOf, objectUpdatesOf, updateRemarks } from "../writes/conflicts.ts";
 import { customResourceRemarks } from "../writes/custom_resources.ts";
 import { keptReplicasRemarks } from "../writes/kept_fields.ts";
 import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
+import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
 import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
+import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
@@ -37,6 +39,8 @@ export interface QuestionSetup {
   readonly version: VersionSettings;
   /** The profiles of the schedulers that are asked. */
   readonly schedulerNames: readonly string[];
+  /** Whether an update keeps the fields that others have added. Otherwise those that matter make the verdict unknown. */
+  readonly keepsEdits?: boolean;
 }
 
 export interface Installation {
@@ -64,12 +68,14 @@ export async function install(
 
 /** Installs an application that has been read already. @throws CliError for bad input */
 export async function installApplication(
-  { application, release }: ReadRelease,
+  manifests: ReadRelease,
   cluster: Input,
   contents: ClusterContents,
   options: QuestionOptions,
-  { version, schedulerNames }: QuestionSetup,
+  { version, schedulerNames, keepsEdits = false }: QuestionSetup,
 ): Promise<Installation> {
+  const objectUpdates = objectUpdatesOf(manifests.application, cluster, keepsEdits);
+  const { application, release } = afterUpdates(manifests, objectUpdates);
   const present = cluster.objects.map(({ object }) => object);
   const secret = releaseSecretOf(release);
   // Helm's output may go to kubectl, so its Secret must not take the quota of another object.
@@ -117,13 +123,7 @@ export async function installApplication(
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
-  const mayExist = namesThatMayExist(given, release, present, contents).intersection(refused);
-  const { doubtful = [], ifNew = [], certain = [] } = Object.groupBy(
-    [...refused, ...whole.refusals].map(([object, reason]) => ({ object, reason })),
-    ({ object }) =>
-      !release.isRendered && object === nameOf(secret.object) ? "doubtful" : mayExist.has(object) ? "ifNew" : "certain",
-  );
-  const conflicts = conflictsOf(given, cluster, rules, release, immutable);
+  const conflicts = conflictsOf({ given, updates: [...objectUpdates.values()], immutable }, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
@@ -157,11 +157,15 @@ export async function installApplication(
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
       ...keptReplicasRemarks(given, existing),
       ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
-      ...refusalRemarks([...conflicts.refusals, ...certain]),
+      ...refusalRemarks({
+        conflicts: conflicts.refusals,
+        ofApi: refused,
+        ofQuotas: whole.refusals,
+        mayExist: namesThatMayExist(given, release, present, contents),
+        optionalSecret: release.isRendered ? undefined : nameOf(secret.object),
+      }),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
-      ...remarkOn("unknown", "refused-if-new", ifNew),
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
-      ...remarkOn("unknown", "release-secret-refused", doubtful),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
       ...remarkOn("unknown", "quota-before-deletion", earlyPods.map(nameOf)),
@@ -190,6 +194,19 @@ export async function installApplication(
   };
 }
 
+/** Returns the manifests with the result of its update in place of each. */
+function afterUpdates(
+  { application, release }: ReadRelease,
+  updates: ReadonlyMap<KubeObject, ObjectUpdate>,
+): ReadRelease {
+  const resultOf = (manifest: KubeObject) => updates.get(manifest)?.object ?? manifest;
+  const objects = application.objects.map((each) => ({ ...each, object: resultOf(each.object) }));
+  return {
+    application: { ...application, objects },
+    release: { ...release, objects: new Set(release.objects.values().map(resultOf)) },
+  };
+}
+
 /** Names what Helm reads from the cluster or does to it besides applying the chart's objects. */
 function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readonly KubeObject[]): Remark[] {
   const isOwnNamespace = ({ kind, metadata }: KubeObject) => kind === "Namespace" && metadata?.name === namespace;
@@ -202,19 +219,6 @@ function uncheckedOf({ isUpgrade, namespace, objects }: Release, cluster: readon
     ),
     { code: "helm-partly-checked", verdict: "fits", about: [], facts: { isUpgrade } },
   ];
-}
-
-/** Returns the names of the manifests that were sent as new objects, although the cluster may have them. */
-function namesThatMayExist(
-  given: readonly KubeObject[],
-  release: Release,
-  cluster: readonly KubeObject[],
-  { pods }: ClusterContents,
-): Set<string> {
-  const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
-  const kinds = new Set(cluster.map(({ kind }) => kind));
-  const isUpgrade = release.isUpgrade || given.some((each) => owners.has(nameOf(each)));
-  return new Set(given.filter((each) => isUpgrade && !kinds.has(each.kind) && !isHook(each)).map(nameOf));
 }
 
 /** A claim is not deleted while a finished pod with a node has it, unless that goes with its owner. */
@@ -234,11 +238,6 @@ function unreadWorkloadsOf({ pods }: ClusterContents): KubeObject[] {
   return [...Map.groupBy(unread, ({ owner }) => owner)].map(([{ kind, namespace, name }, { length }]) => (
     { apiVersion: "apps/v1", kind, metadata: { namespace, name }, spec: { replicas: length } }
   ));
-}
-
-/** The refusals keep their order, because the first may be the cause of the others. */
-function refusalRemarks(about: readonly Mention[]): Remark[] {
-  return about.length === 0 ? [] : [{ code: "refused", verdict: "does not fit", about }];
 }
 
 /** Returns the names of the stand-ins, except those whose originals a running pod proves to exist. */

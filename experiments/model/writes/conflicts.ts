@@ -4,15 +4,16 @@ import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
-import type { Input } from "../../input/types.ts";
+import type { Input, SourceObject } from "../../input/types.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { requestsOf } from "../amounts.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
-import { droppedFieldRemarks, editedFieldRemarks, type ObjectUpdate } from "./kept_fields.ts";
+import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import { changedValueOf, changesClaimAnnotations, keepsBarePod, keepsValues } from "./template_changes.ts";
+import { type ObjectUpdate, updateOf } from "./updated_objects.ts";
 
 export interface Conflicts {
   /** Each has an object, and the API's reason. */
@@ -20,16 +21,36 @@ export interface Conflicts {
   readonly remarks: readonly Remark[];
 }
 
-/** @param immutable the API's explanation for each update that it finds invalid, by name */
+/** Returns what each manifest does to the cluster's object of its name, if there is one. */
+export function objectUpdatesOf(manifests: Input, cluster: Input, keepsEdits: boolean): Map<KubeObject, ObjectUpdate> {
+  const present = new Map(
+    cluster.objects.map(({ object }) => object).filter(isBuiltIn).map((each) => [nameOf(each), each]),
+  );
+  const sources: readonly SourceObject[] = manifests.objects;
+  return new Map(sources.flatMap(({ object, written }) => {
+    const before = present.get(nameOf(object));
+    // Helm deletes a hook before it creates it again.
+    if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) return [];
+    // `custom_resources.ts` knows which CRDs are updated.
+    if (object.kind === "CustomResourceDefinition") return [];
+    return [[object, updateOf(object, before, { keepsEdits, written })] as const];
+  }));
+}
+
+export interface ComparedManifests {
+  readonly given: readonly KubeObject[];
+  readonly updates: readonly ObjectUpdate[];
+  /** The API's explanation for each update that it finds invalid, by name. */
+  readonly immutable: ReadonlyMap<string, string>;
+}
+
 export function conflictsOf(
-  given: readonly KubeObject[],
+  { given, updates, immutable }: ComparedManifests,
   input: Input,
   rules: ApiRules,
   release: Release,
-  immutable: ReadonlyMap<string, string>,
 ): Conflicts {
   const cluster = input.objects.map(({ object }) => object);
-  const byName = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
   const staying: string[] = [];
@@ -37,19 +58,12 @@ export function conflictsOf(
   const sketched: string[] = [];
   const taken: Mention[] = [];
   const switched: KubeObject[] = [];
-  const updates: ObjectUpdate[] = [];
-  for (const object of given) {
-    const before = byName.get(nameOf(object));
-    // Helm deletes a hook before it creates it again.
-    if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) continue;
-    // `custom_resources.ts` knows which CRDs are updated.
-    if (object.kind === "CustomResourceDefinition") continue;
+  for (const { object, before } of updates) {
     const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push({ object: nameOf(object), reason: holder });
     }
     const hashes = input.valueHashes?.get(nameOf(object));
-    updates.push({ object, before, hashes });
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
     const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
@@ -84,7 +98,7 @@ export function conflictsOf(
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
-    ...editedFieldRemarks(updates, rules, release),
+    ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(
       "unknown",

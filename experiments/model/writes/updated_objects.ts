@@ -1,4 +1,4 @@
-/** Gives a manifest the fields that others have added to the cluster's object, since an update keeps those. */
+/** Says what an update does to the fields that others than the manifest's manager have set in the cluster's object. */
 import { difference, type FieldSet, formatPaths, intersection, union } from "../../../api/apply/field_set.ts";
 import { removePaths } from "../../../api/apply/merge.ts";
 import type { ApplyType } from "../../../api/apply/mod.ts";
@@ -10,20 +10,71 @@ import { compareKeys } from "../../input/atomic_maps.ts";
 import { editsOf, followsManifest } from "../../input/field_origins.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
-import { nameOf } from "../../objects/objects.ts";
+import { isBuiltIn, nameOf } from "../../objects/objects.ts";
 
-export interface UpdatedObject {
+export interface ObjectUpdate {
+  readonly before: KubeObject;
+  /** The manifest, with the fields of others if the update is to keep them. */
   readonly object: KubeObject;
-  /** The paths of the fields that it has got from the cluster's object. */
+  /** The paths of the fields that `object` has got from `before`. */
   readonly kept: readonly string[];
-  /** The paths that others have set, and for which a defaulted manifest does not show whether it overwrites them. */
+  /** The paths of the fields that may stay in a cluster, although `object` lacks them or has a default there. */
   readonly unsure: readonly string[];
+  /** The paths of the fields that others have set, and to which `object` gives other values. */
+  readonly overwritten: readonly string[];
 }
 
-/** @param written the manifest without the API's defaults, if that is known */
-export function updatedObjectOf(manifest: KubeObject, before: KubeObject, written?: KubeObject): UpdatedObject {
+export interface UpdateOptions {
+  /** Whether the result has the fields that others have added. Otherwise they are only named, as `unsure`. */
+  readonly keepsEdits: boolean;
+  /** The manifest without the API's defaults, if that is known. */
+  readonly written?: KubeObject | undefined;
+}
+
+/** These fields change neither where a pod fits, nor when it serves, nor how it is rolled out. */
+const inertPaths =
+  /^spec\.(progressDeadlineSeconds|revisionHistoryLimit)$|\.imagePullSecrets\b|\]\.(env|command|args|image|imagePullPolicy|nodePort)\b/;
+/** These may change when a pod serves, but not the room that it or its rollout needs. */
+const servingPaths = /^spec\.(suspend|minReadySeconds)$|\]\.(envFrom|lifecycle|\w+Probe)\b/;
+
+/** Returns the most that a field of an {@linkcode ObjectUpdate} can change. */
+export function effectOf(path: string): "nothing" | "serving" | "placement" {
+  return inertPaths.test(path) ? "nothing" : servingPaths.test(path) ? "serving" : "placement";
+}
+
+/** No tool removes a field that its manifests never had, so those of others outlast an update. */
+export function updateOf(
+  manifest: KubeObject,
+  before: KubeObject,
+  { keepsEdits, written }: UpdateOptions,
+): ObjectUpdate {
   const fields = editedFieldsOf(before);
-  if (fields === undefined) return { object: manifest, kept: [], unsure: [] };
+  if (fields === undefined) {
+    return { before, object: manifest, kept: [], unsure: defaultedStrategyOf(manifest, before), overwritten: [] };
+  }
+  const isMerged = keepsEdits && followsManifest(manifest);
+  const object = isMerged ? withEdits(manifest, before, fields, written) : manifest;
+  const { modified, removed } = defaultRules().compare(before, object);
+  const overwritten = intersection(fields, modified);
+  const orphaned = intersection(fields, removed);
+  const changes = compareKeys(manifest, object);
+  const unsure = [
+    ...getPath(before, "spec", "paused") && !getPath(object, "spec", "paused") ? ["spec.paused"] : [],
+    ...defaultedStrategyOf(object, before),
+    ...outermostPathsOf(
+      isMerged && written === undefined ? union(defaultsAmong(overwritten, object), orphaned) : orphaned,
+    ),
+  ];
+  return {
+    before,
+    object,
+    kept: outermostPathsOf(union(changes.added, changes.modified)),
+    unsure: [...new Set(unsure)],
+    overwritten: pathsOf(intersection(editsOf(before)?.fields ?? fields, modified)),
+  };
+}
+
+function withEdits(manifest: KubeObject, before: KubeObject, fields: FieldSet, written?: KubeObject): KubeObject {
   const rules = defaultRules();
   const type = rules.applyTypeOf(manifest);
   const object = clone(manifest);
@@ -37,17 +88,31 @@ export function updatedObjectOf(manifest: KubeObject, before: KubeObject, writte
     const strategy = asRecord(getPath(object, "spec", name));
     if (strategy["type"] !== "RollingUpdate") delete strategy["rollingUpdate"];
   }
+  return object;
+}
+
+/** Returns those of the fields that have the API's default, which the manifest therefore may not state. */
+function defaultsAmong(fields: FieldSet, object: KubeObject): FieldSet {
+  const rules = defaultRules();
+  const defaulted = rules.decode(asRecord(removePaths(object, fields, rules.applyTypeOf(object)))).object;
+  const { modified, removed } = rules.compare(object, defaulted);
+  return difference(fields, union(modified, removed));
+}
+
+/** Returns the first field in which the cluster's strategy differs from a default in the manifest, whoever has set it. */
+function defaultedStrategyOf(object: KubeObject, before: KubeObject): string[] {
+  const { strategy, updateStrategy, ...spec } = asRecord(getPath(object, "spec"));
+  if (!isBuiltIn(object) || (strategy ?? updateStrategy) === undefined) return [];
+  const rules = defaultRules();
+  const withoutStrategy = { ...object, spec };
+  const defaults = rules.decode(withoutStrategy).object;
+  const stated = rules.compare(defaults, object).modified;
   const { modified, removed } = rules.compare(before, object);
-  const overwritten = intersection(fields, modified);
-  const stated = rules.compare(object, rules.decode(asRecord(removePaths(object, overwritten, type))).object);
-  const defaulted = difference(overwritten, union(stated.modified, stated.removed));
-  const changes = compareKeys(manifest, object);
-  const orphaned = intersection(fields, removed);
-  return {
-    object,
-    kept: outermostPathsOf(union(changes.added, changes.modified)),
-    unsure: outermostPathsOf(written === undefined ? union(defaulted, orphaned) : orphaned),
-  };
+  // A StatefulSet that states its type gets no default parameters, and another type removes the present ones.
+  const isRolling = getPath(strategy ?? updateStrategy, "type") === "RollingUpdate";
+  const omitted = isRolling ? pathsOf(intersection(removed, rules.compare(defaults, before).modified)) : [];
+  return [...pathsOf(difference(modified, stated)), ...omitted]
+    .filter((path) => /^spec\.(strategy|updateStrategy)\./.test(path)).slice(0, 1);
 }
 
 /** Returns the manifests as the cluster would store them, and lists each field that an update keeps or loses. */
@@ -57,7 +122,7 @@ export function withKeptFields(input: Input, cluster: readonly KubeObject[]): In
   const objects = input.objects.map((each: SourceObject) => {
     const before = present.get(nameOf(each.object));
     if (before === undefined || !followsManifest(each.object)) return each;
-    const { object, kept } = updatedObjectOf(each.object, before, each.written);
+    const { object, kept } = updateOf(each.object, before, { keepsEdits: true, written: each.written });
     const lost = outermostPathsOf(compareKeys(before, object).removed)
       .filter((path) => /^spec\.(?!replicas|ipFamil)/.test(path));
     assumptions.push(
@@ -127,5 +192,9 @@ function outermostPathsOf(set: FieldSet): string[] {
     member,
     children: new Map(member ? [] : [...children].map(([key, child]) => [key, pruned(child)])),
   });
-  return formatPaths(pruned(set)).map((path) => path.slice(1));
+  return pathsOf(pruned(set));
+}
+
+function pathsOf(set: FieldSet): string[] {
+  return formatPaths(set).map((path) => path.slice(1));
 }

@@ -1,13 +1,20 @@
 import assert from "node:assert/strict";
 import { formatPaths } from "../../../api/apply/field_set.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { deployment } from "../../../tests/kit/objects.ts";
 import { defaultRules } from "../../input/api_rules.ts";
 import { editsOf, markFieldOrigins } from "../../input/field_origins.ts";
 import { assumedIn, uncheckedInput } from "../../input/testing.ts";
-import { updatedObjectOf, withKeptFields } from "./updated_objects.ts";
+import { effectOf, updateOf, withKeptFields } from "./updated_objects.ts";
 
 const decoded = (pod: object) => defaultRules().decode(deployment("web", pod)).object;
+
+function updatedObjectOf(manifest: KubeObject, before: KubeObject, written?: KubeObject) {
+  const { object, kept, unsure } = updateOf(manifest, before, { keepsEdits: true, written });
+  return { object, kept, unsure };
+}
+
 const edited = { "f:template": { "f:spec": { "f:nodeSelector": {}, "f:terminationGracePeriodSeconds": {} } } };
 const managedBy = (manager: string, operation: string) => ({
   managedFields: [
@@ -31,6 +38,12 @@ for (const [tool, metadata] of Object.entries(origins)) {
       object: decoded({ nodeSelector: { a: "b" } }),
       kept: ["spec.template.spec.nodeSelector"],
       unsure: ["spec.template.spec.terminationGracePeriodSeconds"],
+    });
+    const manifest = decoded({});
+    assert.partialDeepStrictEqual(updateOf(manifest, before, { keepsEdits: false }), {
+      object: manifest,
+      unsure: ["spec.template.spec.nodeSelector"],
+      overwritten: ["spec.template.spec.terminationGracePeriodSeconds"],
     });
     const object = decoded({ nodeSelector: { a: "c" }, terminationGracePeriodSeconds: 5 });
     assert.deepEqual(updatedObjectOf(object, before), { object, kept: [], unsure: [] });
@@ -71,4 +84,12 @@ Deno.test("an update keeps an added container, and a changed default that the wr
     'deployment/web containers[name="added"]',
     "deployment/web priorityClassName",
   ]);
+});
+
+Deno.test("effectOf() takes a field to affect placement unless it is known not to", () => {
+  const fields = ["env", "envFrom", "readinessProbe.periodSeconds", "resources.requests.cpu", "fieldOfALaterVersion"];
+  assert.deepEqual(
+    fields.map((field) => effectOf(`spec.template.spec.containers[name="c"].${field}`)),
+    ["nothing", "serving", "serving", "placement", "placement"],
+  );
 });

@@ -3,6 +3,7 @@ import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { objectsOf, type Remark, sentenceOf } from "../../model/remark.ts";
+import { effectOf } from "../../model/writes/updated_objects.ts";
 import { nameOf, podPartOf, someOf } from "../../objects/objects.ts";
 import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../input/application.ts";
 import { changesTemplate, isHeld, type WorkloadUpdate } from "../input/updates.ts";
@@ -10,10 +11,6 @@ import { whyQuorum } from "../input/workloads.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Diagnosis, Doubt, Severity } from "../weakness.ts";
-
-/** These fields change neither where a pod runs nor when it serves, or have a diagnosis of their own. */
-const harmlessPaths =
-  /^spec\.(paused|progressDeadlineSeconds|revisionHistoryLimit)$|\.imagePullSecrets\b|\]\.(env|command|args|image|imagePullPolicy|nodePort)\b/;
 
 export const updateIncomplete: Cause = {
   name: "update incomplete",
@@ -41,7 +38,7 @@ export const updateIncomplete: Cause = {
       const found = [
         ...ofRemarks(own, isCertain),
         ...replacesPods ? ofPods(workload, update, scene) : [],
-        ...update ? ofFields(update) : [],
+        ...update ? ofFields(update, own) : [],
       ];
       // A report has one finding for each object and cause, so that one must say everything.
       return found.length === 0 ? [] : [{
@@ -158,9 +155,13 @@ function servedPortsOf(service: Service, template: PodTemplateSpec): Set<number>
 }
 
 /** Whether a field stays also depends on the tool that applies the manifests. */
-function ofFields({ kept, unsure }: WorkloadUpdate): Diagnosis[] {
-  const sentences = Object.entries({ "were taken to stay": kept, "may stay, but were left out": unsure })
-    .map(([outcome, all]) => [outcome, all.filter((path) => !harmlessPaths.test(path)).join(", ")])
+function ofFields({ kept, unsure }: WorkloadUpdate, remarks: readonly Remark[]): Diagnosis[] {
+  const mentioned = new Set(remarks.flatMap(({ about }) => about.map(({ item }) => item)));
+  // A pause has a diagnosis of its own.
+  const matters = (path: string) => effectOf(path) !== "nothing" && path !== "spec.paused";
+  const others = unsure.filter((path) => !mentioned.has(path));
+  const sentences = Object.entries({ "were taken to stay": kept, "may stay, but were left out": others })
+    .map(([outcome, all]) => [outcome, all.filter(matters).join(", ")])
     .flatMap(([outcome, paths]) => paths ? `Others have set fields that ${outcome}: ${paths}.` : []);
   if (sentences.length === 0) return [];
   return [

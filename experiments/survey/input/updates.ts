@@ -17,13 +17,12 @@ import type { Input, SourceObject } from "../../input/types.ts";
 import { isNodeUnready } from "../../model/contents.ts";
 import { isUpdatedByHand } from "../../model/placement/rollouts.ts";
 import { keepsPods } from "../../model/writes/template_changes.ts";
-import { type UpdatedObject, updatedObjectOf } from "../../model/writes/updated_objects.ts";
+import { type ObjectUpdate, updateOf } from "../../model/writes/updated_objects.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 
-export interface WorkloadUpdate extends Pick<UpdatedObject, "kept" | "unsure"> {
-  readonly before: KubeObject;
+export interface WorkloadUpdate extends Pick<ObjectUpdate, "before" | "kept" | "unsure"> {
   /** The template of the completed manifest, if the present pods come from it and therefore stay. */
   readonly unchangedTemplate: PodTemplateSpec | undefined;
   readonly hadPods: boolean;
@@ -51,7 +50,7 @@ export function updatesOf(manifests: Input, dump: Input, cluster: ClusterDescrip
     const name = nameOf(manifest);
     const before = restored.get(name);
     if (before === undefined || !followsManifest(manifest)) continue;
-    const { object, kept, unsure } = updatedObjectOf(manifest, before, written);
+    const { object, kept, unsure } = updateOf(manifest, before, { keepsEdits: true, written });
     const isUnchanged = keepsPods(object, dumped.get(name) ?? {}, dump.valueHashes?.get(name));
     const hosts = new Set(pods.get(name)?.flatMap(({ spec }) => spec?.nodeName ?? []));
     updates.set(name, {
