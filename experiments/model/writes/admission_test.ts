@@ -114,3 +114,20 @@ Deno.test("an error of the apiserver that is no refusal makes the verdict unknow
   const widget = objectOf("example.com/v1 Widget", "a", { size: "1" });
   assert.match(await add([definition], [widget, webWith()]), /^unknown.*apiserver failed on them: widget\/a/);
 });
+
+Deno.test("pods fit with a class that every cluster has, and with the longest name of a Deployment", async () => {
+  assert.match(await add([], [webWith({ priorityClassName: "system-node-critical" })]), /^fits/);
+  assert.match(await add([], [{ ...webWith(), metadata: { name: "a".repeat(253) } }]), /^fits/);
+});
+
+Deno.test("a claim may grow if the class in its old annotation allows that", async () => {
+  const annotations = { "volume.beta.kubernetes.io/storage-class": "old" };
+  const claimOf = (storage: string) => {
+    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, volumeName: "v" };
+    return objectOf("v1 PersistentVolumeClaim", "data", { spec, status: { phase: "Bound" } }, { annotations });
+  };
+  const classOf = (allowVolumeExpansion: boolean) =>
+    objectOf("storage.k8s.io/v1 StorageClass", "old", { provisioner: "a", allowVolumeExpansion });
+  assert.match(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /^fits/);
+  assert.match(await add([claimOf("1Gi"), classOf(false)], [claimOf("2Gi"), webWith()]), /^does not fit.*resize/);
+});

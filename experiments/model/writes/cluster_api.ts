@@ -1,5 +1,6 @@
 /** Gives an in-memory apiserver those objects of a cluster that its admission plug-ins read. */
 import type { Namespace, ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "../../../api/gen/types.ts";
+import { systemPriorities } from "../../../api/kinds/priority_class.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -42,6 +43,9 @@ export class ClusterApi implements AsyncDisposable {
     this.#namespaces = new Set(given.map(namespaceOf));
     this.#lasting = [
       ...this.#namespaces.values().map((name) => ({ apiVersion: "v1", kind: "Namespace", metadata: { name } })),
+      ...Object.entries(systemPriorities).map(([name, value]) => (
+        { apiVersion: "scheduling.k8s.io/v1", kind: "PriorityClass", metadata: { name }, value }
+      )),
       ...assumedAccountsOf(given, cluster),
     ];
   }

@@ -76,12 +76,17 @@ export class CustomChecks {
 
 /** Returns an established CRD that stores this version, so that no conversion is needed. */
 function servingOnly(version: Version, { metadata, spec }: Definition): Definition {
+  // With any other status, the server would first rewrite the CRD, which may be large.
+  const conditions = [
+    { type: "NamesAccepted", status: "True", reason: "NoConflicts", message: "no conflicts found" },
+    { type: "Established", status: "True" },
+  ];
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
     metadata: { name: metadata?.name ?? "" },
     spec: { ...spec, versions: [{ ...version, storage: true }], conversion: { strategy: "None" } },
-    status: { acceptedNames: spec.names, conditions: [{ type: "Established", status: "True" }] },
+    status: { acceptedNames: spec.names, conditions },
   };
 }
 

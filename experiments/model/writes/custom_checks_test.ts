@@ -23,6 +23,7 @@ const definition: CustomResourceDefinition = {
 
 Deno.test("a custom resource needs a served version and valid fields, and its unknown or null ones are doubtful", async () => {
   await using server = await InMemoryApiServer.start(defaultFeatures);
+  await server.hold([{ apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } }]);
   const checks = new CustomChecks(server);
   const cases = [
     ["v1", { size: 1 }, undefined, []],

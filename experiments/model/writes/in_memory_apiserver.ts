@@ -1,16 +1,25 @@
-/** An apiserver of this process that only answers dry runs. It has no network, and so cannot call a webhook. */
+/**
+ * The apiserver's registry, admission chain and CRDs over a store in memory, for dry runs. It has no network, and so
+ * cannot call a webhook. HTTP and a new cluster's objects are left out, since they would double the cost of a start.
+ */
 import { clone } from "../../../api/json_value.ts";
+import { kindsOf } from "../../../api/kinds/gated.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apiVersionOf } from "../../../api/resources.ts";
 import { ApiError, type Status } from "../../../api/status.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { loopbackUser } from "../../../apiserver/authn/user.ts";
+import type { ServerConfig } from "../../../apiserver/config.ts";
+import { CrdController } from "../../../apiserver/crd/definitions.ts";
+import { IdleEvictingCache } from "../../../apiserver/idle_cache.ts";
+import { limits } from "../../../apiserver/limits.ts";
+import { createComponents, type ServerComponents, withEncryption } from "../../../apiserver/parts.ts";
 import type { WriteContext, WriteResult } from "../../../apiserver/registry/context.ts";
 import { create } from "../../../apiserver/registry/create.ts";
 import type { Strategy } from "../../../apiserver/registry/strategy.ts";
 import { runUpdate } from "../../../apiserver/registry/update.ts";
 import { bytesToStore } from "../../../apiserver/registry/write.ts";
-import { type ApiServer, createApiServer } from "../../../apiserver/server.ts";
+import { strategiesOf } from "../../../apiserver/strategies.ts";
 import { parseObject } from "../../../apiserver/watchcache/splice.ts";
 import { must } from "../../../base/assert.ts";
 import { utf8 } from "../../../base/bytes.ts";
@@ -19,7 +28,7 @@ import { prng } from "../../../base/prng.ts";
 import { createLog } from "../../../platform/log.ts";
 import { createMetrics } from "../../../platform/metrics.ts";
 import type { Timers } from "../../../platform/mod.ts";
-import { createSimRandom } from "../../../platform/sim/portable.ts";
+import { createSimRandom } from "../../../platform/sim/world.ts";
 import { createLocalStore, type LocalStore } from "../../../store/local.ts";
 import { unknownFieldOf } from "../../input/api_rules.ts";
 import { infoOfObject, nameOf, namespaceOf } from "../../objects/objects.ts";
@@ -41,44 +50,51 @@ const timers: Timers = {
   sleep: () => Promise.reject(new Error("the request would have to wait")),
 };
 
-const admissionPlugins = {
-  // A namespace's annotation shows that the cluster runs this plug-in, which does nothing otherwise.
-  enable: ["PodNodeSelector"],
-  // The model charges quotas itself, because it must give them back and undo that.
-  disable: ["ResourceQuota", "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "MutatingAdmissionPolicy"],
-};
+const settings = {
+  name: "dry-run",
+  serviceAccount: { privateKeyPem: "", publicKeyPem: "", issuer: "https://kubernetes.default.svc" },
+  // A dump does not show the cluster's IP families, so the server has both.
+  serviceCidr: "10.96.0.0/12,fd00:10:96::/108",
+  allowLoopbackEndpoints: true,
+  advertise: { address: "192.0.2.1", port: 6443 },
+  timers: {},
+  allowsEverything: true,
+  admissionPlugins: {
+    // A namespace's annotation shows that the cluster runs this plug-in, which does nothing otherwise.
+    enable: ["PodNodeSelector"],
+    // The model charges quotas itself, because it must give them back and undo that.
+    disable: ["ResourceQuota", "MutatingAdmissionWebhook", "ValidatingAdmissionWebhook", "MutatingAdmissionPolicy"],
+  },
+} satisfies ServerConfig;
 
 export class InMemoryApiServer implements AsyncDisposable {
   /** The objects for which the server gave an error that is no refusal. Nothing is known about them. */
   readonly failures: Mention[] = [];
   readonly #store: LocalStore;
-  readonly #server: ApiServer;
+  readonly #parts: ServerComponents;
+  readonly #definitions: CrdController;
   /** The objects that `hold` has stored, by their keys in the store. */
   readonly #held = new Map<string, KubeObject>();
 
   static async start(features: Features): Promise<InMemoryApiServer> {
     const started = new InMemoryApiServer(features);
-    await started.#server.ready;
+    await started.#parts.feed.start();
+    await started.#definitions.start();
     return started;
   }
 
   private constructor(features: Features) {
     const deps = { clock, timers, random: createSimRandom(prng(1)) };
-    const log = createLog({ component: "apiserver", level: "error", now: clock.now, sink() {} });
+    // The server only logs a stored object that it cannot read, and admission would then miss that object.
+    const sink = (line: string) => void this.failures.push({ object: "the input", reason: line });
+    const log = createLog({ component: "apiserver", level: "error", now: clock.now, sink });
     this.#store = createLocalStore(deps, { quotaBytes: Number.MAX_SAFE_INTEGER });
-    this.#server = createApiServer({
-      features,
-      name: "dry-run",
-      serviceAccount: { privateKeyPem: "", publicKeyPem: "", issuer: "https://kubernetes.default.svc" },
-      // A dump does not show the cluster's IP families, so the server has both.
-      serviceCidr: "10.96.0.0/12,fd00:10:96::/108",
-      allowLoopbackEndpoints: true,
-      advertise: { address: "192.0.2.1", port: 6443 },
-      timers: {},
-      allowsEverything: true,
-      hasNoDefaultRoles: true,
-      admissionPlugins,
-    }, { ...deps, store: this.#store, log, metrics: createMetrics() });
+    const config = { ...settings, features };
+    const strategies = strategiesOf(kindsOf(features), { clock, config, features });
+    const serverDeps = withEncryption(config, { ...deps, store: this.#store, log, metrics: createMetrics() });
+    this.#parts = createComponents(config, serverDeps, { strategies, features });
+    const schemas = new IdleEvictingCache(timers, { idleMs: limits.idleMs, max: limits.idleValues });
+    this.#definitions = new CrdController(this.#parts, schemas);
   }
 
   /** Stores built-in objects without any check, because a cluster holds objects that today's rules would refuse. */
@@ -87,7 +103,8 @@ export class InMemoryApiServer implements AsyncDisposable {
       const key = this.#keyOf(object);
       if (this.#held.get(key) !== object) await this.#put(key, object);
     }
-    await this.#catchUp();
+    // This waits for the caches of all kinds too.
+    await this.#definitions.caughtUp();
   }
 
   /** Like {@linkcode hold}, and removes all other objects that it has stored. */
@@ -101,7 +118,7 @@ export class InMemoryApiServer implements AsyncDisposable {
   create(object: KubeObject, { keepsNulls = false } = {}): Promise<DryRun> {
     return this.#dryRun(object, (context, strategy, decoded) => {
       const sent = keepsNulls && strategy.codec.decodeApplied?.({ ...object }, "result") || decoded;
-      return create(this.#server.internals.parts, context, strategy, namespaceFor(strategy, object), sent);
+      return create(this.#parts, context, strategy, namespaceFor(strategy, object), sent);
     });
   }
 
@@ -113,13 +130,13 @@ export class InMemoryApiServer implements AsyncDisposable {
       await this.hold([before]);
       const { name = "" } = object.metadata ?? {};
       const target = { strategy, namespace: namespaceFor(strategy, object), name, subresource: "" };
-      return await runUpdate(this.#server.internals.parts, context, target, ({ metadata }) => {
+      return await runUpdate(this.#parts, context, target, ({ metadata }) => {
         const { uid = "", resourceVersion = "" } = metadata ?? {};
         return { ...clone(decoded), metadata: { ...decoded.metadata, uid, resourceVersion } };
       });
     });
     await this.#put(key, held);
-    await this.#catchUp();
+    await this.#definitions.caughtUp();
     return answer;
   }
 
@@ -147,7 +164,7 @@ export class InMemoryApiServer implements AsyncDisposable {
   }
 
   #strategyOf({ apiVersion, kind }: KubeObject): Strategy | undefined {
-    const { catalog } = this.#server.internals.parts;
+    const { catalog } = this.#parts;
     const info = catalog.resources.find((each) => each.kind === kind && apiVersionOf(each) === apiVersion);
     return info && catalog.strategy(info);
   }
@@ -155,7 +172,7 @@ export class InMemoryApiServer implements AsyncDisposable {
   /** An old dump may have a version that is no longer served, which is then stored as the present one. */
   #storageOf(object: KubeObject): Strategy {
     return this.#strategyOf(object) ??
-      this.#server.internals.parts.strategy(must(infoOfObject(object), "only built-in objects are held"));
+      this.#parts.strategy(must(infoOfObject(object), "only built-in objects are held"));
   }
 
   #keyOf(object: KubeObject): string {
@@ -177,25 +194,14 @@ export class InMemoryApiServer implements AsyncDisposable {
   async #bytesOf(given: KubeObject): Promise<Uint8Array> {
     const strategy = this.#storageOf(given);
     const object = clone(given);
-    object.metadata = { ...object.metadata, uid: given.metadata?.uid ?? this.#server.internals.parts.random.uuid() };
+    object.metadata = { ...object.metadata, uid: given.metadata?.uid ?? this.#parts.random.uuid() };
     strategy.setDefaults(object);
     return (await bytesToStore(strategy.cache.resource, object)).slice();
   }
 
-  /** Before it calls an API group unknown, the server lets its caches and its custom resources catch up with the store. */
-  async #catchUp(): Promise<void> {
-    const response = await this.#server.handle(new Request("https://dry-run/apis/unknown.invalid/v1/objects"), {
-      peer: { commonName: loopbackUser.name, organizations: loopbackUser.groups },
-      remoteAddress: "",
-      upgradeWebSocket() {
-        throw new Error("a dry run upgrades no connection");
-      },
-    });
-    await response.body?.cancel();
-  }
-
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#server.stop();
+    await this.#definitions.stop();
+    this.#parts.feed.stop();
     this.#store.close();
   }
 }

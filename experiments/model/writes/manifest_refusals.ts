@@ -49,7 +49,7 @@ export async function manifestRefusalsOf(
       const { refusal } = await api.server.create(object);
       if (refusal !== undefined) refused.set(name, textOf(object, refusal));
     } else if (before.apiVersion === object.apiVersion && (ofHelm.has(object) || !isSame(next, before))) {
-      const { message, fields } = await updateRefusalOf(api.server, comparable(next), comparable(before));
+      const { message, fields } = await updateRefusalOf(api.server, sendable(next), sendable(before));
       if (message !== undefined) refused.set(name, message);
       if (fields !== undefined) immutable.set(name, fields);
     }
@@ -66,6 +66,11 @@ function rankOf({ kind }: KubeObject): number {
 function textOf(object: KubeObject, refusal: Status): string {
   const fields = explanationsOf(invalidFieldsOf(refusal));
   return fields === undefined ? refusal.message ?? "" : `${nameOf(object)} is invalid: ${fields}`;
+}
+
+/** A claim has no free text, and an old one has its class in an annotation. */
+function sendable(object: KubeObject): KubeObject {
+  return object.kind === "PersistentVolumeClaim" ? object : comparable(object);
 }
 
 function isSame(next: KubeObject, before: KubeObject): boolean {

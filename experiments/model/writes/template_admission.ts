@@ -56,7 +56,9 @@ async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>): Promis
   const { name: ownName = "", generateName } = metadata;
   // The model has made up the name of such a pod, and its owner has no UID yet.
   const isGenerated = generateName !== undefined && ownerReferences?.some(({ kind }) => kind !== "StatefulSet");
-  const name = isGenerated ? ownName.slice(0, generatedNameLength).replace(/[.-]$/, "0") : ownName;
+  const shortened = (text: string) => text.slice(0, generatedNameLength);
+  const name = isGenerated ? shortened(ownName).replace(/[.-]$/, "0") : ownName;
+  if (isGenerated) metadata.generateName = shortened(generateName).replace(/\.$/, "-");
   const owners = ownerReferences?.map((each) => ({ ...each, uid: each.uid || "00000000-0000-4000-8000-000000000000" }));
   const pod: Pod = {
     ...clone(given),
