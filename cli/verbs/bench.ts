@@ -13,6 +13,7 @@ import {
 } from "../../experiments/bench/input/flag_values.ts";
 import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
+import { maxNodes } from "../../experiments/input/limits.ts";
 import { parsePolicy, policyChoices, queueNames } from "../../experiments/bench/policy_names.ts";
 import {
   duration,
@@ -42,7 +43,7 @@ const pathList = repeatable((text: string) => [path(text)]);
 const textList = repeatable((text: string) => [text]);
 const objectNameList = repeatable((text: string) => [parseObjectName(text)]);
 const nodeCountList = (text: string, before: readonly number[] = []): readonly number[] =>
-  ascending([...before, ...text.split(",").map((each) => positiveIntegerParser(limits.maxNodes)(each.trim()))]);
+  ascending([...before, ...text.split(",").map((each) => positiveIntegerParser(maxNodes)(each.trim()))]);
 const recordFlags = ["kubeconfig", "context", "for", "out"];
 
 export const bench = defineVerb({
@@ -173,7 +174,7 @@ export const bench = defineVerb({
     nodes: {
       value: "<n>",
       help: "how many nodes to generate, or to take from a file",
-      parse: positiveIntegerParser(limits.maxNodes),
+      parse: positiveIntegerParser(maxNodes),
       defaultText: "100",
     },
     nodeShape: {
