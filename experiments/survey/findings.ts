@@ -1,5 +1,6 @@
 /** Explains the damage of all losses, and merges the weaknesses into one finding for each object and cause. */
 import { must } from "../../base/assert.ts";
+import { dataNotPersistent } from "./causes/data_not_persistent.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { notJudged } from "./causes/not_judged.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
@@ -54,8 +55,8 @@ export function sightingsOf(
   causes: readonly Cause[] = allCauses,
 ): Sighting[] {
   const loss = scene.subject.isRunning ? { ...installation, name: "present state" } : installation;
-  // A doubt about the replacements of running pods concerns every loss.
-  const ofLosses = causes.filter((each) => scene.subject.isRunning && each === notJudged);
+  // Doubts about data, and about the replacements of running pods, concern every loss.
+  const ofLosses = causes.filter((each) => each === dataNotPersistent || scene.subject.isRunning && each === notJudged);
   const doubts = doubtsOf(scene, selection.hasLoss(installation) ? causes : ofLosses);
   const ofInput = [...standing.flatMap((each) => explain(each, scene, causes)), ...doubts].filter(
     selection.hasObjectOf,

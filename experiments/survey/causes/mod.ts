@@ -6,6 +6,7 @@ import { budgetSelectsNothing } from "./budget_selects_nothing.ts";
 import { budgetsOverlap } from "./budgets_overlap.ts";
 import { cannotScale } from "./cannot_scale.ts";
 import { controlPlaneLost } from "./control_plane_lost.ts";
+import { dataNotPersistent } from "./data_not_persistent.ts";
 import { gracePeriodTooShort } from "./grace_period_too_short.ts";
 import { labelNotInTemplate } from "./label_not_in_template.ts";
 import { localTrafficPolicy } from "./local_traffic_policy.ts";
@@ -39,6 +40,7 @@ import { webhookBlocksItsOwnPods } from "./webhook_blocks_its_own_pods.ts";
 /** Among findings of one severity, a report lists the causes in this order. */
 export const causes: readonly Cause[] = [
   unexplained,
+  dataNotPersistent,
   controlPlaneLost,
   slowStart,
   probePortMatchesNothing,
