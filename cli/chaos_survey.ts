@@ -1,14 +1,16 @@
 /** Implements `chaos survey`. */
 import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
+import { defaultTextWidth } from "../experiments/report/text.ts";
 import { kubeconfigFlagOf } from "../experiments/input/kubeconfig_source.ts";
 import type { ManifestOptions } from "../experiments/input/mod.ts";
 import { writeFiles } from "../experiments/report/output_files.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
-import { surveyFiles } from "../experiments/survey/report/files.ts";
+import { surveyFiles, surveyPage } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { print, printNote, progressLine } from "./output.ts";
+import { terminalWidth } from "./terminal_width.ts";
 
 export interface ChaosSurveyOptions
   extends
@@ -41,13 +43,17 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
     const line = repeatedProgress("reading and preparing the input");
     const onProgress = (done: number, all: number, what: string) => line.show(`${done} of ${all} ${what}`);
     const resolved = { ...options, out, workers, zones, controlPlanes, cluster, accepted, signal, onProgress };
-    const { inputFiles, ...report } = await survey(resolved).finally(line.clear);
-    print(options.output === "json" ? JSON.stringify(report, null, 2) : surveyText(report, out));
+    const { inputFiles, overview, ...report } = await survey(resolved).finally(line.clear);
+    const width = terminalWidth(defaultTextWidth);
+    print(
+      options.output === "json" ? JSON.stringify(report, null, 2) : surveyText({ ...report, overview }, { out, width }),
+    );
     const ofFindings = report.findings.flatMap(({ experiment, patch }) => [experiment, ...patch?.files ?? []]);
     const files = {
       ...inputFiles,
       ...Object.fromEntries(ofFindings.map(({ name, text }) => [name, text])),
-      ...options.out !== undefined && surveyFiles(report, out),
+      // The text leaves the details of the findings to the page, so that is written without --out too.
+      ...options.out !== undefined ? surveyFiles(report, out) : report.findings.length > 0 && surveyPage(report, out),
     };
     if (Object.keys(files).length > 0) await writeFiles(out, files);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;

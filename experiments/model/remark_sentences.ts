@@ -48,7 +48,7 @@ export const plainSentences = {
       ? ""
       : `, and these were not compared with the cluster's: ${someOf(about.map(inFull), namesShown)}`;
     return `Not every reason to refuse an update is checked${uncompared}; ` +
-      "kubectl apply --server-side --force-conflicts --dry-run=server asks the API itself.";
+      "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
   "rollout-may-stick": listing("Rollouts that may get stuck, because a step finds no free node or quota"),
   "strategy-keeps-settings": listing(
@@ -215,7 +215,7 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     `: ${listOf(about)}.`,
   "values-reused": ({ facts: { release, namespace } }) =>
     "This answer is for the chart's defaults, but helm upgrade without values reuses the release's: " +
-    `give --values <(helm get values ${release} -n ${namespace} -o yaml), or --reset-values.`,
+    `give \`--values <(helm get values ${release} -n ${namespace} -o yaml)\`, or --reset-values.`,
   "helm-partly-checked"({ facts }) {
     const conflicts = facts.isUpgrade
       ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "

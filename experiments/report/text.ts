@@ -38,7 +38,12 @@ export function tableText(
 /** Text is wrapped at this width if it does not go to a terminal. */
 export const defaultTextWidth = 120;
 
-/** Wraps a paragraph after a prefix, and indents its later lines by as much. A longer word stays whole. */
+/**
+ * Wraps a paragraph after a prefix, and indents its later lines by as much. A longer word stays whole, and so does a
+ * command in backticks, so that it can be pasted.
+ */
 export function wrapped(prefix: string, text: string, width: number): string {
-  return prefix + wrapWords(oneLine(text), width - prefix.length).join(`\n${" ".repeat(prefix.length)}`);
+  // No tab is left in one line, so it can stand for the spaces that must not break.
+  const joined = oneLine(text).replace(/`[^`]*`/g, (command) => command.replaceAll(" ", "\t"));
+  return prefix + wrapWords(joined, width - prefix.length).join(`\n${" ".repeat(prefix.length)}`).replaceAll("\t", " ");
 }

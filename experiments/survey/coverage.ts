@@ -39,6 +39,12 @@ export interface Coverage {
   readonly notCovered: readonly string[];
 }
 
+/** Something that the verdict says nothing about, in a few words for the text and in a sentence for the page. */
+interface Omission {
+  readonly topic: string;
+  readonly sentence: string;
+}
+
 export interface CoverageCheck {
   readonly object: string;
   readonly cause: string;
@@ -57,7 +63,7 @@ export function coverageOf(
   examination: Examination,
   only: readonly string[],
   missing: readonly string[],
-): Coverage {
+): Coverage & { readonly omissions: readonly string[] } {
   const { application, given } = input;
   const evidence = examination.trials.flatMap((each) => each.evidence);
   const kinds = new Map<Workload, Set<Loss["kind"]>>();
@@ -80,6 +86,56 @@ export function coverageOf(
   const running = examination.workloads.filter((each) => examination.model.readyCountOf(each) > 0);
   const unstarted = examination.standing.flatMap((each) => each.kind === "not started" ? each.workload : []);
   const all = [...[...running, ...stopped, ...unstarted].map(({ name }) => name), ...unjudgeable];
+  const omitted: Omission[] = [
+    ...input.gaps.filter(({ isForbidden }) => !isForbidden).map(({ text, resource }) => ({
+      topic: resource ? `${resource} that the dump lacks` : "parts that the dump lacks",
+      sentence: text,
+    })),
+    ...about(
+      missing,
+      "workloads without a definition",
+      (text) => `The input has pods of these workloads, but no usable definition, so they were not judged: ${text}.`,
+    ),
+    ...about(
+      input.gaps.flatMap(({ resource, isForbidden }) => isForbidden && resource ? [resource] : []),
+      "resources that the user may not list",
+      (text) => `The kubeconfig's user may not list these, so none were read: ${text}.`,
+    ),
+    ...about(
+      input.isRunning
+        ? []
+        : application.workloads.filter((each) => each.replicas !== 0 && !hasRollout(each)).map(({ name }) => name),
+      "rollouts that need a manual step",
+      (text) => `These got no rollout, because they do not finish one by themselves: ${text}.`,
+    ),
+    ...when(
+      only.length > 0,
+      "what --only leaves out",
+      `Everything that --only ${only.join(",")} leaves out${
+        examination.trials.length === 0 ? ", which is every loss" : ""
+      }.`,
+    ),
+    ...examination.problems.map((sentence) => ({
+      topic: `losses that could not be tried (${examination.problems.length})`,
+      sentence,
+    })),
+    ...[...new Set(examination.unfinished.map(({ sentence }) => sentence))].map((sentence) => ({
+      topic: "the end of slow rollouts",
+      sentence,
+    })),
+    ...about(
+      unjudgeable,
+      "objects whose pods are unknown",
+      (text) => `The survey cannot see or place the pods of these: ${text}.`,
+    ),
+    ...about(
+      [...stopped, ...unstarted].map(({ name }) => name),
+      "workloads without a ready pod",
+      (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
+    ),
+    ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
+    ...limitsOfLosses(input, examination, followed),
+  ];
   return {
     judged: [...judged],
     unjudged: [...new Set(all).difference(judged)],
@@ -94,60 +150,41 @@ export function coverageOf(
       losses: [...kinds.get(each) ?? []],
     })),
     services,
-    notCovered: [
-      ...input.gaps.filter(({ isForbidden }) => !isForbidden).map(({ text }) => text),
-      ...about(
-        missing,
-        (text) => `The input has pods of these workloads, but no usable definition, so they were not judged: ${text}.`,
-      ),
-      ...about(
-        input.gaps.flatMap(({ resource, isForbidden }) => isForbidden && resource ? [resource] : []),
-        (text) => `The kubeconfig's user may not list these, so none were read: ${text}.`,
-      ),
-      ...about(
-        input.isRunning
-          ? []
-          : application.workloads.filter((each) => each.replicas !== 0 && !hasRollout(each)).map(({ name }) => name),
-        (text) => `These got no rollout, because they do not finish one by themselves: ${text}.`,
-      ),
-      ...only.length > 0
-        ? [
-          `Everything that --only ${only.join(",")} leaves out${
-            examination.trials.length === 0 ? ", which is every loss" : ""
-          }.`,
-        ]
-        : [],
-      ...examination.problems,
-      ...new Set(examination.unfinished.map(({ sentence }) => sentence)),
-      ...about(unjudgeable, (text) => `The survey cannot see or place the pods of these: ${text}.`),
-      ...about(
-        [...stopped, ...unstarted].map(({ name }) => name),
-        (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
-      ),
-      ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
-      ...limitsOfLosses(input, examination, followed),
-    ],
+    notCovered: omitted.map(({ sentence }) => sentence),
+    omissions: [...new Set(omitted.map(({ topic }) => topic))],
   };
 }
 
-/** Returns the sentence if there are any names for it. */
-function about(names: readonly string[], sentence: (names: string) => string): string[] {
-  return names.length === 0 ? [] : [sentence(namesText(names))];
+/** Returns the omission if there are any names for it. */
+function about(names: readonly string[], topic: string, sentence: (names: string) => string): Omission[] {
+  return names.length === 0
+    ? []
+    : [{ topic: `${topic} (${new Set(names).size})`, sentence: sentence(namesText(names)) }];
+}
+
+function when(condition: boolean, topic: string, sentence: string): Omission[] {
+  return condition ? [{ topic, sentence }] : [];
 }
 
 function unfollowedObjects(
   { application: { objects, workloads }, isRunning }: SurveyInput,
   measured: ReadonlySet<string>,
-): string[] {
+): Omission[] {
   const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name);
   return [
-    ...about(names(workloads.filter(({ replicas }) => replicas === 0)), (text) => `These have 0 replicas: ${text}.`),
+    ...about(
+      names(workloads.filter(({ replicas }) => replicas === 0)),
+      "workloads with 0 replicas",
+      (text) => `These have 0 replicas: ${text}.`,
+    ),
     ...about(
       names(isRunning ? [] : ["Job", "CronJob"].flatMap((kind) => namedOfKind(objects, kind))),
+      "Jobs",
       (text) => `Jobs are judged only while they run in a cluster: ${text}.`,
     ),
     ...about(
       names(namedOfKind<Service>(objects, "Service")).filter((name) => !measured.has(name)),
+      "Services that got no requests",
       (text) =>
         `These Services got no requests, because they lead to no port of all the pods of a followed workload: ${text}.`,
     ),
@@ -158,7 +195,7 @@ function limitsOfLosses(
   input: SurveyInput,
   { model, notTriedInRollouts }: Examination,
   followed: readonly Workload[],
-): string[] {
+): Omission[] {
   const { nodes } = model.scene;
   const replicated = followed.filter(({ replicas }) => (replicas ?? 0) > 1);
   const namesOf = (test: (workload: Workload) => boolean) => replicated.filter(test).map(({ name }) => name);
@@ -168,55 +205,81 @@ function limitsOfLosses(
     each.object.kind === "StatefulSet" && whyQuorum(each) === undefined && (each.replicas ?? 0) > 2;
   const autoscaled = followed.filter(({ autoscaler }) => autoscaler !== undefined);
   return [
-    ...zonesOf(nodes).length > 1 ? [] : ["No zone was lost, because the cluster does not have two."],
-    ...nodes.length > upgradeWidth ? [] : [`No upgrade was tried, because it drains ${upgradeWidth} nodes at a time.`],
-    ...nodes.length > upgradedMax
-      ? [
-        `An upgrade was followed through at most ${upgradedMax} nodes, beginning with those that hold most of a workload's pods.`,
-      ]
-      : [],
-    ...input.hasRealNodes
-      ? [
-        "No autoscaler added nodes. The control plane was judged only if the cluster's own workloads were, and its nodes are in the input.",
-      ]
-      : ["Whether your nodes have room after a loss is unknown, because these are stand-ins. --cluster gives yours."],
-    ...model.contents.pods.filter(({ from, isNew }) => from === null && !isNew).length > pendingMax
-      ? [`Of the pods that are pending now, only ${pendingMax} competed with the replacements.`]
-      : [],
-    ...input.isRunning
-      ? ["No rollout was tried, and no workload was scaled down to its autoscaler's minimum. -f tries both."]
-      : [],
-    ...input.isRunning && !given.some((each) => groupOf(each) === "gateway.networking.k8s.io")
-      ? ["The input has no Gateway routes, so none was judged."]
-      : [],
-    ...input.isRunning && webhooksOf(input.given).length === 0
-      ? ["The input has no admission webhooks, so none was judged."]
-      : [],
+    ...when(
+      zonesOf(nodes).length <= 1,
+      "the loss of a zone",
+      "No zone was lost, because the cluster does not have two.",
+    ),
+    ...when(
+      nodes.length <= upgradeWidth,
+      "an upgrade of the nodes",
+      `No upgrade was tried, because it drains ${upgradeWidth} nodes at a time.`,
+    ),
+    ...when(
+      nodes.length > upgradedMax,
+      `an upgrade beyond ${upgradedMax} nodes`,
+      `An upgrade was followed through at most ${upgradedMax} nodes, beginning with those that hold most of a workload's pods.`,
+    ),
+    ...when(
+      input.hasRealNodes,
+      input.isRunning ? "node autoscalers; a control plane outside the dump" : "node autoscalers; the control plane",
+      "No autoscaler added nodes. The control plane was judged only if the cluster's own workloads were, and its nodes are in the input.",
+    ),
+    ...when(
+      !input.hasRealNodes,
+      "room on your own nodes (give --cluster)",
+      "Whether your nodes have room after a loss is unknown, because these are stand-ins. --cluster gives yours.",
+    ),
+    ...when(
+      model.contents.pods.filter(({ from, isNew }) => from === null && !isNew).length > pendingMax,
+      `pending pods beyond ${pendingMax}`,
+      `Of the pods that are pending now, only ${pendingMax} competed with the replacements.`,
+    ),
+    ...when(
+      input.isRunning,
+      "rollouts and autoscalers' minimums (give -f)",
+      "No rollout was tried, and no workload was scaled down to its autoscaler's minimum. -f tries both.",
+    ),
+    ...when(
+      input.isRunning && !given.some((each) => groupOf(each) === "gateway.networking.k8s.io"),
+      "Gateway routes",
+      "The input has no Gateway routes, so none was judged.",
+    ),
+    ...when(
+      input.isRunning && webhooksOf(input.given).length === 0,
+      "webhooks",
+      "The input has no admission webhooks, so none was judged.",
+    ),
     ...about(
       namesOf((each) => prefersSpread(each, "node", nodes)),
+      "spread preferences when nodes are full",
       (text) => `Preferences for spreading were taken to hold, although full or cordoned nodes override them: ${text}.`,
     ),
     ...about(
       namesOf((each) => mayBunchInRollout(each, nodes)),
+      "spreads after a rollout",
       (text) =>
         "The placement after a rollout was not judged. A rollout can leave these less evenly spread than they " +
         `ask for, because their constraints lack matchLabelKeys: [pod-template-hash]: ${text}.`,
     ),
     ...about(
       namesOf(hasBudgetsOnly),
+      "possible quorums",
       (text) => `These were not taken for quorums, which the annotation sauropod.dev/quorum: "true" changes: ${text}.`,
     ),
     ...about(
       autoscaled.filter((each) => (each.autoscaler?.object.spec?.maxReplicas ?? 0) > scaleMax).map(({ name }) => name),
+      "large autoscalers at their maximum",
       (text) => `These were scaled to at most ${scaleMax} replicas: ${text}.`,
     ),
-    ...elects
-      ? [
-        "A workload that elects a leader through a Lease was judged by its ready pods. A standby takes over only when the Lease expires, which the figures leave out.",
-      ]
-      : [],
+    ...when(
+      elects,
+      "the time of leader elections",
+      "A workload that elects a leader through a Lease was judged by its ready pods. A standby takes over only when the Lease expires, which the figures leave out.",
+    ),
     ...about(
       notTriedInRollouts,
+      "workloads without a loss during a rollout",
       (text) => `A single loss takes these down, so they went through no loss in a rollout: ${text}.`,
     ),
   ];

@@ -153,3 +153,10 @@ Deno.test("coverageOf() names a spread that a rollout can upset", async () => {
   const { text } = await covered([zonedNodes(2), app({ pod: { topologySpreadConstraints: [rule] } })], ["n0"]);
   assert.match(text, /after a rollout was not judged.*matchLabelKeys.*deployment\/web/);
 });
+
+Deno.test("coverageOf() has a few words for each thing that is not covered", async () => {
+  const { input, examination } = await examined([app(), service({ selector: { app: "none" } })], []);
+  const { omissions, notCovered } = coverageOf(input, examination, [], []);
+  assert.equal(omissions.length, notCovered.length);
+  assert.ok(omissions.includes("Services that got no requests (1)"), omissions.join());
+});

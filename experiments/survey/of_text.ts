@@ -16,7 +16,7 @@ export interface TextSurveyOptions extends JudgeOptions {
 }
 
 /**
- * Returns the text that `chaos survey` prints, with each patch in place of its file's name. No other simulation may
+ * Returns the text that `chaos survey` prints, with the patches themselves, and unwrapped since a page wraps it. No other simulation may
  * run in this thread meanwhile. @throws CliError if the text is invalid, has no workload, or does not become ready
  */
 export async function surveyOfText(text: string, options: TextSurveyOptions): Promise<string> {
@@ -27,5 +27,5 @@ export async function surveyOfText(text: string, options: TextSurveyOptions): Pr
   const fields = { controlPlanes, workers, zones, timers };
   const input = surveyInputOf({ paths, read, plain, fields, pathOf: (path) => path });
   using pool = new VirtualPool();
-  return surveyText(await judge(input, options, { paths, pool, version }), null);
+  return surveyText(await judge(input, options, { paths, pool, version }), { out: null, width: Infinity });
 }

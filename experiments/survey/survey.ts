@@ -151,7 +151,18 @@ export interface SurveyReport {
   readonly assumptions: readonly Assumption[];
 }
 
+/** The text needs these to be short. They are no part of the JSON, which has the same in full. */
+export interface Overview {
+  /** A few words for each sentence of `coverage.notCovered`. */
+  readonly omissions: readonly string[];
+  /** The warnings that offer nothing to do. */
+  readonly informational: ReadonlySet<Finding>;
+  /** The lines of the entries of `--accept` that match no finding. */
+  readonly unusedAcceptedLines: readonly number[];
+}
+
 export interface SurveyResult extends SurveyReport {
+  readonly overview: Overview;
   /** The files by name that the findings' experiments need beside them. */
   readonly inputFiles: Readonly<Record<string, string>>;
 }
@@ -208,8 +219,8 @@ export async function judge(
       experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
     };
   });
-  const coverage = examination === null
-    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [] }
+  const { omissions, ...coverage } = examination === null
+    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [] }
     : coverageOf(input, examination, only, missing);
   const whyIncomplete = [
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
@@ -272,6 +283,11 @@ export async function judge(
     unmeasured: unmeasuredOf(input, coverage),
     skippedKinds: input.skippedKinds,
     assumptions: cluster.assumptions,
+    overview: {
+      omissions,
+      informational: new Set(findings.filter((_, i) => cases[i]?.weakness.isInformational)),
+      unusedAcceptedLines: unused.map(({ line }) => line),
+    },
     inputFiles: findings.length === 0 ? {} : input.files,
   };
 }

@@ -22,6 +22,8 @@ export interface Diagnosis {
   readonly remedy: Suggestion;
   /** The object to change. The default is the one that has suffered the damage. */
   readonly blamed?: Named;
+  /** Whether it is a warning that offers nothing to do, which only the page and the JSON then explain. */
+  readonly isInformational?: boolean;
 }
 
 /** A weakness that no loss here can show, because it depends on the application's code or on a later day. */

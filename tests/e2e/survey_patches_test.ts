@@ -14,9 +14,10 @@ Deno.test("the real Kustomize takes the files of a remedy that has two patches a
   const manifest = `${test.home}/app.yaml`;
   await Deno.writeTextFile(manifest, manifestText([web(), autoscaler]));
   const small = ["--control-planes", "1", "--workers", "2", "--zones", "2", "--only", "node"];
-  const { stdout } = await test.cluster(["chaos", "survey", "-f", manifest, ...small, "--out", `${test.home}/out`]);
+  await test.cluster(["chaos", "survey", "-f", manifest, ...small, "--out", `${test.home}/out`]);
+  const page = await Deno.readTextFile(`${test.home}/out/report.html`);
   const namedAs = (what: string) =>
-    [...stdout.matchAll(RegExp(`the ${what} \\S+/(out/remedies/\\S+\\.yaml)`, "g"))].map(([, path]) => path);
+    [...page.matchAll(RegExp(`the ${what} \\S+/(out/remedies/\\S+\\.yaml)`, "g"))].map(([, path]) => path);
   const kustomization = {
     resources: ["app.yaml", ...namedAs("new object")],
     patches: namedAs("patch").map((path) => ({ path })),

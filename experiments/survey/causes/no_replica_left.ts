@@ -1,4 +1,5 @@
 import type { Evidence } from "../evidence.ts";
+import { podNameLabels } from "../input/workloads.ts";
 import { addBudget, advice, keepsData, rollOneByOne } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
@@ -38,6 +39,8 @@ export const noReplicaLeft: Cause = {
       remedy: advice(
         "If a program moves those labels, time that failover with an experiment. If they only name a pod, accept this.",
       ),
+      // A Service for one pod of a StatefulSet is meant to have no endpoint while that pod is away.
+      isInformational: podNameLabels.some((key) => service.object.spec?.selector?.[key] !== undefined),
     }),
   },
 };

@@ -74,8 +74,8 @@ function withUnknownRuntimeClass(workload: Workload): Doubt[] {
 }
 
 function adviceFor(object: KubeObject): string {
-  const installed = "sauropod chaos survey --kubeconfig ~/.kube/config";
+  const installed = "`sauropod chaos survey --kubeconfig ~/.kube/config`";
   return /^Helm(Release|Chart)$/.test(object.kind ?? "")
-    ? `Judge its chart with helm template CHART --values VALUES | sauropod chaos survey -f -, or the installed release with ${installed}.`
+    ? `Judge its chart with \`helm template CHART --values VALUES | sauropod chaos survey -f -\`, or the installed release with ${installed}.`
     : `Once it is installed, judge its pods with ${installed}.`;
 }

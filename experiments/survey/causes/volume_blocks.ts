@@ -17,17 +17,20 @@ export const volumeBlocks: Cause = {
         : undefined,
     // The workload's outage is a finding of its own, and the volume returns with its node or zone.
     "short"(damage) {
-      const { obstacle, workload: { disks: [claim] } } = damage;
+      const { obstacle, workload: { disks: [claim], replicas, standbys } } = damage;
+      // The finding "single replica" has the same outage, and says what to do.
+      const isInformational = replicas === 1 && standbys.length === 0;
       if (obstacle?.kind === "terminating" && claim !== undefined) {
         return {
           severity: "warning",
           explanation: `Its pod stays Terminating on the lost node, and holds the ReadWriteOnce claim ${claim}.`,
           remedy: advice("Have lost nodes deleted, or tainted node.kubernetes.io/out-of-service."),
+          isInformational,
         };
       }
       if (obstacle?.kind !== "attachment" && obstacle?.kind !== "volume") return undefined;
       const remedy = advice("Use a volume that other nodes and zones can mount, or replicas with a volume each.");
-      return { severity: "warning", explanation: shortText(damage), remedy };
+      return { severity: "warning", explanation: shortText(damage), remedy, isInformational };
     },
   },
 };

@@ -10,14 +10,17 @@ import * as words from "./sentences.ts";
 
 /** Returns the files of the reports by name. */
 export function surveyFiles(report: SurveyReport, out: string): Record<string, string> {
-  const own = (text: string) => withOwnCommand(text, cliInvocation());
   return {
     "report.json": JSON.stringify(report, null, 2) + "\n",
-    "report.html": own(surveyHtml(report, out)),
-    "junit.xml": own(surveyJunit(report, out)),
+    ...surveyPage(report, out),
+    "junit.xml": withOwnCommand(surveyJunit(report, out), cliInvocation()),
     "report.sarif": surveySarif(report, out),
     "summary.md": surveyMarkdown(report, out),
   };
+}
+
+export function surveyPage(report: SurveyReport, out: string): Record<string, string> {
+  return { "report.html": withOwnCommand(surveyHtml(report, out), cliInvocation()) };
 }
 
 /** Every check is a case, so that a finding which is mended turns green in a CI server instead of vanishing. */

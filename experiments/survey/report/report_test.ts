@@ -2,51 +2,30 @@ import assert from "node:assert/strict";
 import type { Finding, SurveyReport } from "../survey.ts";
 import type { ReportedImpact, TriedLoss } from "./rows.ts";
 import { firstOf } from "./sentences.ts";
-import { coverage, file, finding, impact, log, loss, node, report, web } from "./testing.ts";
-import { surveyText } from "./text.ts";
+import { coverage, file, finding, impact, log, loss, node, pageText, web } from "./testing.ts";
 
-Deno.test("every report gives the verdict, the errors, the nodes, the warnings and the caveats, in that order", () => {
+Deno.test("the page and the summary give the verdict, the errors, the nodes, the warnings and the caveats, in that order", () => {
   const findings = [finding(), finding({ severity: "warning", cause: "no preStop" })];
   const fields = { green: false, findings, nodes: [node("a")], excuses: ["An excuse."] };
-  for (const text of [log(fields), file("report.html", fields), file("summary.md", fields)]) {
+  for (const text of [file("report.html", fields), file("summary.md", fields)]) {
     assert.match(
       text,
       /1 of 1 workload judged[^]*error: single[^]*Nodes[^]*warning: no preStop[^]*Seen, and not counted/,
     );
     assert.equal(text.match(/An excuse/g)?.length, 1);
   }
-  assert.match(
-    log(fields),
-    /^Failed: .*\napp.yaml: 2 losses on 1 node in 1 zone\n\nerror: single.*\n {2}deployment\/web /,
-  );
-  assert.match(log(fields), /\n1 error, 1 warning\.$/);
 });
 
 Deno.test("the verdict says that no weakness was found only if every workload was judged, and names --only", () => {
   assert.match(log({}), /\n1 of 1 workload judged\.\nNo weakness found\.$/);
   assert.match(log({ only: ["drain"] }), /^Passed: .* limited by --only drain\./);
   const partial = log({ coverage: { ...coverage, unjudged: ["helmrelease/db"] } });
-  assert.match(partial, /Not judged:\n- helmrelease\/db\n[^]*1 of 2 workloads judged\.\n0 errors, 0 warnings\.$/);
+  assert.match(partial, /Not judged: helmrelease\/db[^]*1 of 2 workloads judged\.\n0 errors, 0 warnings\.$/);
   assert.doesNotMatch(partial + log({ interrupted: true }) + log({ isComplete: false }), /No weakness/);
 });
 
-Deno.test("the log lists the troubled nodes with the worst first, and counts the others", () => {
-  const nodes = [
-    node("sound"),
-    node("a", { isReady: false, canDrain: null, isLossTried: false }),
-    node("b", { canDrain: false, blockedBy: ["pdb/web"] }),
-    node("c", { losesControlPlane: true, takesDown: [web] }),
-  ];
-  assert.deepEqual(log({ nodes }).split("\n\n")[1]?.replace(/ {2,}/g, "|").split("\n").slice(2), [
-    "c|z|yes|-|-|the control plane, deployment/web",
-    "b|z|no|pdb/web|-|-",
-    "a (not ready)|z|not tried|-|not tried|not tried",
-    "On 1 other node, nothing that was tried is blocked or takes a workload down.",
-  ]);
-});
-
 Deno.test("a finding gives both times of an outage, and says that a drain is blocked", () => {
-  const seen = (fields: Partial<Finding>) => log({ findings: [finding(fields)] });
+  const seen = (fields: Partial<Finding>) => pageText({ findings: [finding(fields)] });
   const timed = impact({ isEstimate: true, ifTerminated: { after: 1, downMs: 100_000 } });
   assert.match(seen({ impact: timed }), /for ~350.0 s if the machine hangs \(~100.0 s if it is terminated/);
   assert.match(seen({ impact: impact({ ifTerminated: { after: 0, downMs: null } }) }), /no pod returns if it is/);
@@ -55,8 +34,8 @@ Deno.test("a finding gives both times of an outage, and says that a drain is blo
 
 Deno.test("equal estimates share a row, and a running cluster's table has no worst placement, whatever its name", () => {
   const impacts = [..."abc"].map((name) => impact({ loss: name, isEstimate: true })).concat(impact({ loss: "d" }));
-  const text = log({ isRunning: true, impacts, triedLosses: [loss("a", { isWorstPlacement: true })] });
-  assert.match(text, /\nb and 1 more .* ~350.0 s.*\nd .* 350.0 s/);
+  const text = pageText({ isRunning: true, impacts, triedLosses: [loss("a", { isWorstPlacement: true })] });
+  assert.match(text, /if terminated b and 1 more .* ~350.0 s - d .* 350.0 s/);
 });
 
 Deno.test("the grid says in words what is down or blocked, and merges many losses by kind", () => {
@@ -103,8 +82,7 @@ Deno.test("the SARIF has help for each rule, no accepted result, and a fingerpri
 Deno.test("a finding states its failed requests, or a gap of a second or more while it had no pod", () => {
   const figures = { requests: 9, failed: 3, outageMs: 2_000, gapMs: 1_000, hasRecovered: true };
   const outage = { ...figures, loss: "loss of a", traffic: "service/web", causes: [] };
-  const seen = (fields: Partial<Finding>) =>
-    log({ findings: [finding({ outage, ...fields })] }).replaceAll(/\s+/g, " ");
+  const seen = (fields: Partial<Finding>) => pageText({ findings: [finding({ outage, ...fields })] });
   assert.match(seen({ damage: "failed requests", losses: ["a", "b"] }), /a and 1 more: 3 requests failed within 2/);
   assert.match(seen({}), /no request succeeded for 1/);
   assert.doesNotMatch(seen({ outage: { ...outage, gapMs: 999 } }), /no request succeeded/);
@@ -140,16 +118,10 @@ Deno.test("the summary calls an interrupted survey interrupted", () => {
   assert.match(file("summary.md", { green: false, interrupted: true }), /^## .*: interrupted\n/);
 });
 
-Deno.test("the command that repeats a finding has its path as one argument", () => {
-  const text = (out: string) => surveyText(report({ findings: [finding()] }), out);
-  assert.match(text("my $out"), /run 'my \$out\/web.yaml' --virtual/);
-  assert.match(text("-out"), /run \.\/-out\/web.yaml --virtual/);
-});
-
 Deno.test("an outage that an obstacle keeps from ending has no length, and an unfinished one has a lower bound", () => {
   const figures = { requests: 9, failed: 9, outageMs: 350_000, gapMs: 350_000, hasRecovered: false };
   const outage = { ...figures, loss: "loss of a", traffic: "service/web", causes: [] };
-  const seen = (impact: ReportedImpact) => log({ findings: [finding({ impact, outage })], impacts: [impact] });
+  const seen = (impact: ReportedImpact) => pageText({ findings: [finding({ impact, outage })], impacts: [impact] });
   const endless = seen(impact({ after: 0, obstacle: "no room." }));
   assert.match(endless, /0 of 1 pods ready, and no pod returns\./);
   assert.doesNotMatch(endless, /350/);
@@ -159,13 +131,13 @@ Deno.test("an outage that an obstacle keeps from ending has no length, and an un
 Deno.test("every mention of a patch names the errors that follow it", () => {
   const nextErrors = [{ object: web, cause: "quorum lost" }];
   const patch = { name: "a", text: "", files: [], after: { outage: null, impact: null }, nextErrors };
-  const text = log({ findings: Array.from({ length: 4 }, () => finding({ patch })) });
+  const text = pageText({ findings: Array.from({ length: 4 }, () => finding({ patch })) });
   assert.equal(text.match(/then reports the error "quorum lost" for deployment\/web/g)?.length, 4);
 });
 
 Deno.test("a report offers no experiment that cannot show its finding", () => {
   const experiment = { ...finding().experiment, whyNotShown: "it is blind" };
-  const text = log({ findings: [finding({ experiment })] });
+  const text = pageText({ findings: [finding({ experiment })] });
   assert.match(text, /cannot show this finding, because it is blind\./);
   assert.doesNotMatch(text, /To repeat/);
 });
@@ -223,19 +195,12 @@ Deno.test("the SARIF gives each result its rule, and a path that is relative wit
   }
 });
 
-Deno.test("the log and the page count exactly the findings that they leave out", () => {
+Deno.test("the page counts exactly the findings that it leaves out", () => {
   const having = (length: number) => ({ findings: Array.from({ length }, () => finding()) });
-  assert.equal(log(having(20)).match(/\(app.yaml.*3\)\n {4}It has one pod/g)?.length, 3);
-  assert.doesNotMatch(log(having(20)) + file("report.html", having(25)), /more, which/);
-  for (const text of [log(having(21)), file("report.html", having(26))]) assert.match(text, /and 1 more, which/);
+  assert.doesNotMatch(file("report.html", having(25)), /more, which/);
+  assert.match(file("report.html", having(26)), /and 1 more, which/);
   assert.match(file("report.html", having(2)), /Errors<\/h2>\n<details class="cause error" open>/);
   assert.doesNotMatch(file("report.html", having(3)), / open>|<table|The next|The patch/);
-});
-
-Deno.test("the log has the table of outages for manifests with a Service, and else that of the ready pods", () => {
-  const served = { coverage: { ...coverage, services: ["service/web"] } };
-  assert.match(log(served), /\nOutages: No request failed\.\n\n/);
-  for (const fields of [{}, { ...served, isRunning: true }]) assert.match(log(fields), /\nReady pods: .*\n\n/);
 });
 
 Deno.test("the grid highlights a blocked drain, and leaves an untouched workload plain", () => {

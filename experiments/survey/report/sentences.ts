@@ -92,6 +92,14 @@ function podsText(impact: ReportedImpact): string {
     (terminated && ` if the machine hangs (${terminated} if it is terminated and its Node deleted)`);
 }
 
+/** Says how long a finding leaves its workload without a pod, or returns "" if that is not its damage or was not timed. */
+export function downTimeText({ damage, impact }: Finding): string {
+  if (damage !== "down" || impact === null || impact.lowest > 0) return "";
+  const condition = impact.ifTerminated === undefined ? "" : " if its machine hangs";
+  if (isEndless(impact)) return `It stays down${condition}.`;
+  return impact.downMs === 0 ? "" : `It is down for ${downText(impact)}${condition}.`;
+}
+
 /** Returns the figure that a cause changes: the failed requests if the Service kept its pods, and else the ready pods. */
 function effectText({ damage }: Finding, { impact, outage }: Effect): string {
   const mark = estimateMark(outage ?? {});
@@ -125,7 +133,7 @@ function stillFailsRequests({ damage, patch }: Finding): boolean {
   return damage === "failed requests" && Boolean(patch?.after.outage?.failed);
 }
 
-export function patchText(finding: Finding, out: string | null): string {
+export function patchText(finding: Finding, out: string): string {
   const { patch, isPatchRejected, whyPatchUnsafe } = finding;
   if (whyPatchUnsafe !== undefined) return `The usual patch is not offered, because ${whyPatchUnsafe}.`;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
@@ -134,8 +142,9 @@ export function patchText(finding: Finding, out: string | null): string {
   const limit = patch.isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
-  const named = out === null ? "the patch below" : filesText(patch, out);
-  return `With ${named}, the finding is gone${effect && `: ${effect}`}.${limit}${nextErrorsText(patch)}`;
+  return `With ${filesText(patch, out)}, the finding is gone${effect && `: ${effect}`}.${limit}${
+    nextErrorsText(patch)
+  }`;
 }
 
 function nextErrorsText({ nextErrors }: Patch): string {
@@ -149,31 +158,24 @@ function filesText({ files }: Patch, out: string): string {
   );
 }
 
-/** Returns the remedy of a finding that gets only one line. */
-export function shortRemedyText(finding: Finding, out: string | null): string {
-  const { patch, remedy, whyPatchUnsafe } = finding;
-  if (patch === null) return `It has no patch${whyPatchUnsafe ? `, because ${whyPatchUnsafe}` : ""}. ${remedy}`;
-  const rest = stillFailsRequests(finding)
-    ? ` With the patch, ${effectText(finding, patch.after)}, for other reasons.`
-    : "";
-  return (out === null ? "It has a patch too." : `It is gone with ${filesText(patch, out)}.`) + rest +
-    nextErrorsText(patch);
+export function repeatCommand({ experiment: { name, isVirtual } }: Finding, out: string): string {
+  const path = `${out.startsWith("-") ? "./" : ""}${out}/${name}`;
+  return `deno task cluster chaos run ${shownWord(path)}${isVirtual ? " --virtual" : ""}`;
 }
 
-export function repeatText({ experiment: { name, isVirtual, whyNotShown } }: Finding, out: string): string {
+export function repeatText(finding: Finding, out: string): string {
+  const { isVirtual, whyNotShown } = finding.experiment;
   if (whyNotShown !== undefined) return `Its experiment cannot show this finding, because ${whyNotShown}.`;
-  const path = `${out.startsWith("-") ? "./" : ""}${out}/${name}`;
-  const command = `deno task cluster chaos run ${shownWord(path)}`;
-  return isVirtual ? `To repeat it: ${command} --virtual` : `To repeat it live: ${command}`;
+  return `To repeat it${isVirtual ? "" : " live"}: ${repeatCommand(finding, out)}`;
 }
 
 /** Returns all that a report says about one finding, after its name. */
-export function findingLines(finding: Finding, out: string | null): string[] {
+export function findingLines(finding: Finding, out: string): string[] {
   return [
     `${finding.explanation} ${finding.remedy}`,
     seenText(finding),
     patchText(finding, out),
-    out === null ? "" : repeatText(finding, out),
+    repeatText(finding, out),
   ]
     .filter((line) => line !== "");
 }

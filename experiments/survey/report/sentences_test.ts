@@ -51,28 +51,17 @@ Deno.test("a finding states the figures that its loss has changed", () => {
 Deno.test("a finding says what its patch changes, or why it has none", () => {
   const files = [{ name: "a", text: "", isNewObject: false }, { name: "b", text: "", isNewObject: true }];
   const patch: Patch = { name: "a", text: "", files, after: { outage: outage(), impact: null }, nextErrors: [] };
-  const cases: [Partial<Finding>, full: string, short: string][] = [
-    [{}, "", "It has no patch. Run two."],
-    [
-      { whyPatchUnsafe: "it waits" },
-      "The usual patch is not offered, because it waits.",
-      "It has no patch, because it waits. Run two.",
-    ],
-    [{ patch }, "With the patch below, the finding is gone.", "It has a patch too."],
+  const named = "With the patch out/a and the new object out/b";
+  const cases: [Partial<Finding>, string][] = [
+    [{}, ""],
+    [{ whyPatchUnsafe: "it waits" }, "The usual patch is not offered, because it waits."],
+    [{ patch }, `${named}, the finding is gone.`],
     [
       { patch, damage: "failed requests" },
-      "With the patch below, the finding is gone: 3 requests failed within 20.0 s, for other reasons.",
-      "It has a patch too. With the patch, 3 requests failed within 20.0 s, for other reasons.",
+      `${named}, the finding is gone: 3 requests failed within 20.0 s, for other reasons.`,
     ],
   ];
-  for (const [fields, full, short] of cases) {
-    assert.equal(words.patchText(finding(fields), null), full);
-    assert.equal(words.shortRemedyText(finding(fields), null), short);
-  }
-  assert.equal(
-    words.patchText(finding({ patch }), "out"),
-    "With the patch out/a and the new object out/b, the finding is gone.",
-  );
+  for (const [fields, text] of cases) assert.equal(words.patchText(finding(fields), "out"), text);
 });
 
 Deno.test("the caveats list the accepted findings, and explain estimates only if there is one", () => {

@@ -41,7 +41,7 @@ export function nodeTable(
   };
 }
 
-function lostWith({ losesControlPlane, takesDown }: NodeRow): string[] {
+export function lostWith({ losesControlPlane, takesDown }: NodeRow): string[] {
   return [...losesControlPlane ? ["the control plane"] : [], ...takesDown];
 }
 
@@ -50,7 +50,7 @@ function troubleOf({ losesControlPlane, takesDown, drainTakesDown, canDrain, isR
     (canDrain === false ? 2 : 0) + (isReady ? 0 : 1);
 }
 
-function nodesSummaryOf(nodes: readonly NodeRow[]): string {
+export function nodesSummaryOf(nodes: readonly NodeRow[]): string {
   const count = (label: string, test: (node: NodeRow) => boolean) => {
     const { length } = nodes.filter(test);
     return length === 0 ? [] : [`${length} ${label}`];

@@ -2,10 +2,10 @@
 import assert from "node:assert/strict";
 import type { FindingOutage } from "../findings.ts";
 import type { NodeRow } from "../node_table.ts";
-import type { Finding, SurveyReport } from "../survey.ts";
+import type { Finding, Overview, SurveyReport } from "../survey.ts";
 import { surveyFiles } from "./files.ts";
 import type { ReportedImpact, TriedLoss } from "./rows.ts";
-import { surveyText } from "./text.ts";
+import { surveyText, type TextOptions } from "./text.ts";
 
 export const web = "deployment/web";
 export const coverage = { judged: [web], unjudged: [], workloads: [], services: [], notCovered: [] };
@@ -80,8 +80,19 @@ export function loss(name: string, fields: Partial<TriedLoss> = {}): TriedLoss {
   return { name, kind: "node", place: "", notEvicted: [], ...fields };
 }
 
-export function log(fields: Partial<SurveyReport>): string {
-  return surveyText(report(fields), "out");
+export function log(
+  fields: Partial<SurveyReport>,
+  overview: Partial<Overview> = {},
+  options: Partial<TextOptions> = {},
+): string {
+  const empty = { omissions: [], informational: new Set<Finding>(), unusedAcceptedLines: [] };
+  return surveyText({ ...report(fields), overview: { ...empty, ...overview } }, { out: "out", ...options });
+}
+
+/** Returns the text of the page, without its markup. */
+export function pageText(fields: Partial<SurveyReport>): string {
+  return file("report.html", fields).replace(/<[^>]*>/g, " ")
+    .replaceAll("&quot;", '"').replace(/\s+/g, " ");
 }
 
 export function file(name: string, fields: Partial<SurveyReport>): string {

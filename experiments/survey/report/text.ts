@@ -1,55 +1,135 @@
-/** The survey's report for a terminal. */
-import { assumptionLines } from "../../report/assumptions.ts";
-import { oneLine, tableText } from "../../report/text.ts";
-import type { SurveyReport } from "../survey.ts";
+/** The survey's report for a terminal: the verdict, and one paragraph for each cause. The page has the details. */
+import { counted, defaultTextWidth, oneLine, wrapped } from "../../report/text.ts";
+import { dataNotPersistent } from "../causes/data_not_persistent.ts";
+import { causeNamed } from "../causes/mod.ts";
+import { updateIncomplete } from "../causes/update_incomplete.ts";
+import type { NodeRow } from "../node_table.ts";
+import { type Finding, isFailing, type Overview, type SurveyReport } from "../survey.ts";
 import * as words from "./sentences.ts";
-import { impactTable, nodeTable, outageTable, type TitledTable } from "./tables.ts";
+import { fewOf, lostWith, nodesSummaryOf } from "./tables.ts";
 
-/** A terminal gets this many rows of a table, items of a list, findings of one cause in full, and findings by name. */
-const shown = { rows: 12, nodes: 25, items: 30, inFull: 3, byName: 20 };
+/** A list in the text names this many objects, and counts the others. */
+const namesShown = 3;
 
-/** @param out the directory of the findings' files. Without one, the text holds the patches themselves. */
-export function surveyText(report: SurveyReport, out: string | null): string {
-  const touched = new Set(report.findings.map(({ object }) => object));
-  const paragraph = (lines: readonly string[]) => lines.map(oneLine).join("\n");
-  const hasRequests = !report.isRunning && report.coverage.services.length > 0;
+export interface TextOptions {
+  /** The directory of the page and the findings' files. Without one, the text holds the patches themselves. */
+  readonly out: string | null;
+  readonly width?: number;
+}
+
+type Report = SurveyReport & { readonly overview: Overview };
+
+export function surveyText(report: Report, { out, width = defaultTextWidth }: TextOptions): string {
+  const line = (text: string) => wrapped("", text, width);
+  const labelled = (label: string, text: string) => text === "" ? [] : [wrapped(`${label}: `, text, width)];
+  const { shown = [], hidden = [] } = Object.groupBy(
+    report.findings.filter(({ accepted }) => accepted === null),
+    (each) => isShown(each, report) ? "shown" : "hidden",
+  );
+  const ordered = shown.toSorted((a, b) => urgencyOf(b, report) - urgencyOf(a, report));
+  const opening = [
+    line(`${words.outcomeOf(report)}: ${words.verdictOf(report)} ${words.scopeOf(report)}`),
+    line(words.headOf(report)),
+    ...words.incompleteLines(report).map(line),
+  ];
+  const causes = [...Map.groupBy(ordered, ({ cause }) => cause).values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : [
+      ...labelled(first.severity, causeText(first, others)),
+      ...out === null ? patchLines(first) : [],
+    ]
+  );
+  const rest = [
+    ...labelled("Nodes", nodesText(report.nodes)),
+    ...labelled("Accepted", acceptedText(report)),
+    ...labelled("Not judged", listText(report.coverage.unjudged)),
+    ...labelled("Not covered", `${[...report.overview.omissions, "the application's code"].join("; ")}.`),
+    ...labelled("Details", detailsText(report, hidden.length, out)),
+    ...out === null ? [] : repeatLines(ordered, out),
+  ];
+  // Scripts read the last line, so it is never wrapped.
+  const closing = [line(words.scopeOf(report)), words.conclusionOf(report)];
+  return [opening, causes, rest, closing].filter(({ length }) => length > 0).map((lines) => lines.join("\n")).join(
+    "\n\n",
+  );
+}
+
+/** A warning that offers nothing to do is left to the page, unless it fails the survey or was asked for. */
+function isShown(finding: Finding, { overview, failOn, only }: Report): boolean {
+  return !overview.informational.has(finding) || isFailing(finding, failOn) ||
+    only.some((word) => causeNamed(word)?.name === finding.cause);
+}
+
+/** Lost data comes first, then the rollouts that get stuck, and then the other errors. */
+function urgencyOf({ cause, severity, damage, losses }: Finding, { triedLosses }: Report): number {
+  if (cause === dataNotPersistent.name) return 3;
+  if (severity === "warning") return 0;
+  const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
+  return isStuck || cause === updateIncomplete.name ? 2 : 1;
+}
+
+/** Explains the worst finding of a cause, and names the others. */
+function causeText(first: Finding, others: readonly Finding[]): string {
+  const { cause, object, explanation, remedy, severity } = first;
+  const { alike = [], milder = [] } = Object.groupBy(others, (each) => each.severity === severity ? "alike" : "milder");
+  const namesOf = (some: readonly Finding[]) => listText(some.map((each) => each.object));
   return [
-    paragraph([
-      `${words.outcomeOf(report)}: ${words.verdictOf(report)} ${words.scopeOf(report)}`,
-      words.headOf(report),
-      ...words.incompleteLines(report),
-    ]),
-    ...words.groupsOf(report, "error").map((group) => groupText(group, out)),
-    titledText(nodeTable(report, { rowsMax: shown.nodes })),
-    ...words.groupsOf(report, "warning").map((group) => groupText(group, out)),
-    titledText((hasRequests ? outageTable : impactTable)(report, shown.rows)),
-    ...words.caveatsOf(report).map(({ title, items }) =>
-      paragraph([`${title}:`, ...words.firstOf(items, shown.items).map((each) => `- ${each}`)])
-    ),
-    paragraph(assumptionLines(report.assumptions, { touched })),
-    paragraph([words.scopeOf(report), words.conclusionOf(report)]),
-  ].filter((part) => part !== "").join("\n\n");
+    `${cause}: ${object} (${words.sourceText(first)}).`,
+    explanation,
+    words.downTimeText(first),
+    remedy,
+    alike.length > 0 ? `Also found in ${namesOf(alike)}` : "",
+    milder.length > 0 ? `As a warning in ${namesOf(milder)}` : "",
+  ].filter((each) => each !== "").join(" ");
 }
 
-function titledText(titled: TitledTable | undefined): string {
-  if (titled === undefined) return "";
-  const { title, summary, table, footnotes } = titled;
-  return [`${title}: ${summary}`, ...table.length > 1 ? [tableText(table)] : [], ...footnotes].join("\n");
+function patchLines({ patch }: Finding): string[] {
+  return patch === null
+    ? []
+    : ["  The survey has tested this patch:", ...patch.text.trimEnd().split("\n").map((each) => `    ${each}`)];
 }
 
-function groupText({ title, meaning, findings }: words.FindingGroup, out: string | null): string {
-  const lines = findings.slice(0, shown.byName).flatMap((finding, i) => {
-    const name = `  ${oneLine(`${finding.object} (${words.sourceText(finding)})`)}`;
-    if (i >= shown.inFull) {
-      return [`${name}: ${oneLine(`${words.seenText(finding)} ${words.shortRemedyText(finding, out)}`)}`];
-    }
-    const patch = out === null ? finding.patch?.text.trimEnd().split("\n") ?? [] : [];
-    return [
-      name,
-      ...words.findingLines(finding, out).map((line) => `    ${oneLine(line)}`),
-      ...patch.map((line) => `      ${line}`),
-    ];
-  });
-  const more = findings.length > shown.byName ? [`  ${words.moreText(findings.length - shown.byName)}`] : [];
-  return [`${title}. ${meaning}`, ...lines, ...more].join("\n");
+function listText(names: readonly string[]): string {
+  return names.length === 0 ? "" : `${fewOf(names, namesShown)}.`;
+}
+
+function nodesText(nodes: readonly NodeRow[] | undefined): string {
+  if (nodes === undefined) return "";
+  const listed = (lead: string, test: (node: NodeRow) => boolean) => {
+    const names = nodes.filter(test).map(({ name }) => name);
+    return names.length === 0 ? [] : [`${lead} ${listText(names)}`];
+  };
+  return [
+    nodesSummaryOf(nodes),
+    ...listed("The drain is blocked on", ({ canDrain }) => canDrain === false),
+    ...listed("Something goes down with", (node) => lostWith(node).length + node.drainTakesDown.length > 0),
+  ].join(" ");
+}
+
+function acceptedText({ findings, overview }: Report): string {
+  const accepted = findings.filter((each) => each.accepted !== null).map(({ object, cause }) => `${object} (${cause})`);
+  const lines = overview.unusedAcceptedLines.map(String);
+  const unused = lines.length === 0 ? "" : `Remove the entries that match no finding, on line ${listText(lines)}`;
+  return `${listText(accepted)} ${unused}`.trim();
+}
+
+/** Counts what the text leaves out, and says where that is. */
+function detailsText({ findings, assumptions, excuses, notes }: Report, hidden: number, out: string | null): string {
+  const parts = [
+    findings.length > 0 ? "each finding" : "each loss",
+    hidden > 0 && `${counted(hidden, "more warning")} with nothing to do`,
+    assumptions.length > 0 && counted(assumptions.length, "assumption"),
+    notes.length > 0 && counted(notes.length, "note"),
+    excuses.length > 0 && "the damage that is no finding",
+  ].filter((each) => each !== false);
+  const place = out === null || findings.length === 0 ? "--out writes a page with" : `${out}/report.html has`;
+  const patches = out === null ? 0 : findings.filter(({ patch }) => patch !== null).length;
+  const remedies = patches === 0 ? "" : ` ${out}/remedies has tested patches for ${counted(patches, "finding")}.`;
+  return `${place} ${new Intl.ListFormat("en-GB").format(parts)}.${remedies}`;
+}
+
+/** The command has a line of its own and is never wrapped, so that it can be pasted. */
+function repeatLines(findings: readonly Finding[], out: string): string[] {
+  const first = findings.find(({ experiment }) => experiment.whyNotShown === undefined);
+  if (first === undefined) return [];
+  return ["To repeat a finding, run its experiment:", `  ${oneLine(words.repeatCommand(first, out))}`];
 }

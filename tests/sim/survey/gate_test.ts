@@ -24,7 +24,7 @@ Deno.test("a warning fails a survey only with failOn, and an accepted error neve
   const accepted = parseAccepted("- { object: svc/default/stray, reason: a <b>test</b> | @team }", "accepted.yaml");
   const green = await surveyOf(objects, { ...options, accepted });
   assert.equal(green.green, true);
-  assert.match(surveyText(green, "out"), /0 errors, 1 warning, 1 accepted\.$/);
+  assert.match(surveyText(green, { out: "out" }), /0 errors, 1 warning, 1 accepted\.$/);
   const files = surveyFiles(green, "out");
   const { results } = JSON.parse(files["report.sarif"] ?? "").runs[0];
   assert.equal(results.length, 1, "an accepted finding opens no alert");
@@ -122,11 +122,17 @@ Deno.test("a pod with matchLabelKeys is restored as it was, and so is replaced a
   assert.deepEqual(impacts.map(({ lowest, after }) => [lowest, after]), [[1, 2]]);
 });
 
-Deno.test("a finding that the text shows in one line names its patch, or says why it has none", async () => {
-  const single = (name: string, image: string) =>
-    JSON.parse(JSON.stringify(web({ spec: { replicas: 1 }, container: { image } })).replaceAll('"web"', `"${name}"`));
-  const objects = [..."abcd"].map((name) => single(name, "app")).concat(single("e", "redis"));
-  const text = surveyText(await surveyOf(objects, { ...small, only: ["node"] }), "out");
-  assert.equal(text.match(/the patch out\/remedies\/deployment-.-single-replica\.yaml/g)?.length, 4);
-  assert.match(text, /deployment\/e .* It has no patch\. Its image suggests that it keeps data/);
+Deno.test("the text gives single replicas one line, and leaves the warning about a lone pod's disk to the page", async () => {
+  const single = (name: string, shape: Parameters<typeof web>[0] = {}) =>
+    JSON.parse(JSON.stringify(web({ ...shape, spec: { replicas: 1 } })).replaceAll('"web"', `"${name}"`));
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name: "data" }, spec };
+  const stored = single("c", { pod: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] } });
+  const report = await surveyOf([single("a"), single("b"), stored, claim], { ...small, only: ["node"] });
+  assert.deepEqual([...report.overview.informational].map(({ object, cause }) => `${object}: ${cause}`), [
+    "deployment/c: volume blocks",
+  ]);
+  const text = surveyText(report, { out: "out", width: Infinity });
+  assert.deepEqual(text.match(/^(error|warning): [^:]*/gm), ["error: single replica"]);
+  assert.match(text, /1 more warning with nothing to do.* tested patches for 2 findings/);
 });

@@ -1,0 +1,123 @@
+import assert from "node:assert/strict";
+import { coverage, finding, impact, log, loss, node, web } from "./testing.ts";
+
+const unwrapped = { width: Infinity };
+const patch = { name: "a", text: "kind: A\n", files: [], after: { outage: null, impact: null }, nextErrors: [] };
+
+function linesOfCauses(text: string): string[] {
+  return text.split("\n").filter((line) => /^(error|warning): /.test(line));
+}
+
+Deno.test("the text begins and ends with the verdict, and its last line is never wrapped", () => {
+  const lines = log({ green: false, findings: [finding()], drainedWithoutBudgets: true }, {}, { width: 60 }).split(
+    "\n",
+  );
+  assert.equal(lines[0], "Failed: 1 error, 0 warnings. 1 of 1 workload judged.");
+  assert.match(lines.at(-1) ?? "", /^1 error, 0 warnings\. Drains were tried .* left them out\.$/);
+});
+
+Deno.test("the findings of one cause share a line, which explains the first and names the others", () => {
+  const errors = [..."abcde"].map((object) => finding({ object }));
+  const text = log({ findings: [...errors, finding({ object: "f", severity: "warning" })] }, {}, unwrapped);
+  assert.deepEqual(linesOfCauses(text), [
+    "error: single replica: a (app.yaml, line 3). It has one pod. It is down for 350.0 s. Run two. " +
+    "Also found in b, c, d and 1 more. As a warning in f.",
+  ]);
+});
+
+Deno.test("lost data comes first, then stuck rollouts, other errors and other warnings", () => {
+  const findings = [
+    finding(),
+    finding({ cause: "cannot scale", damage: "stuck", losses: ["scaling"] }),
+    finding({ cause: "volume blocks", object: "slow", damage: "short" }),
+    finding({ cause: "volume blocks", object: "stuck", damage: "stuck", losses: ["restart"] }),
+    finding({ cause: "no preStop", severity: "warning" }),
+    finding({ cause: "data not persistent", severity: "warning" }),
+  ];
+  const triedLosses = [loss("scaling", { kind: "scale" }), loss("restart", { kind: "rollout" })];
+  assert.deepEqual(linesOfCauses(log({ findings, triedLosses })).map((line) => line.split(" (")[0]), [
+    `warning: data not persistent: ${web}`,
+    "error: volume blocks: stuck",
+    `error: single replica: ${web}`,
+    `error: cannot scale: ${web}`,
+    `warning: no preStop: ${web}`,
+  ]);
+});
+
+Deno.test("an outage has a length only if it ends and was timed", () => {
+  const text = (fields: Parameters<typeof impact>[0]) =>
+    log({ findings: [finding({ impact: impact(fields) })] }, {}, unwrapped);
+  const ifTerminated = { after: 1, downMs: 100_000 };
+  assert.match(text({ isEstimate: true, ifTerminated }), /It is down for ~350.0 s if its machine hangs\./);
+  assert.match(text({ after: 0, obstacle: "no room." }), /It stays down\. Run two/);
+  assert.match(text({ downMs: 0 }), /It has one pod\. Run two/);
+});
+
+Deno.test("a warning with nothing to do is only counted, unless it fails the survey or --only names its cause", () => {
+  const findings = [finding({ severity: "warning", cause: "volume blocks" })];
+  const overview = { informational: new Set(findings) };
+  const text = log({ findings }, overview, unwrapped);
+  assert.deepEqual(linesOfCauses(text), []);
+  assert.match(text, /1 more warning with nothing to do[^]*\n0 errors, 1 warning\.$/);
+  assert.equal(linesOfCauses(log({ findings, failOn: "warning" }, overview)).length, 1);
+  assert.equal(linesOfCauses(log({ findings, only: ["volume-blocks"] }, overview)).length, 1);
+});
+
+Deno.test("the text says what was accepted, not judged and not covered, and counts what it leaves to the page", () => {
+  const fields = {
+    findings: [finding({ accepted: "known" }), finding({ patch })],
+    coverage: { ...coverage, unjudged: ["helmrelease/db"] },
+    assumptions: [{ object: web, field: "", assumed: "It is so." }],
+    notes: ["A note."],
+    excuses: ["An excuse."],
+  };
+  const text = log(fields, { omissions: ["Jobs (2)", "webhooks"], unusedAcceptedLines: [4] }, unwrapped);
+  assert.deepEqual(text.split("\n\n")[2]?.split("\n").slice(0, 4), [
+    "Accepted: deployment/web (single replica). Remove the entries that match no finding, on line 4.",
+    "Not judged: helmrelease/db.",
+    "Not covered: Jobs (2); webhooks; the application's code.",
+    "Details: out/report.html has each finding, 1 assumption, 1 note and the damage that is no finding. " +
+    "out/remedies has tested patches for 1 finding.",
+  ]);
+  assert.match(log({}), /Details: --out writes a page with each loss\./);
+});
+
+Deno.test("the text names the nodes whose drain is blocked, and those that take something down", () => {
+  const nodes = [
+    node("sound"),
+    node("a", { canDrain: false }),
+    node("b", { losesControlPlane: true }),
+    node("c", { drainTakesDown: [web] }),
+  ];
+  assert.match(
+    log({ nodes }, {}, unwrapped),
+    /\nNodes: 4 in all.* is blocked on a\. Something goes down with b, c\.\n/,
+  );
+});
+
+Deno.test("the text of 1,000 findings is as long as that of a few, and no line is wider than asked", () => {
+  const textOf = (length: number, width: number) =>
+    log({ findings: Array.from({ length }, (_, i) => finding({ object: `a\nb${i}` })) }, {}, { width }).split("\n");
+  assert.equal(textOf(1_000, 120).length, textOf(5, 120).length);
+  for (const width of [70, 120]) assert.deepEqual(textOf(1_000, width).filter(({ length }) => length > width), []);
+  assert.deepEqual(textOf(5, 120).filter((line) => line.startsWith("b")), []);
+});
+
+Deno.test("a command is never wrapped, and has its path as one argument", () => {
+  const text = (out: string) => log({ findings: [finding()] }, {}, { out, width: 20 });
+  assert.match(text("my $out"), /\n {2}deno task cluster chaos run 'my \$out\/web.yaml' --virtual\n/);
+  assert.match(text("-out"), /run \.\/-out\/web.yaml --virtual/);
+  const advised = log({ findings: [finding({ remedy: "Run `kubectl get pods -A` now." })] }, {}, { width: 20 });
+  assert.match(advised, /`kubectl get pods -A`/);
+});
+
+Deno.test("the text offers no experiment that cannot show its finding", () => {
+  const experiment = { ...finding().experiment, whyNotShown: "it is blind" };
+  assert.doesNotMatch(log({ findings: [finding({ experiment })] }), /chaos run/);
+});
+
+Deno.test("without a directory, the text has the patch itself and names no file", () => {
+  const text = log({ findings: [finding({ patch })] }, {}, { out: null });
+  assert.match(text, /tested this patch:\n {4}kind: A\n/);
+  assert.doesNotMatch(text, /chaos run|remedies|report\.html/);
+});
