@@ -11,6 +11,7 @@ import { ApiRules } from "./api_rules.ts";
 import { GeneratedNames } from "./generated_names.ts";
 import { objectsWithCharts } from "./helm_sources.ts";
 import { maxInputBytes } from "./limits.ts";
+import { isDeletedOnSuccess } from "./hook_policies.ts";
 import { withNamespaces } from "./namespaces.ts";
 import type { Input, ManifestOptions, SourceObject, SourceObjects } from "./types.ts";
 
@@ -75,6 +76,11 @@ export async function acceptSources<Source extends ManifestSource>(
       const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
       const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;
       const earlier = byName.get(key);
+      if (earlier !== undefined && isDeletedOnSuccess(object) && !isDeletedOnSuccess(earlier.object)) {
+        const assumed = `The hook in ${placeOf(given)} is left out, because Helm deletes it once it has succeeded.`;
+        assumptions.push(assumption(object, "", assumed));
+        return;
+      }
       if (earlier !== undefined) {
         const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
         assumptions.push(assumption(object, "", assumed));

@@ -1,5 +1,6 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
+import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
 import { otherReleasesOf } from "../model/helm/releases.ts";
@@ -91,7 +92,10 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   ];
 }
 
-/** Keeps the last definition of each object, since a hook may have the name of another object. */
+/** Keeps the last definition of each object, and prefers one that lasts to a hook of its name that Helm deletes. */
 function latestOf(objects: Input["objects"]): Input["objects"] {
-  return [...new Map(objects.map((each) => [`${groupOf(each.object)} ${nameOf(each.object)}`, each])).values()];
+  const byName = Map.groupBy(objects, ({ object }) => `${groupOf(object)} ${nameOf(object)}`);
+  return [...byName.values()].flatMap((own) =>
+    own.findLast(({ object }) => !isDeletedOnSuccess(object)) ?? own.slice(-1)
+  );
 }

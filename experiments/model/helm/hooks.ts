@@ -1,6 +1,9 @@
 /** Reads the annotations of Helm's hooks, and puts a chart's objects into the order in which Helm creates them. */
 import type { KubeObject } from "../../../api/meta.ts";
+import { deletePoliciesOf } from "../../input/hook_policies.ts";
 import { isBuiltIn } from "../../objects/objects.ts";
+
+export { isDeletedOnSuccess } from "../../input/hook_policies.ts";
 
 export type HookPhase = "pre" | "post";
 
@@ -22,13 +25,8 @@ export function runsToCompletion(object: KubeObject): boolean {
   return isHook(object) && isBuiltIn(object) && (object.kind === "Job" || object.kind === "Pod");
 }
 
-/** Helm deletes such a hook when all hooks of its phase have succeeded. */
-export function isDeletedOnSuccess(hook: KubeObject): boolean {
-  return wordsOf(hook, "helm.sh/hook-delete-policy").includes("hook-succeeded");
-}
-
 export function isDeletedBeforeCreation(hook: KubeObject): boolean {
-  const policies = wordsOf(hook, "helm.sh/hook-delete-policy");
+  const policies = deletePoliciesOf(hook);
   return policies.length === 0 || policies.includes("before-hook-creation");
 }
 

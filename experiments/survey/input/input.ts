@@ -18,6 +18,7 @@ import { isBuiltIn, ofKind, ownerNameOf } from "../../objects/objects.ts";
 import { type Application, named } from "./application.ts";
 import { standInWorkloadsOf } from "./custom_workloads.ts";
 import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
+import { withoutDeletedHooks } from "./deleted_hooks.ts";
 import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
 import { installedApplicationOf } from "./installed_application.ts";
 import { runningApplicationOf, runningContentsOf } from "./running_application.ts";
@@ -58,7 +59,8 @@ export interface SurveyInput extends SurveySubject, ExperimentInput {
 
 /** @throws CliError */
 export function surveyInputOf(input: ReadInput): SurveyInput {
-  const { paths, read, plain, source, dump } = input;
+  const { paths, plain, source, dump } = input;
+  const read = withoutDeletedHooks(input.read);
   const given = [...dump?.objects ?? [], ...read.objects];
   const own = paths.length > 0 ? read.objects : given;
   const isRunning = paths.length === 0 && given.some(({ object }) => object.kind === "Pod" && !isPodTerminal(object));

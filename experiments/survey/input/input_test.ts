@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
 import {
   app,
@@ -115,4 +116,29 @@ Deno.test("the assumptions name a workload without a rollout, and an autoscaler'
       name,
     ]);
   }
+});
+
+Deno.test("a hook that Helm deletes on success is not judged, and does not replace the object of its name", async () => {
+  const hook = (policy: string, [object = {}]: KubeObject[]) => {
+    const annotations = { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy };
+    return { ...object, metadata: { ...object.metadata, annotations } };
+  };
+  const input = await manifestInputOf([
+    app(),
+    hook("hook-succeeded", app({ spec: { replicas: 5 } })),
+    hook("before-hook-creation, Hook-Succeeded", app({ name: "warm-up", kind: "DaemonSet" })),
+    hook("hook-succeeded", [budget()]),
+    hook("hook-failed", app({ name: "lasting" })),
+  ]);
+  const { workloads, budgets } = input.application;
+  assert.deepEqual(workloads.map(({ name, replicas }) => [name, replicas]), [["deployment/web", 2], [
+    "deployment/lasting",
+    2,
+  ]]);
+  assert.deepEqual(budgets, []);
+  assert.ok(
+    input.cluster.assumptions.some(({ object, assumed }) =>
+      object === "daemonset/warm-up" && /Helm deletes/.test(assumed)
+    ),
+  );
 });
