@@ -19,7 +19,7 @@ Deno.test("surveyOfText() reports a pasted weakness with its patch and no file, 
   const options = { name: "pasted.yaml", cluster, version: "1", seed: 1, signal, onProgress() {} };
   const report = await surveyOfText(deployment, options);
   assert.match(report, /deployment\/web \(pasted\.yaml/);
-  assert.match(report, /tested this patch[^]*\n  {6}replicas: 2\n/);
+  assert.match(report, /tested this patch[^]*\n {6}replicas: 2\n/);
   assert.doesNotMatch(report, /chaos run|remedies\//);
   await assert.rejects(
     surveyOfText(deployment.replace("replicas: 1", "replicas: -1"), options),
