@@ -17,14 +17,14 @@ import {
 /** @throws CliError for bad input, before any run */
 export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
   const setup = await setupOf(given);
-  const input = await readInput(setup.options);
+  const input = await readCasesOrQuestion(setup.options);
   if ("cases" in input) return await measure(input, setup, hooks);
   // The import is lazy, because only a question needs the code of the controllers and of admission.
   return await (await import("./capacity/mod.ts")).answer(input.source, setup, hooks);
 }
 
 /** This is a function of its own, so that the text of a large trace is freed before the runs begin. */
-async function readInput(options: BenchOptions): Promise<CurveInput | { readonly source: InputFile | null }> {
+async function readCasesOrQuestion(options: BenchOptions): Promise<CurveInput | { readonly source: InputFile | null }> {
   const curveFlag = curveFlagOf(options);
   if (curveFlag !== undefined) return await readCurveInput(options, curveFlag);
   const source = await readSource(options);

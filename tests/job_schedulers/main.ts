@@ -8,7 +8,7 @@ import { alignColumns } from "../../base/text_table.ts";
 import { CliError, exitCode, usageError } from "../../cluster/system/mod.ts";
 import { type FinishedBenchRun, finishedRun } from "../../experiments/bench/analysis/run_result.ts";
 import { summarize } from "../../experiments/bench/analysis/summary.ts";
-import { casesOf, readSource } from "../../experiments/bench/input/mod.ts";
+import { readInput } from "../../experiments/bench/input/mod.ts";
 import type { BenchWorkload } from "../../experiments/bench/input/workload.ts";
 import { durationText } from "../../experiments/bench/report/tables.ts";
 import { readSchedulerFile } from "../../experiments/bench/scheduler_file/read.ts";
@@ -35,7 +35,7 @@ async function generatedWorkload(seed: number): Promise<BenchWorkload> {
   const input = await Deno.makeTempFile({ suffix: ".csv" });
   try {
     await Deno.writeTextFile(input, ["name,user,cpu,nodes,arrival,duration", ...rows].join("\n"));
-    const { cases: [only] } = await casesOf(await readSource({ input }), { nodes: 8, nodeShape: { cpu: 1_000 } });
+    const { cases: [only] } = await readInput({ input, nodes: 8, nodeShape: { cpu: 1_000 } });
     if (only === undefined) throw new Error("The generated trace has no workload");
     return only.workloadFor(seed);
   } finally {

@@ -9,6 +9,11 @@ import { type InputOptions, refuse, withoutUnsetSwitches } from "./options.ts";
 import { readPerfCases } from "./perf_cases.ts";
 import { traceCases } from "./trace_cases.ts";
 
+/** @throws CliError for a bad file, or a flag that does not apply to it */
+export async function readInput(options: InputOptions): Promise<BenchInput> {
+  return await casesOf(await readSource(options), options);
+}
+
 /** Reads the file or the cluster that is the input, or returns null if there is none. @throws CliError */
 export async function readSource(given: InputOptions): Promise<InputFile | null> {
   const options = withoutUnsetSwitches(given);
