@@ -22,7 +22,7 @@ function podWith(status: ContainerStatus): Pod {
 
 Deno.test("the causes and the timeline name no timer outside citedTimers, each of which a simulation varies", async () => {
   const cited: readonly string[] = causes.citedTimers;
-  for (const file of ["causes.ts", "../driver/timeline.ts", "../driver/steps.ts", "../driver/step_reach.ts"]) {
+  for (const file of ["causes.ts", "../observers/timeline.ts", "../steps/steps.ts", "../steps/step_reach.ts"]) {
     const source = await Deno.readTextFile(new URL(file, import.meta.url));
     assert.deepEqual(timerNames.filter((name) => !cited.includes(name) && RegExp(`\\b${name}\\b`).test(source)), []);
   }
