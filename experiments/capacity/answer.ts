@@ -11,6 +11,7 @@ import {
   outcomes,
   type PodOutcome,
   type PoolResult,
+  type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
@@ -142,7 +143,9 @@ function requestTextsOf({ added }: CapacityScenario, pods: readonly JudgedPod[],
   const judged = pods.filter(({ source, outcome, node }) =>
     node !== null && (areAllPlaced || outcome !== "unchanged" || added.has(source))
   );
-  const bare = judged.filter(({ pod }) => !requestsOf(pod).cpu && !requestsOf(pod).memory);
+  // A pod that asks for a GPU needs room, whereas a little disk space hardly limits it.
+  const limiting = ({ pods: _pods, "ephemeral-storage": _disk, ...others }: ResourceAmounts) => Object.values(others);
+  const bare = judged.filter(({ pod }) => limiting(requestsOf(pod)).every((amount) => amount === 0));
   if (bare.length === 0) return [];
   const workloads = new Set(bare.map(({ source }) => ownerText(source.owner)));
   const verb = bare.length === 1 ? "requests" : "request";
@@ -239,9 +242,9 @@ function summaryOf(
     !hasQuestion && `${counts.unchanged} pods stay where they are, on ${counted(nodes.length, "node")}.`,
     !hasQuestion && (waited.length === 0 ? "No pod is pending." : `${outOf(waited)} pending pods get a node.`),
     fewestNodes !== null &&
-    `Placed anew, ${outOf(pods)} pods have a node on ${
-        counted(fewestNodes.nodes, "node")
-      }. The input has ${fewestNodes.nodesBefore}, ` +
+    `Placed anew, ${outOf(pods)} pods have a node on ${counted(fewestNodes.nodes, "node")}. The input has ${
+        counted(fewestNodes.nodesBefore, "node")
+      }, ` +
       `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&

@@ -39,7 +39,9 @@ export const plainSentences = {
   "unknown-field": listing("Unknown fields, which kubectl and Helm 4 refuse"),
 
   "no-requests": ({ about }) =>
-    `Pods without requests fit on a full node too. For a real answer, set the requests of ${listOf(about)}.`,
+    `Such pods fit even on a node whose CPU and memory are all taken. To learn whether there is room for them, set the requests of ${
+      listOf(about)
+    }.`,
 
   // Updates and rollouts
   "omitted-fields-removed": () => "Fields that a template leaves out are taken to be removed.",

@@ -25,7 +25,7 @@ function warningsText({ warnings }: BenchReport): string {
 function closingParts(report: BenchReport): string[] {
   return [
     [...otherNotes(report), ...tables.assumptionNotes(report)].map(oneLine).join("\n"),
-    [...tables.skippedTextsOf(report), ...tables.failureTextsOf(report)].map(oneLine).join("\n"),
+    tables.skippedTextsOf(report).map(oneLine).join("\n"),
   ];
 }
 
@@ -49,14 +49,19 @@ function latencyParts(report: BenchReport): string[] {
   ];
 }
 
-/** @param width the columns at which sentences wrap. Tables never do. */
+/** @param width the columns at which sentences wrap. Tables never do, nor the closing failures, which programs read. */
 export function benchText(result: BenchReport, width = Infinity): string {
   const report = withoutUnrequested(withLabels(result));
   const parts = isAboutLatency(report) ? latencyParts(report) : placementParts(report);
   const lines = parts.filter((part) => part !== "").join("\n\n").split("\n");
+  const failures = tables.failureTextsOf(report);
   // Only the row of a table has several spaces between two words.
   const isKept = (line: string) => line.length <= width || /\S {2,}\S/.test(line);
-  return lines.map((line) => isKept(line) ? line : wrapped(/^ */.exec(line)?.[0] ?? "", line, width)).join("\n");
+  return [
+    ...lines.map((line) => isKept(line) ? line : wrapped(/^ */.exec(line)?.[0] ?? "", line, width)),
+    ...failures.length > 0 && report.skipped.length === 0 ? [""] : [],
+    ...failures.map(oneLine),
+  ].join("\n");
 }
 
 function placementParts(report: BenchReport): string[] {

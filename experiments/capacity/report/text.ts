@@ -175,7 +175,9 @@ export function capacityText(report: BenchReport, width = defaultTextWidth): str
   const failures = tables.failuresOf(report);
   const isAboutApplication = report.options.add !== undefined && !report.options.fewestNodes;
   return [
-    only ? "" : wrapped("", severalText(answers), width),
+    only
+      ? ""
+      : [wrapped("", severalText(answers), width), ...failures.map((each) => wrapped("- ", each, width))].join("\n"),
     ...tables.worstRuns(answers).flatMap((answer) => [
       only ? "" : wrapped("", `With ${answer.scheduler}, seed ${answer.seed}:`, width),
       findingsText(answer, only ? failures : [], width),

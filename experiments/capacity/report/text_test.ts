@@ -53,9 +53,19 @@ Deno.test("the first line says how many placed pods request nothing, and counts 
   assert.doesNotMatch(answerIn(await adding(cluster, [sized])).summary, /request/);
 });
 
+Deno.test("a pod that requests only a GPU is not said to fit on a full node", async () => {
+  const allocatable = { cpu: "1", memory: "1Gi", pods: "9", "nvidia.com/gpu": "1" };
+  const containers = [{ name: "c", image: "app", resources: { limits: { "nvidia.com/gpu": "1" } } }];
+  const outcome = await adding([{ ...node("n0"), status: { allocatable } }], [
+    workload("Deployment", "a", 1, { containers }),
+  ]);
+  assert.equal(answerIn(outcome).summary, "1 of 1 added pods get a node. No pod is preempted.");
+});
+
 Deno.test("the text of several runs opens with their worst verdict", async () => {
   const { report } = await adding(zonedNodes(1), [workload("Deployment", "app", 1, requesting(1))], 3);
   const capacity = report.capacity.map((each, i) => i === 1 ? { ...each, verdict: "unknown" as const } : each);
   assert.match(capacityText(report), /^Fits\. That is the answer of 3 of 3 runs\./);
   assert.match(capacityText({ ...report, capacity }), /^Unknown\. That is the answer of 1 of 3 runs\./);
+  assert.match(capacityText({ ...report, interrupted: true }), /^Fits\..*\n- FAILED: interrupted\n/);
 });
