@@ -7,7 +7,7 @@ import manifest from "../../package.json" with { type: "json" };
 import { root, run, succeeded, type TestHome } from "../e2e/harness.ts";
 
 export const tarballName = `${manifest.name}-${manifest.version}.tgz`;
-/** The README's command that makes the tarball in a clone. */
+/** The manual's command that makes the tarball in a clone. */
 export const packCommand = "npm pack --quiet";
 
 const isRepository = (await run("sh", ["-c", "git rev-parse HEAD"])).code === 0;

@@ -42,8 +42,14 @@ function withoutFigures(text: string): string {
     .replace(/ +/g, " ").replace(/^ | $/gm, "");
 }
 
+/** A sentence that a page shows on one line, as a wide terminal does, may be wrapped into this many in a pipe. */
+const wrappedLinesMax = 4;
+
 /** Whether a command's output has a line that a page shows, in which `...` stands for any text. */
 export function isPrinted(line: string, output: string, page: string): boolean {
   const compared = pagesWithReports.includes(page) ? withoutFigures : (text: string) => text;
-  return new RegExp(compared(line).split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*")).test(compared(output));
+  const pattern = new RegExp(compared(line).split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
+  const lines = output.split("\n");
+  const unwrappedAt = (i: number) => lines.slice(i, i + wrappedLinesMax).join("\n").replace(/\n */g, " ");
+  return lines.some((_, i) => pattern.test(compared(unwrappedAt(i))));
 }

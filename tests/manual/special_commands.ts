@@ -16,6 +16,7 @@ const servesPrintedUrl = `curl -fsS --noproxy '*' -o /dev/null "$(grep -om1 '^ht
 
 /** The keys are the commands without their comments. */
 export const specialCommands: Readonly<Record<string, SpecialCommand>> = {
+  "sauropod demo": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
   "sauropod demo --virtual": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
   "sauropod dashboard": { reason: "It runs until Ctrl-C.", worksWhen: servesPrintedUrl },
   "kubectl create deployment web --image=nginx --replicas=2 --port=80": {

@@ -65,9 +65,12 @@ export async function documentedCommands(release: string): Promise<string[][]> {
   let variable = "";
   const calls = lines.split("\n").flatMap((line) => {
     variable = /^\$ cluster="(.*)"/.exec(line)?.[1] ?? variable;
-    const command = /^ *(?:[a-z] )?(?:\$ )?((?:sudo )?(?:sauropod|(?:npx -y )?deno task cluster) .*)/.exec(line)?.[1] ??
-      "";
-    return sauropodCalls(command.replace(/(npx -y )?deno task cluster/, "sauropod").replace("$cluster", variable));
+    const command =
+      /^ *(?:[a-z] )?(?:\$ )?((?:sudo )?(?:sauropod|(?:npx -y )?deno(?:@[\d.]+)? task cluster) .*)/.exec(line)?.[1] ??
+        "";
+    return sauropodCalls(
+      command.replace(/(npx -y )?deno(@[\d.]+)? task cluster/, "sauropod").replace("$cluster", variable),
+    );
   });
   return unique(calls.filter(([verb]) => verb !== "NAME"));
 }
