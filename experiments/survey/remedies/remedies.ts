@@ -103,14 +103,14 @@ export function spreadFields({ object, template }: Workload, scene: Scene): Fiel
   };
 }
 
-/** Returns the words that name the fields which restrict where a workload runs, if it has any. */
+/** Returns the words that name the fields which restrict where a workload runs. A preference restricts nothing. */
 export function restrictionsText(workload: Workload): string {
   const { nodeName, nodeSelector = {}, affinity } = workload.template.spec ?? {};
   const limits = [
     ...nodeName ? ["nodeName"] : [],
     ...zoneLabel in nodeSelector || hostLabel in nodeSelector ? ["nodeSelector"] : [],
-    ...(["nodeAffinity", "podAffinity"] as const)
-      .filter((name) => Object.keys(affinity?.[name] ?? {}).length > 0),
+    ...affinity?.nodeAffinity?.requiredDuringSchedulingIgnoredDuringExecution ? ["nodeAffinity"] : [],
+    ...affinity?.podAffinity?.requiredDuringSchedulingIgnoredDuringExecution?.length ? ["podAffinity"] : [],
   ];
   return limits.length > 0 ? `, and let its ${limits.join(" and ")} allow several` : "";
 }

@@ -172,3 +172,17 @@ Deno.test("the advice to spread names only the domains that exist, and notices o
     assert.match(spread(workload, scene).advice, expected);
   }
 });
+
+Deno.test("restrictionsText() names a required affinity, and no mere preference", async () => {
+  const term = { matchExpressions: [{ key: hostLabel, operator: "Exists" }] };
+  const textOf = async (nodeAffinity: object) =>
+    restrictionsText(await workloadOf({ pod: { affinity: { nodeAffinity } } }));
+  assert.match(
+    await textOf({ requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [term] } }),
+    /nodeAffinity/,
+  );
+  assert.equal(
+    await textOf({ preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: term }] }),
+    "",
+  );
+});
