@@ -27,16 +27,25 @@ export const plainSentences = {
     `The API would refuse ${about.length === 1 ? "an object" : `${counted(about.length, "object")}, such as this`}: ${
       about[0]?.reason
     }.`,
-  "unappliable-list": listing("Lists with a repeated or missing key, which server-side apply, as by Helm 4, refuses"),
-  "quota-full-if-new": listing("A quota has no room for these, unless the cluster has them already"),
-  "refused-if-new": listing("The API would refuse these, unless the cluster has them already", reasonAlone),
+  "unappliable-list": withAdvice(
+    listing("Lists with a repeated or missing key, which Helm 4 and server-side apply refuse"),
+    "Give each item a key of its own.",
+  ),
+  "quota-full-if-new": withAdvice(
+    listing("A quota has no room for these, unless the cluster has them already"),
+    "Add their kinds to the dump to find out.",
+  ),
+  "refused-if-new": withAdvice(
+    listing("The API would refuse these, unless the cluster has them already", reasonAlone),
+    "Add their kinds to the dump to find out.",
+  ),
   "no-answer-from-api": listing("Not checked, because Sauropod's apiserver failed on them"),
   "taken-to-exist": listing("Taken to exist, although the input does not show them"),
   "webhooks-not-run": listing("Webhooks that may change or refuse the added objects, and are not run", itemAlone),
   "policies-not-evaluated": listing("Bindings of admission policies, which are not evaluated", itemAlone),
   "namespace-selector-assumed": listing("Namespaces whose node selector annotation is taken to be in force", itemAlone),
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
-  "unknown-field": listing("Unknown fields, which kubectl and Helm 4 refuse"),
+  "unknown-field": withAdvice(listing("Unknown fields, which kubectl and Helm 4 refuse"), "Correct or remove them."),
 
   "no-requests": ({ about }) =>
     `Such pods fit even on a node whose CPU and memory are all taken. To learn whether there is room for them, set the requests of ${
@@ -52,28 +61,48 @@ export const plainSentences = {
     return `Not every reason to refuse an update is checked${uncompared}; ` +
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
-  "rollout-may-stick": listing("Rollouts that may get stuck, because a step finds no free node or quota"),
+  "rollout-may-stick": withAdvice(
+    listing("Rollouts that may get stuck, because a step finds no free node or quota"),
+    "Make room, or lower their maxSurge.",
+  ),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",
   ),
-  "claim-annotations-change": listing(
-    "StatefulSets whose claim templates have other annotations than in the input, a change that the API refuses unless the input is merely redacted",
+  "claim-annotations-change": withAdvice(
+    listing(
+      "StatefulSets whose claim templates have other annotations than the dump shows, which the API refuses to change",
+    ),
+    "Compare them with the cluster's, since the dump may be redacted.",
   ),
-  "job-may-change": listing("Jobs whose variables, arguments or annotations may change, which the API refuses"),
-  "recreated": listing("Taken to be deleted first, because the cluster has them and they hardly allow a change"),
-  "pod-stays": listing("Pods that stay, unless the API refuses a manifest that omits a field"),
+  "job-may-change": withAdvice(
+    listing("Jobs whose variables, arguments or annotations may change, which the API refuses"),
+    "Delete those Jobs first.",
+  ),
+  "recreated": listing(
+    "Taken to be deleted first and created again, because the API refuses most changes of a Job or a pod",
+  ),
+  "pod-stays": listing(
+    "Pods that stay as they are, although the API refuses their manifests if those omit a field that the pods have",
+  ),
   "incomplete-in-input": listing("Not compared with the cluster's version, which is incomplete in the input"),
-  "default-class-kept": listing("Claims that got the default class, which no later manifest is taken to have stated"),
+  "default-class-kept": listing(
+    "Claims that got the default class are taken to keep it, which fails only if an earlier manifest stated that class",
+  ),
   "replicas-kept": listing(
-    "Taken to keep their number of replicas, which becomes 1 if the earlier manifests stated it",
+    "These workloads state no replicas and are taken to keep their number, but drop to 1 if the earlier manifests stated one",
   ),
-  "fields-changed-by-others": listing(
-    "Fields that others have changed, which stay unless the chart states them, and then need Helm 4's --force-conflicts",
+  "fields-changed-by-others": withAdvice(
+    listing("Others have changed these fields, so Helm 4 refuses the upgrade if the chart states them"),
+    "Give it --force-conflicts, or put those changes into the chart.",
   ),
-  "fields-added-by-others": listing(
-    "Fields that others may have added, which would stay although this answer leaves them out",
+  "fields-added-by-others": withAdvice(
+    listing("Others may have added these fields, which an update keeps although this answer leaves them out"),
+    "State them in the manifests, or remove them from the cluster.",
   ),
-  "pod-not-replaced": listing("Pending pods and unready ones that the update replaces only if you delete them"),
+  "pod-not-replaced": withAdvice(
+    listing("The update does not replace these pending or unready pods, and may wait for them"),
+    "Delete them after the update.",
+  ),
   "grows-below-partition": listing(
     "StatefulSets that grow below their partition, where new pods use an earlier template that is not checked",
   ),
@@ -84,46 +113,87 @@ export const plainSentences = {
   "rollout-unchecked": listing(
     "Rollouts that are not checked, because their pods have ResourceClaims, a PodGroup or a scheduling gate",
   ),
-  "revision-quota-unchecked": listing("Rollouts that are not played, although a quota limits their revisions"),
+  "revision-quota-unchecked": listing(
+    "A quota limits the revisions of these workloads, and their rollouts are not checked against it",
+  ),
   "surge-unchecked": listing("Whether a rollout has room for its extra pods is not checked"),
   "updated-by-hand": listing(
-    "May be counted with their new pods, although they keep old ones until you delete those or resume the update",
+    "These workloads may be counted with their new pods, but keep their old ones until you delete those or resume the update",
   ),
   "rollout-assumed": listing("Taken to roll out, because the dump is redacted and may hide that nothing changes"),
 
   // Helm
-  "labelled-as-other-release": listing("Labelled as another release's, which Helm would refuse to take over"),
+  "labelled-as-other-release": withAdvice(
+    listing("Labelled as another release's, so Helm would refuse to take them over"),
+    "Check --release-name.",
+  ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
-  "deleted-keeps-room": listing("Workloads that keep their room, although helm upgrade would delete them"),
-  "quota-before-deletion": listing("Pods that need quota before helm upgrade deletes a workload"),
-  "namespace-lacking": listing("Namespaces that the cluster lacks, and Helm does not create"),
+  "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
+  "quota-before-deletion": listing(
+    "A quota may refuse these pods, because helm upgrade creates them before it deletes a workload",
+  ),
+  "namespace-lacking": withAdvice(
+    listing("Namespaces that the cluster lacks, and Helm does not create"),
+    "Create them first.",
+  ),
   "namespace-too-late": listing("Helm needs the release's namespace before the chart creates it", itemAlone),
-  "owned-by-others": listing("Helm would refuse to take over these, which exist and are not the release's"),
+  "owned-by-others": withAdvice(
+    listing("Helm would refuse to take over these, which exist and are not the release's"),
+    "Rename them in the chart, or delete them from the cluster.",
+  ),
   "helm-annotations-lacking": listing(
     "kubectl would update these, but Helm would refuse them, because they lack its annotations",
   ),
-  "hook-exists": listing("Hooks that exist already, which Helm 3 refuses without before-hook-creation"),
-  "needed-before-creation": listing("A hook needs these before Helm creates them"),
+  "hook-exists": withAdvice(
+    listing("Hooks that exist already, which Helm 3 refuses without before-hook-creation"),
+    "Add that policy, or delete them.",
+  ),
+  "needed-before-creation": withAdvice(
+    listing("A hook needs these before Helm creates them"),
+    "Make them hooks of a lower weight.",
+  ),
   "needed-from-earlier-revision": listing("A hook needs these from an earlier revision, which the input lacks"),
-  "needed-hook-deleted": listing("Helm would delete these hooks once they succeed, and the pods need them"),
-  "needed-object-deleted": listing("helm upgrade would delete these, which the pods need"),
+  "needed-hook-deleted": withAdvice(
+    listing("Helm would delete these hooks once they succeed, and the pods need them"),
+    "Remove their policy hook-succeeded.",
+  ),
+  "needed-object-deleted": withAdvice(
+    listing("helm upgrade would delete these, which the pods need"),
+    "Keep them in the chart.",
+  ),
   "operator-object-deleted": listing("helm upgrade would delete these, which an operator's pods use"),
-  "account-may-be-deleted": listing("Accounts that the pods keep, and that helm upgrade may delete"),
+  "account-may-be-deleted": withAdvice(
+    listing(
+      "helm upgrade may delete these ServiceAccounts, which the pods keep using although their templates no longer name them",
+    ),
+    "Set serviceAccountName.",
+  ),
   "mounted-hook-deleted": listing("Helm would wait to delete these hooks, which pods have mounted"),
   "held-hook-deleted": listing("With --wait, Helm would wait to delete these, which finished hooks hold"),
   "crd-deleted": listing("CRDs that helm upgrade would delete, with all their resources"),
   "probably-deleted": listing("helm upgrade probably deletes these, which the pods need and the chart lacks"),
-  "perhaps-deleted": listing("Taken to stay, although helm upgrade deletes them if an earlier revision had them"),
-  "second-installation": listing(
-    "This is a second installation, and no upgrade (--release-name) of the namespace's release of that chart",
-    itemAlone,
+  "perhaps-deleted": listing(
+    "The pods need these and the chart lacks them, so helm upgrade deletes them if an earlier revision had them",
   ),
-  "route-loses-service": listing("Routes whose Service the upgrade deletes"),
-  "deleted-if-whole-chart": listing("Taken to stay, although helm upgrade deletes them if this is the whole chart"),
+  "second-installation": withAdvice(
+    listing("This is a second installation of the chart, beside these releases of the namespace", itemAlone),
+    "To upgrade one, give --release-name.",
+  ),
+  "route-loses-service": withAdvice(
+    listing("The upgrade deletes the Service of these routes, so their requests fail"),
+    "Keep that Service, or change the routes.",
+  ),
+  "deleted-if-whole-chart": withAdvice(
+    listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),
+    "Give the chart itself to find out.",
+  ),
 
   // Custom resources
   "custom-refused": listing("The API would refuse these", withKeptDefinition),
-  "crd-never-created": listing("Kinds whose CRDs the cluster lacks, and helm upgrade does not create", itemAlone),
+  "crd-never-created": withAdvice(
+    listing("Kinds whose CRDs the cluster lacks, and helm upgrade does not create", itemAlone),
+    "Apply the chart's CRDs first.",
+  ),
   "custom-perhaps-refused": listing(
     "The API may refuse these, depending on whether their CRDs are updated",
     withKeptDefinition,
@@ -135,8 +205,14 @@ export const plainSentences = {
   "crd-overwritten": listing(
     "CRDs that differ from the cluster's, which Helm 4 refuses to overwrite if another made them",
   ),
-  "crd-too-late": listing("Kinds that Helm needs before it creates or updates their CRDs", itemAlone),
-  "crd-absent": listing("Kinds whose CRDs must exist, although the input does not show them", itemAlone),
+  "crd-too-late": withAdvice(
+    listing("Kinds that Helm needs before it creates or updates their CRDs", itemAlone),
+    "Apply those CRDs first.",
+  ),
+  "crd-absent": withAdvice(
+    listing("Kinds whose CRDs must exist, although the input does not show them", itemAlone),
+    "Install them first.",
+  ),
   "crd-outdated": listing("helm upgrade keeps the old CRDs of these kinds, so add crd to the dump's kinds", itemAlone),
   "crd-unlisted": listing(
     "Kinds whose CRDs must exist and accept the resources, although the input does not show them",
@@ -150,8 +226,14 @@ export const plainSentences = {
   // Services
   "node-port-out-of-range": listing("Node ports outside the default range, which the API probably refuses", itemAlone),
   "ip-family-absent": listing("Services that require an IP family which no Service of the cluster has"),
-  "allocation-moved": listing("Refused unless another Service of the manifests gives it up first", itemFor),
-  "cluster-ip-far": listing("Cluster IPs far from those of the cluster's Services", itemAlone),
+  "allocation-moved": withAdvice(
+    listing("The API refuses these unless another Service of the manifests gives them up first", itemFor),
+    "Apply that Service first.",
+  ),
+  "cluster-ip-far": listing(
+    "Cluster IPs far from those of the cluster's Services, which the API probably refuses",
+    itemAlone,
+  ),
   "cluster-ip-assumed": listing("Cluster IPs that are taken to be in the cluster's range", itemAlone),
 
   // Storage
@@ -212,9 +294,12 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
   "kind-not-served": ({ about, facts }) =>
     `Kubernetes ${facts.clusterVersion} no longer serves the kinds of these: ${listOf(about)}.`,
   "immutable-field-omitted": ({ about, facts }) =>
-    "Immutable fields that the manifests leave out, which the API refuses if the earlier ones had them" +
-    (facts.hasClassOfUnknownOrigin ? " (a dump with --show-managed-fields shows that for a class)" : "") +
-    `: ${listOf(about)}.`,
+    `The manifests leave out these immutable fields, so the API refuses the update if the earlier manifests set them: ${
+      listOf(about)
+    }. State their present values` +
+    (facts.hasClassOfUnknownOrigin
+      ? ", or take the dump with --show-managed-fields, which shows who set a class."
+      : "."),
   "values-reused": ({ facts: { release, namespace } }) =>
     "This answer is for the chart's defaults, but helm upgrade without values reuses the release's: " +
     `give \`--values <(helm get values ${release} -n ${namespace} -o yaml)\`, or --reset-values.`,
@@ -222,7 +307,7 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     const conflicts = facts.isUpgrade
       ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
       : "";
-    return `Not checked are ${conflicts}the templates' lookups, and Helm's own record of the release.`;
+    return `This answer does not check ${conflicts}the templates' lookups, or Helm's own record of the release.`;
   },
   "owned-by-sibling": ({ about, facts: { sibling, resources } }) =>
     `The release ${sibling.name} in ${sibling.namespace} is of the same chart, and probably owns these ` +
@@ -253,6 +338,10 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
 /** Returns a sentence that ends with the first few names. */
 function listing(lead: string, textOf = inFull): Sentence {
   return ({ about }) => `${lead}: ${listOf(about, textOf)}.`;
+}
+
+function withAdvice(sentence: Sentence, advice: string): Sentence {
+  return (remark) => `${sentence(remark)} ${advice}`;
 }
 
 function listOf(about: readonly Mention[], textOf = inFull): string {

@@ -186,7 +186,7 @@ function unfollowedObjects(
       names(namedOfKind<Service>(objects, "Service")).filter((name) => !measured.has(name)),
       "Services that got no requests",
       (text) =>
-        `These Services got no requests, because they lead to no port of all the pods of a followed workload: ${text}.`,
+        `These Services got no requests, because they select only some pods of a workload, no pod of a judged one, or no port that its pods have: ${text}.`,
     ),
   ];
 }
@@ -265,7 +265,8 @@ function limitsOfLosses(
     ...about(
       namesOf(hasBudgetsOnly),
       "possible quorums",
-      (text) => `These were not taken for quorums, which the annotation sauropod.dev/quorum: "true" changes: ${text}.`,
+      (text) =>
+        `These were judged as needing no majority of their replicas: ${text}. If one does, annotate it with sauropod.dev/quorum: "true".`,
     ),
     ...about(
       autoscaled.filter((each) => (each.autoscaler?.object.spec?.maxReplicas ?? 0) > scaleMax).map(({ name }) => name),
@@ -280,7 +281,7 @@ function limitsOfLosses(
     ...about(
       notTriedInRollouts,
       "workloads without a loss during a rollout",
-      (text) => `A single loss takes these down, so they went through no loss in a rollout: ${text}.`,
+      (text) => `A loss during a rollout was not tried on these, because a loss alone takes them down: ${text}.`,
     ),
   ];
 }

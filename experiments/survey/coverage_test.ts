@@ -47,7 +47,7 @@ Deno.test("coverageOf() states a limit only where it applies", async () => {
     const limit of [
       /No zone was lost/,
       /No upgrade was tried/,
-      /not taken for quorums/,
+      /needing no majority/,
       /got no requests/,
       /no admission webhooks/,
     ]
@@ -98,7 +98,7 @@ Deno.test("coverageOf() states a limit from the first case that passes it", asyn
     [/at most 200 replicas/, [autoscaler(200)], [autoscaler(201)]],
     [/no Gateway routes/, [route], []],
     [/through a Lease/, [], [objectOf("coordination.k8s.io/v1", "Lease", "leader")]],
-    [/not taken for quorums/, [app({ name: "db", kind: "StatefulSet" })], [
+    [/needing no majority/, [app({ name: "db", kind: "StatefulSet" })], [
       app({ ...quorum, name: "db", annotations: {} }),
     ]],
   ];

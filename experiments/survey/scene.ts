@@ -1,4 +1,4 @@
-/** A scene is what a cause may know besides its damage: the input, the nodes, and where the pods are before any loss. */
+/** Gives the causes the context for a diagnosis: the input, the nodes, and where the pods are before any loss. */
 import type { KubeObject } from "../../api/meta.ts";
 import { LabelIndex } from "../objects/label_index.ts";
 import { nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";

@@ -251,7 +251,7 @@ Deno.test("an upgrade that leaves out an immutable field is doubted, and a headl
     );
   assert.match(await boundWith({}), /^unknown.*volumeName of persistentvolumeclaim\/b/);
   assert.doesNotMatch(await boundWith({ "pv.kubernetes.io/bound-by-controller": "yes" }), /volumeName/);
-  assert.match(await inClass("usual"), /^unknown.*--show-managed-fields.*storageClassName/);
+  assert.match(await inClass("usual"), /^unknown.*storageClassName.*--show-managed-fields/);
   const managing = (fields: object) => {
     const managedFields = [{ manager: "helm", fieldsV1: { "f:spec": { "f:accessModes": {}, ...fields } } }];
     const present = ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, storageClassName: "usual" }));
@@ -292,7 +292,7 @@ Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or
     return add([recorded, ...installed.slice(1)], { templates: [web] }, reset);
   };
   const scaled = webOf(1, "1.0.0", { replicas: 2 });
-  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*force-conflicts: spec.replicas/);
+  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*spec.replicas.*force-conflicts/);
   assert.match(await upgrade("Update", scaled, { "f:replicas": {} }), /^fits/);
   assert.match(await upgrade("Apply", web, { "f:replicas": {} }), /^fits/);
   const pinned = workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } }));

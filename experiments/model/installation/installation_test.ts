@@ -108,12 +108,12 @@ Deno.test("an upgrade without replicas keeps the number of the pods, also under 
     objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
   const cluster = [...nodes, ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1))];
   const larger = workload("Deployment", "web", 0, requesting(5), { replicas: undefined });
-  assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*becomes 1.*2 of 3 added/);
+  assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*drop to 1.*2 of 3 added/);
   assert.match(await add(cluster, [larger, autoscaler(3)]), /^does not fit/);
   const huge = workload("Deployment", "web", 0, requesting(100), { replicas: undefined });
   assert.match(await add(cluster, [huge]), /^does not fit/);
   assert.match(await add([...cluster, autoscaler(2)], [larger]), /^does not fit.*2 of 3 added/);
-  assert.match(await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]), /^unknown.*becomes 1/);
+  assert.match(await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]), /^unknown.*drop to 1/);
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
 });
 
@@ -384,7 +384,7 @@ Deno.test("an update is doubted if an ordered StatefulSet waits for its pending 
     workload("StatefulSet", "db", 1, requesting(cpu), { podManagementPolicy });
   const update = (policy: string) =>
     add([...nodes, setOf(9, policy), ...podsOf("StatefulSet", "db", [""], requesting(9))], [setOf(1, policy)]);
-  assert.match(await update("OrderedReady"), /^unknown: Pending pods .*pod\/db-0/);
+  assert.match(await update("OrderedReady"), /^unknown: .*pending or unready pods.*pod\/db-0/);
   assert.match(await update("Parallel"), /^fits/);
 });
 

@@ -76,7 +76,7 @@ export class Simulation {
   readonly victims: Victim[] = [];
   readonly nodes = new Map<string, Readonly<Node>>();
   readonly provisioner: Provisioner;
-  /** Without this, the replacement of a pod equals it, and is always admitted. */
+  /** This makes and admits the pod that replaces a lost one. If it is unset, a replacement is a copy that is never refused. */
   replacements: Replacements | undefined;
   readonly #deps: SimulationDeps;
   readonly #random: Prng;

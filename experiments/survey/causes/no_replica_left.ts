@@ -17,18 +17,22 @@ export const noReplicaLeft: Cause = {
       const ready = workload.standbys.reduce((sum, each) => sum + scene.hostsOf(each).length, evidence.before);
       if (!isAllInPlace(evidence) || ready > 1 || replicas === 1) return undefined;
       const explanation = `Only 1 of its ${replicas} replicas is ready now.`;
-      return { severity: "error", explanation, remedy: advice("Find out why the others are not.") };
+      return {
+        severity: "error",
+        explanation,
+        remedy: advice("Repair the others. kubectl describe shows why they are not ready."),
+      };
     },
     "not ready": ({ workload }) => ({
       // A dump may have caught it while it was starting.
       severity: "warning",
       explanation: `None of its ${workload.replicas === null ? "pods" : `${workload.replicas} replicas`} is ready now.`,
-      remedy: advice("Find out why."),
+      remedy: advice("Repair those pods. kubectl describe shows why they are not ready."),
     }),
     "no ready endpoints": () => ({
       severity: "warning",
       explanation: "None of the pods that it selects is ready now.",
-      remedy: advice("Find out why."),
+      remedy: advice("Repair those pods. kubectl describe shows why they are not ready."),
     }),
     "endpoints lost": ({ service, workload }) => ({
       blamed: service,

@@ -91,7 +91,7 @@ function* ofPods(workload: Workload, update: WorkloadUpdate, scene: Scene): Gene
     const names = update.unreadyHosts.join(", ");
     yield diagnosis(
       "warning",
-      `Its pods on unready nodes do not terminate, which can stop the update, but were taken to: ${names}.`,
+      `Its pods on these unready nodes do not terminate, which can stop the update: ${names}.`,
       "Repair or delete those nodes first.",
     );
   }
@@ -138,7 +138,7 @@ function ofUnreadyPods(workload: Workload, pods: readonly Pod[]): Diagnosis[] {
   return [
     diagnosis(
       isOutage ? "error" : "warning",
-      `Some pods are unready, and their successors were taken to get ready: ${
+      `Some pods are unready, and the survey assumes that their successors become ready: ${
         someOf(unready.map(nameOf), 3)
       }.${effect}`,
       "Repair those pods first.",

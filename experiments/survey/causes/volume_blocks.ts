@@ -24,7 +24,7 @@ export const volumeBlocks: Cause = {
         return {
           severity: "warning",
           explanation: `Its pod stays Terminating on the lost node, and holds the ReadWriteOnce claim ${claim}.`,
-          remedy: advice("Have lost nodes deleted, or tainted node.kubernetes.io/out-of-service."),
+          remedy: advice("After a loss, delete the Node or give it the taint node.kubernetes.io/out-of-service."),
           isInformational,
         };
       }

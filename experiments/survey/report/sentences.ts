@@ -137,14 +137,14 @@ export function patchText(finding: Finding, out: string): string {
   const { patch, isPatchRejected, whyPatchUnsafe } = finding;
   if (whyPatchUnsafe !== undefined) return `The usual patch is not offered, because ${whyPatchUnsafe}.`;
   if (patch === null) return isPatchRejected ? "The survey tried its usual patch, which was not enough here." : "";
-  const others = stillFailsRequests(finding) ? ", for other reasons" : "";
-  const effect = effectText(finding, patch.after) + others;
+  const effect = effectText(finding, patch.after);
+  const outcome = stillFailsRequests(finding)
+    ? `this cause is gone, but others remain: ${effect}`
+    : `the finding is gone${effect && `: ${effect}`}`;
   const limit = patch.isPreference
     ? " The patch is a preference, which does not hold while the other nodes are full or cordoned."
     : "";
-  return `With ${filesText(patch, out)}, the finding is gone${effect && `: ${effect}`}.${limit}${
-    nextErrorsText(patch)
-  }`;
+  return `With ${filesText(patch, out)}, ${outcome}.${limit}${nextErrorsText(patch)}`;
 }
 
 function nextErrorsText({ nextErrors }: Patch): string {

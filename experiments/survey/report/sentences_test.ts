@@ -58,7 +58,7 @@ Deno.test("a finding says what its patch changes, or why it has none", () => {
     [{ patch }, `${named}, the finding is gone.`],
     [
       { patch, damage: "failed requests" },
-      `${named}, the finding is gone: 3 requests failed within 20.0 s, for other reasons.`,
+      `${named}, this cause is gone, but others remain: 3 requests failed within 20.0 s.`,
     ],
   ];
   for (const [fields, text] of cases) assert.equal(words.patchText(finding(fields), "out"), text);

@@ -72,8 +72,8 @@ Deno.test("what Helm refuses is an error, and what it may refuse or reuse is a w
 Deno.test("a second installation without a release name is pointed out, also if it does not start", async () => {
   const second = (cpu: number, releaseName?: string) =>
     upgrade(installed(app()), app({ name: "second", cpu }), { releaseName });
-  assert.match(await second(1), /^warning .*--release-name.*shop/);
-  await assert.rejects(second(9), { hint: /--release-name.*shop/ });
+  assert.match(await second(1), /^warning .*shop.*--release-name/);
+  await assert.rejects(second(9), { hint: /shop.*--release-name/ });
   assert.equal(await second(1, "second"), "");
 });
 
