@@ -7,6 +7,7 @@ import type { Setup } from "../engine/recording/rows.ts";
 import type { VirtualPool } from "../engine/run/virtual_pool.ts";
 import type { Assumption } from "../input/mod.ts";
 import { nameOf } from "../input/portable.ts";
+import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
@@ -231,8 +232,10 @@ export async function judge(
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
   const unused = only.length > 0 || signal.aborted ? [] : [...new Set(accepted).difference(new Set(entries.values()))];
   // The installation has shown what such a policy does, so its requests need not follow it.
-  const isJudgedOtherwise = (note: string) =>
-    findings.some(({ object, cause }) => cause === localTrafficPolicy.name && note.startsWith(`${object} has `));
+  const judgedOtherwise = new Set(
+    cases.filter(({ weakness }) => weakness.cause === localTrafficPolicy.name)
+      .flatMap(({ weakness }) => ignoredSettingsOf(weakness.blamed.object, {})),
+  );
   const checks = uniqueChecks([
     ...checksOf(input, coverage, selection.hasLoss(installation)).map((each) => ({
       ...each,
@@ -271,7 +274,7 @@ export async function judge(
     ...examination !== null && input.hasRealNodes && { nodes: nodeRowsOf(examination) },
     excuses: examination === null ? [] : excusesOf(examination),
     notes: [
-      ...mergedNotes(notes).filter((note) => !isJudgedOtherwise(note)),
+      ...mergedNotes(notes).filter((note) => !judgedOtherwise.has(note)),
       ...unused.map(({ line }) =>
         `The entry on line ${line} of the accepted findings matches none, and can be removed.`
       ),

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { objectOf } from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
+import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { Runner } from "./runs/runner.ts";
@@ -185,7 +186,7 @@ Deno.test("a report merges the notes about headless Services, and drops one that
     "service/a is headless.",
     "service/b is headless.",
     "service/empty has hints.",
-    "service/web has a policy.",
+    ...ignoredSettingsOf(service({ internalTrafficPolicy: "Local" }), {}),
   ];
   const accepted = parseAccepted("- { cause: local traffic policy }", "a.yaml");
   const { run } = Runner.prototype;

@@ -26,7 +26,7 @@ export function nodeSettingsOf({ metadata, spec = {} }: Readonly<Service>): Node
 }
 
 /** Says which settings of a Service the traffic does not follow, because it does not arrive in the way that they affect. */
-export function ignoredSettingsOf(service: Readonly<Service>, { via }: ApplicationTraffic): string[] {
+export function ignoredSettingsOf(service: Readonly<Service>, { via }: Pick<ApplicationTraffic, "via">): string[] {
   const reasons = {
     "nodes":
       "the requests came from outside the nodes, while a client in a pod may be limited to the endpoints near it",
