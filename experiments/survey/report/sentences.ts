@@ -96,8 +96,8 @@ function podsText(impact: ReportedImpact): string {
 export function downTimeText({ damage, impact }: Finding): string {
   if (damage !== "down" || impact === null || impact.lowest > 0) return "";
   const condition = impact.ifTerminated === undefined ? "" : " if its machine hangs";
-  if (isEndless(impact)) return `It stays down${condition}.`;
-  return impact.downMs === 0 ? "" : `It is down for ${downText(impact)}${condition}.`;
+  if (isEndless(impact)) return `It would stay down${condition}.`;
+  return impact.downMs === 0 ? "" : `It would be down for ${downText(impact)}${condition}.`;
 }
 
 /** Returns the figure that a cause changes: the failed requests if the Service kept its pods, and else the ready pods. */

@@ -20,7 +20,7 @@ Deno.test("the findings of one cause share a line, which explains the first and 
   const errors = [..."abcde"].map((object) => finding({ object }));
   const text = log({ findings: [...errors, finding({ object: "f", severity: "warning" })] }, {}, unwrapped);
   assert.deepEqual(linesOfCauses(text), [
-    "error: single replica: a (app.yaml, line 3). It has one pod. It is down for 350.0 s. Run two. " +
+    "error: single replica: a (app.yaml, line 3). It has one pod. It would be down for 350.0 s. Run two. " +
     "Also found in b, c, d and 1 more. As a warning in f.",
   ]);
 });
@@ -48,8 +48,8 @@ Deno.test("an outage has a length only if it ends and was timed", () => {
   const text = (fields: Parameters<typeof impact>[0]) =>
     log({ findings: [finding({ impact: impact(fields) })] }, {}, unwrapped);
   const ifTerminated = { after: 1, downMs: 100_000 };
-  assert.match(text({ isEstimate: true, ifTerminated }), /It is down for ~350.0 s if its machine hangs\./);
-  assert.match(text({ after: 0, obstacle: "no room." }), /It stays down\. Run two/);
+  assert.match(text({ isEstimate: true, ifTerminated }), /It would be down for ~350.0 s if its machine hangs\./);
+  assert.match(text({ after: 0, obstacle: "no room." }), /It would stay down\. Run two/);
   assert.match(text({ downMs: 0 }), /It has one pod\. Run two/);
 });
 
