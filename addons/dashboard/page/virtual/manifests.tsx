@@ -63,7 +63,7 @@ export function Manifests({ simulator, first, onClose, onRun }: ManifestsProps) 
       {survey.isRunning && <progress aria-label={t("Running…")} />}
       {survey.text && (
         <pre class="survey" tabIndex={0} role="status">
-{survey.text.split(/(?<=\n\n)/).map((part, i) => <span key={i} class={part.startsWith("LOSS") ? "table" : ""}>{part}</span>)}
+{survey.text}
 {!survey.isRunning && `\n\n${t("The flags that this report names belong to the installed command, sauropod chaos survey.")}`}
         </pre>
       )}
