@@ -124,7 +124,7 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
   ].join("\n");
 }
 
-/** Whoever adds an application asks about that, so the nodes and the workloads are left to the page. */
+/** The text of a question about an application leaves the nodes and the workloads to the page. */
 function clusterTables(answer: CapacityAnswer, isAboutApplication: boolean, width: number): string[] {
   const pools = tables.poolTable(answer);
   // The last column, with the zones, is the first to go if the table is too wide.
