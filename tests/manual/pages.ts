@@ -1,4 +1,5 @@
 /** Reads the pages of the manual, and the commands that they show. */
+import { defaultTextWidth } from "../../experiments/report/text.ts";
 
 const docs = new URL("../../docs/", import.meta.url);
 
@@ -50,6 +51,18 @@ export function isPrinted(line: string, output: string, page: string): boolean {
   const compared = pagesWithReports.includes(page) ? withoutFigures : (text: string) => text;
   const pattern = new RegExp(compared(line).split(/ ?\.\.\. ?/).map(RegExp.escape).join(".*"));
   const lines = output.split("\n");
-  const unwrappedAt = (i: number) => lines.slice(i, i + wrappedLinesMax).join("\n").replace(/\n */g, " ");
-  return lines.some((_, i) => pattern.test(compared(unwrappedAt(i))));
+  return lines.some((_, i) => pattern.test(compared(unwrappedAt(lines, i))));
+}
+
+/** Returns a line with those that may continue it. A line continues only if the next word did not fit, and is no row of a table. */
+function unwrappedAt(lines: readonly string[], first: number): string {
+  let text = lines[first] ?? "";
+  for (let i = first; i < first + wrappedLinesMax - 1; i++) {
+    const line = lines[i] ?? "";
+    const next = lines[i + 1]?.trim() ?? "";
+    const [word = ""] = /^(`[^`]*`|\S)+/.exec(next) ?? [];
+    if (word === "" || `${line} ${word}`.length <= defaultTextWidth || /\S {2,}\S/.test(next)) break;
+    text += ` ${next}`;
+  }
+  return text;
 }
