@@ -19,9 +19,9 @@ import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
 import type { PodState } from "../model/placement/simulation.ts";
-import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
-import { ofKind } from "../objects/objects.ts";
+import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
@@ -84,6 +84,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     controlPlaneRemarks(scenario),
     scenario.remarks,
     simulation.provisioner.remarks,
+    terminatingClaimRemarks(scenario, pods),
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -110,6 +111,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
   ];
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
+  const unsized = withoutRequests(scenario, pods, fewestNodes !== null);
   // The summary begins with what decides the verdict.
   const sentences = [
     ...doubts.map(sentenceOf),
@@ -120,13 +122,18 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ...orderTextsOf(result),
     ...summaryOf(scenario, pods, details),
     ...warningsOf(scenario, result, pods),
-    ...requestTextsOf(scenario, pods, fewestNodes !== null),
+    ...unsized.texts,
     ...textsOf("fits"),
   ];
   return {
     verdict: doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
     summary: sentences.join(" "),
     sentences,
+    remarks: [...remarks, ...unsized.remarks].map((each) => ({
+      code: each.code,
+      verdict: each.verdict,
+      objects: objectsOf(each),
+    })),
     ...details,
   };
 }
@@ -138,21 +145,33 @@ function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Rema
   return [remark, { code: "control-plane-assumed", verdict: remark.verdict, about: [] }];
 }
 
+/** The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns. */
+function terminatingClaimRemarks({ contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
+  const waiting = pods.filter(({ outcome, source }) => outcome === "unfit" && source.owner.kind === "StatefulSet");
+  const needed = new Set(waiting.flatMap(({ source }) => claimKeysOf(source.pod)));
+  const claims = ofKind(contents.objects, "PersistentVolumeClaim")
+    .filter((each) => each.metadata?.deletionTimestamp !== undefined && needed.has(keyOf(each)));
+  return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal: true }));
+}
+
 /** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */
-function requestTextsOf({ added }: CapacityScenario, pods: readonly JudgedPod[], areAllPlaced: boolean): string[] {
+function withoutRequests(
+  { added }: CapacityScenario,
+  pods: readonly JudgedPod[],
+  areAllPlaced: boolean,
+): { texts: string[]; remarks: Remark[] } {
   const judged = pods.filter(({ source, outcome, node }) =>
     node !== null && (areAllPlaced || outcome !== "unchanged" || added.has(source))
   );
   // A pod that asks for a GPU needs room, whereas a little disk space hardly limits it.
   const limiting = ({ pods: _pods, "ephemeral-storage": _disk, ...others }: ResourceAmounts) => Object.values(others);
   const bare = judged.filter(({ pod }) => limiting(requestsOf(pod)).every((amount) => amount === 0));
-  if (bare.length === 0) return [];
+  if (bare.length === 0) return { texts: [], remarks: [] };
   const workloads = new Set(bare.map(({ source }) => ownerText(source.owner)));
   const verb = bare.length === 1 ? "requests" : "request";
-  return [
-    `${bare.length} of ${counted(judged.length, "placed pod")} ${verb} no CPU and no memory.`,
-    ...remarkOn("fits", "no-requests", workloads).map(sentenceOf),
-  ];
+  const remarks = remarkOn("fits", "no-requests", workloads);
+  const count = `${bare.length} of ${counted(judged.length, "placed pod")} ${verb} no CPU and no memory.`;
+  return { texts: [count, ...remarks.map(sentenceOf)], remarks };
 }
 
 function orderTextsOf({ orders }: Result): string[] {
@@ -232,7 +251,10 @@ function reasonsOf({ hasQuestion }: CapacityScenario, { unfit, lost, unchecked }
 function summaryOf(
   { added, removedNodes, hasQuestion }: CapacityScenario,
   pods: readonly JudgedPod[],
-  { pods: counts, fewestNodes, preemptions, nodes }: Omit<CapacityAnswer, "verdict" | "summary" | "sentences">,
+  { pods: counts, fewestNodes, preemptions, nodes }: Omit<
+    CapacityAnswer,
+    "verdict" | "summary" | "sentences" | "remarks"
+  >,
 ): string[] {
   const outOf = (some: readonly JudgedPod[]) => `${some.filter(({ node }) => node !== null).length} of ${some.length}`;
   const evicted = pods.filter(({ isEvicted }) => isEvicted);

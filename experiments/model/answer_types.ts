@@ -106,6 +106,12 @@ export interface CapacityAnswer {
   readonly summary: string;
   /** These say what the verdict covers, and begin with what decides it. */
   readonly sentences: readonly string[];
+  /** A sentence names only the first few objects of a remark, and this has them all. */
+  readonly remarks: readonly {
+    readonly code: string;
+    readonly verdict: CapacityAnswer["verdict"];
+    readonly objects: readonly string[];
+  }[];
   readonly pods: OutcomeCounts & { readonly finished: number };
   readonly removedNodes: readonly string[];
   readonly fewestNodes: FewestNodes | null;

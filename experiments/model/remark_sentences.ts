@@ -33,16 +33,19 @@ export const plainSentences = {
   ),
   "quota-full-if-new": withAdvice(
     listing("A quota has no room for these, unless the cluster has them already"),
-    "Add their kinds to the dump to find out.",
+    "Look for them with kubectl get.",
   ),
   "refused-if-new": withAdvice(
     listing("The API would refuse these, unless the cluster has them already", reasonAlone),
-    "Add their kinds to the dump to find out.",
+    "Look for them with kubectl get.",
   ),
   "no-answer-from-api": listing("Not checked, because Sauropod's apiserver failed on them"),
   "taken-to-exist": listing("Taken to exist, although the input does not show them"),
   "webhooks-not-run": listing("Webhooks that may change or refuse the added objects, and are not run", itemAlone),
-  "policies-not-evaluated": listing("Bindings of admission policies, which are not evaluated", itemAlone),
+  "policies-not-evaluated": listing(
+    "Bindings of admission policies that may refuse or change the added objects, and are not evaluated",
+    itemAlone,
+  ),
   "namespace-selector-assumed": listing("Namespaces whose node selector annotation is taken to be in force", itemAlone),
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
   "unknown-field": withAdvice(listing("Unknown fields, which kubectl and Helm 4 refuse"), "Correct or remove them."),
@@ -51,6 +54,13 @@ export const plainSentences = {
     `Such pods fit even on a node whose CPU and memory are all taken. To learn whether there is room for them, set the requests of ${
       listOf(about)
     }.`,
+
+  "claim-made-again": withAdvice(
+    listing(
+      "These claims are being deleted, so their data is lost when their pods end, and a StatefulSet may then start those pods on new, empty claims",
+    ),
+    "Save that data first.",
+  ),
 
   // Updates and rollouts
   "omitted-fields-removed": () => "Fields that a template leaves out are taken to be removed.",
@@ -63,7 +73,7 @@ export const plainSentences = {
   },
   "rollout-may-stick": withAdvice(
     listing("Rollouts that may get stuck, because a step finds no free node or quota"),
-    "Make room, or lower their maxSurge.",
+    "Make room, or let the rollout remove an old pod first (maxUnavailable).",
   ),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",
@@ -76,7 +86,7 @@ export const plainSentences = {
   ),
   "job-may-change": withAdvice(
     listing("Jobs whose variables, arguments or annotations may change, which the API refuses"),
-    "Delete those Jobs first.",
+    "If they do change, give the Jobs new names.",
   ),
   "recreated": listing(
     "Taken to be deleted first and created again, because the API refuses most changes of a Job or a pod",
@@ -92,7 +102,9 @@ export const plainSentences = {
     "These workloads state no replicas and are taken to keep their number, but drop to 1 if the earlier manifests stated one",
   ),
   "fields-changed-by-others": withAdvice(
-    listing("Others have changed these fields, so Helm 4 refuses the upgrade if the chart states them"),
+    listing(
+      "Others have changed these fields, which stay unless the chart states them, and then Helm 4 refuses the upgrade",
+    ),
     "Give it --force-conflicts, or put those changes into the chart.",
   ),
   "fields-added-by-others": withAdvice(
@@ -139,7 +151,7 @@ export const plainSentences = {
   "namespace-too-late": listing("Helm needs the release's namespace before the chart creates it", itemAlone),
   "owned-by-others": withAdvice(
     listing("Helm would refuse to take over these, which exist and are not the release's"),
-    "Rename them in the chart, or delete them from the cluster.",
+    "Rename them in the chart.",
   ),
   "helm-annotations-lacking": listing(
     "kubectl would update these, but Helm would refuse them, because they lack its annotations",
@@ -173,7 +185,7 @@ export const plainSentences = {
   "crd-deleted": listing("CRDs that helm upgrade would delete, with all their resources"),
   "probably-deleted": listing("helm upgrade probably deletes these, which the pods need and the chart lacks"),
   "perhaps-deleted": listing(
-    "The pods need these and the chart lacks them, so helm upgrade deletes them if an earlier revision had them",
+    "The pods need these, which are taken to stay, although helm upgrade deletes them if an earlier revision had them",
   ),
   "second-installation": withAdvice(
     listing("This is a second installation of the chart, beside these releases of the namespace", itemAlone),

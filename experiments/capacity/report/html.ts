@@ -62,6 +62,7 @@ function answerHtml(answer: CapacityAnswer): string[] {
     ...section("Node pools", tables.poolTable(answer)),
     ...nodePicture(answer),
     ...section("Workloads", tables.workloadTable(answer, false)),
+    ...section("All objects that the answer mentions", tables.remarkTable(answer), "words"),
   ];
 }
 

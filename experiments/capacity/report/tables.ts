@@ -171,6 +171,13 @@ export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: 
   return sentences.filter((each) => each !== false);
 }
 
+export function remarkTable({ remarks }: CapacityAnswer): Table | null {
+  const rows = remarks.filter(({ objects }) => objects.length > 0).map((
+    { code, objects },
+  ) => [code.replaceAll("-", " "), objects.join(", ")]);
+  return rows.length === 0 ? null : [["remark", "objects"], ...rows];
+}
+
 export function assumptionTable(assumptions: readonly Assumption[]): Table | null {
   const rows = assumptions.map(({ object, field, assumed }) => [field === "" ? object : `${object} ${field}`, assumed]);
   return rows.length === 0 ? null : [["object", "assumed"], ...rows];

@@ -146,6 +146,8 @@ export async function installApplication(
   const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const onUpdates = updateRemarks(application, release, present);
+  const mayExist = namesThatMayExist(given, release, present, contents);
+  const presentNames = new Set([...present.map(nameOf), ...contents.pods.map(({ owner }) => ownerText(owner))]);
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -161,7 +163,7 @@ export async function installApplication(
         conflicts: conflicts.refusals,
         ofApi: refused,
         ofQuotas: whole.refusals,
-        mayExist: namesThatMayExist(given, release, present, contents),
+        mayExist,
         optionalSecret: release.isRendered ? undefined : nameOf(secret.object),
       }),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
@@ -182,7 +184,8 @@ export async function installApplication(
         [...whole.contents.objects, ...given],
         given,
         newPods,
-        onUpdates.length > 0 ? new Set() : api.bindings,
+        api.bindings,
+        given.filter((each) => presentNames.has(nameOf(each)) || mayExist.has(nameOf(each))),
       ),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),

@@ -1,8 +1,15 @@
 /** Names what a real cluster's admission may do differently. */
-import type { Namespace, Pod, ValidatingWebhookConfiguration } from "../../../api/gen/types.ts";
+import type {
+  MatchResources,
+  Namespace,
+  Pod,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+  ValidatingWebhookConfiguration,
+} from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { defineResource, pods } from "../../../api/resources.ts";
-import { isAdmissionConfigResource, isMatched } from "../../../apiserver/admission/webhooks/match.ts";
+import { defineResource, jobs, persistentVolumeClaims, pods, replicaSets } from "../../../api/resources.ts";
+import { isAdmissionConfigResource, isMatched, type Matcher } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -11,16 +18,21 @@ import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
 import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
 
+/** Controllers create these for a workload, in its pods' namespace and mostly with their labels. */
+const madeByControllers = [replicaSets, jobs, persistentVolumeClaims];
+
 /**
  * @param all the objects of the cluster and the application
  * @param newPods one pod of each workload
- * @param evaluated the bindings whose policies have seen every request
+ * @param evaluated the bindings whose policies have seen every creation
+ * @param updated the manifests that the cluster has or may have. No policy has seen an update.
  */
 export function admissionRemarks(
   all: readonly KubeObject[],
   given: readonly KubeObject[],
   newPods: readonly Pod[],
   evaluated: ReadonlySet<KubeObject>,
+  updated: readonly KubeObject[],
 ): Remark[] {
   const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
   const labelsOf = (name: string) => ({
@@ -46,8 +58,19 @@ export function admissionRemarks(
   const webhooks = ["Mutating", "Validating"]
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
-  const policies = ["Mutating", "Validating"].flatMap((type) => ofKind(all, `${type}AdmissionPolicyBinding`))
-    .filter((each) => !evaluated.has(each));
+  const ofControllers = newPods.flatMap((pod) => madeByControllers.map((info) => writeOf("CREATE", pod, info)));
+  const updates = updated.map((each) => writeOf("UPDATE", each));
+  const policies = ["Mutating", "Validating"].flatMap((type) => {
+    const byName = byKey(ofKind<ValidatingAdmissionPolicy>(all, `${type}AdmissionPolicy`));
+    return ofKind<ValidatingAdmissionPolicyBinding>(all, `${type}AdmissionPolicyBinding`).filter((binding) => {
+      const { policyName = "", matchResources } = binding.spec ?? {};
+      const matchers = [byName.get(policyName)?.spec?.matchConstraints, matchResources].map((each) =>
+        widestMatcherOf(each)
+      );
+      const unseen = evaluated.has(binding) ? updates : [...writes, ...ofControllers];
+      return unseen.some((it) => matchers.every((matcher) => isMatched(matcher, it, labelsOf)));
+    });
+  });
   const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   const mentionOf = (object: KubeObject) => ({ object: nameOf(object), item: keyOf(object) });
   return [
@@ -59,4 +82,17 @@ export function admissionRemarks(
       selecting.map((name) => mentionOf({ kind: "Namespace", metadata: { name } })),
     ),
   ];
+}
+
+/** Returns a matcher for all that a policy or a binding may match: exclusions, names and versions are left out. */
+function widestMatcherOf(
+  { resourceRules = [], namespaceSelector = {}, objectSelector = {} }: MatchResources = {},
+): Matcher {
+  const any = ["*"];
+  const everything = { operations: any, apiGroups: any, resources: any };
+  const rules = (resourceRules.length === 0 ? [everything] : resourceRules).map((rule) => ({
+    ...rule,
+    apiVersions: any,
+  }));
+  return { rules, namespaceSelector, objectSelector };
 }

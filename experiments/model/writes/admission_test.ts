@@ -84,6 +84,23 @@ Deno.test("the dump's policies judge new objects and pods, unless they need what
   for (const cluster of unevaluated) assert.match(await add(cluster, [webWith()]), /^fits.*not evaluated: b\./);
 });
 
+Deno.test("a binding is named as not evaluated only if it may apply to what is added", async () => {
+  const withParameters = { paramKind: { apiVersion: "v1", kind: "ConfigMap" } };
+  const policyFor = (resource: string) => policyOn(resource, "params.data.on == 'true'", withParameters);
+  for (const resource of ["deployments", "replicasets", "pods"]) {
+    assert.match(await add(policyFor(resource), [webWith()]), /not evaluated: b\./, resource);
+  }
+  assert.doesNotMatch(await add(policyFor("services"), [webWith()]), /not evaluated/);
+  const [policy = {}, binding = {}] = policyFor("pods");
+  const namespaceSelector = { matchLabels: { checked: "true" } };
+  const elsewhere = { ...binding, spec: { policyName: "p", matchResources: { namespaceSelector } } };
+  assert.doesNotMatch(await add([policy, elsewhere], [webWith()]), /not evaluated/);
+  assert.match(await add([binding], [webWith()]), /not evaluated: b\./, "an absent policy may match anything");
+  // The policy has judged the new Deployment, and does not match the account that is updated.
+  const account = objectOf("v1 ServiceAccount", "old");
+  assert.doesNotMatch(await add([...policyOn("deployments", "true"), account], [account, webWith()]), /not evaluated/);
+});
+
 Deno.test("a refusal is a doubt if the cluster may have the object, because the dump lacks its kind", async () => {
   const cluster = [...policyOn("configmaps", "false"), ...podsOf("Deployment", "web", ["n0"], requesting(1))];
   const application = [objectOf("v1 ConfigMap", "settings"), webWith()];

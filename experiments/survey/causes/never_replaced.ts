@@ -36,8 +36,12 @@ export const neverReplaced: Cause = {
           return { ...common, remedy: advice("Finish its rollout first, or undo it.") };
         case "claim": {
           // A StatefulSet makes its own claims again, although without their data.
-          const severity = workload.object.kind === "StatefulSet" ? "warning" : "error";
-          return { ...common, severity, remedy: advice("Save the data of that claim, and create it again.") };
+          const remedy = advice("Save the data of that claim, and create it again.");
+          if (workload.object.kind !== "StatefulSet") return { ...common, severity: "error", remedy };
+          const explanation =
+            "A claim of one of its pods is being deleted or is gone, so its data is lost when that pod ends. " +
+            "The pod returns only if the claim comes from the volumeClaimTemplates, and then with an empty one.";
+          return { ...common, explanation, remedy };
         }
         case "admission":
           return {

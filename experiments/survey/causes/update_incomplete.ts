@@ -91,7 +91,7 @@ function* ofPods(workload: Workload, update: WorkloadUpdate, scene: Scene): Gene
     const names = update.unreadyHosts.join(", ");
     yield diagnosis(
       "warning",
-      `Its pods on these unready nodes do not terminate, which can stop the update: ${names}.`,
+      `Its pods on these unready nodes do not terminate, which can stop the update: ${names}. The other results assume that they do.`,
       "Repair or delete those nodes first.",
     );
   }
