@@ -9,8 +9,8 @@ import {
   usageError,
 } from "../cluster/system/mod.ts";
 import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
-import { readExperiment } from "../experiments/engine/file/read.ts";
-import type { Experiment } from "../experiments/engine/file/types.ts";
+import { readExperiment } from "../experiments/engine/experiment_file/read.ts";
+import type { Experiment } from "../experiments/engine/experiment_file/types.ts";
 import { maxRuns } from "../experiments/engine/limits.ts";
 import { type ExperimentProgress, type PipelineOptions, runPipeline } from "../experiments/engine/pipeline.ts";
 import { checksText } from "../experiments/engine/report/history.ts";

@@ -104,7 +104,7 @@ export const chaosSchema = defineVerb({
   summary: "print the JSON Schema of experiment files, for editors",
   async run() {
     const [{ experimentJsonSchema }, { print }] = await Promise.all([
-      import("../../experiments/engine/file/schema.ts"),
+      import("../../experiments/engine/experiment_file/schema.ts"),
       import("../output.ts"),
     ]);
     print(JSON.stringify(experimentJsonSchema(), null, 2));

@@ -11,7 +11,7 @@ import { requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
 import type { FewestNodes, LowerBound, ResourceAmounts } from "../model/answer_types.ts";
 import { belongsToNode, type ClusterPod } from "../model/contents.ts";
 import { ephemeralClaimsOf } from "../model/new_pods.ts";
-import { shuffled } from "../model/placement/orders.ts";
+import { shuffled } from "../model/placement/arrival_orders.ts";
 import { type CapacityScenario, pendingTestOf, type ScenarioResult } from "../model/placement/scenario.ts";
 import { type PodState, reasonUnchecked, Simulation, type SimulationDeps } from "../model/placement/simulation.ts";
 import { createClaims } from "../model/volumes.ts";

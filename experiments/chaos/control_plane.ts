@@ -10,9 +10,9 @@ import {
   timersOf,
 } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { readExperiment } from "../engine/file/read.ts";
-import type { Experiment, FailureCase } from "../engine/file/types.ts";
+import { experimentFormat } from "../engine/experiment_file/fields.ts";
+import { readExperiment } from "../engine/experiment_file/read.ts";
+import type { Experiment, FailureCase } from "../engine/experiment_file/types.ts";
 import { caseName, type failureCases } from "./failure_cases.ts";
 
 export interface ControlPlaneSettings {

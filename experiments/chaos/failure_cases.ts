@@ -1,6 +1,6 @@
 /** The cases of the scenario `control-plane`. The CLI lists them without loading the scenario. */
 import { parseChoice, ValueError } from "../../base/values/mod.ts";
-import type { FailureCase } from "../engine/file/types.ts";
+import type { FailureCase } from "../engine/experiment_file/types.ts";
 
 const faults = ["kill", "pause", "partition"] as const;
 const components = ["store-leader", "store-follower", "apiserver", "scheduler", "controller-manager"] as const;

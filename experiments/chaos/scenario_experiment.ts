@@ -1,8 +1,8 @@
 /** Turns a built-in scenario into an experiment, and refuses flags or a cluster that do not fit it. */
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { readExperiment } from "../engine/file/read.ts";
-import type { Experiment } from "../engine/file/types.ts";
+import { readExperiment } from "../engine/experiment_file/read.ts";
+import type { Experiment } from "../engine/experiment_file/types.ts";
 import { scenarioFile, type ScenarioPlace, type ScenarioSettings } from "./scenario_file.ts";
 import { isStoreScenario } from "./scenarios.ts";
 

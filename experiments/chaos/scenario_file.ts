@@ -1,6 +1,6 @@
 /** Writes the experiment file for which the name and the flags of a built-in scenario stand. */
 import { type ClusterSpec, type InjectedStoreBug, instancesOf, type TimerProfile } from "../../cluster/model/mod.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
+import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import type { Scenario } from "./scenarios.ts";
 
 export interface ScenarioSettings {

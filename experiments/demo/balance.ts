@@ -4,7 +4,7 @@ import * as resources from "../../api/resources.ts";
 import { isNotFound } from "../../client/mod.ts";
 import { isReady } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
-import type { ObjectName } from "../engine/file/types.ts";
+import type { ObjectName } from "../engine/experiment_file/types.ts";
 import type { ClusterView } from "../engine/observers/cluster_view.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import type { Story } from "./story.ts";

@@ -1,7 +1,7 @@
 /** Finds the mistakes of a tour before it is published, since its author may never play the site. */
 import { usageError } from "../../cluster/system/mod.ts";
-import { hostTarget, parseObjectReference, placedResources } from "../engine/file/references.ts";
-import type { ObjectName, Step } from "../engine/file/types.ts";
+import { hostTarget, parseObjectReference, placedResources } from "../engine/experiment_file/references.ts";
+import type { ObjectName, Step } from "../engine/experiment_file/types.ts";
 import { expectedCluster, problemsOf } from "../engine/plan/check.ts";
 import type { DemoPlan, TourStep } from "./plan.ts";
 import { isWaitForWorkload } from "./tour.ts";

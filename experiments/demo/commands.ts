@@ -3,7 +3,7 @@ import { kebabCase } from "../../base/values/mod.ts";
 import { faultKinds } from "../../cluster/host/faults/mod.ts";
 import { type ManifestObject, zoneLabel } from "../../cluster/model/mod.ts";
 import { timerText } from "../engine/analysis/causes.ts";
-import type { ObjectName, Step } from "../engine/file/types.ts";
+import type { ObjectName, Step } from "../engine/experiment_file/types.ts";
 
 /** Returns the flags by which kubectl reads the files of these objects. A `tour/..` in a path is left out. */
 export function fileFlags(objects: readonly ManifestObject[]): string {

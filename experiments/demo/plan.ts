@@ -4,7 +4,7 @@ import type { Picture } from "../../addons/dashboard/lesson_types.ts";
 import type { TourStepView } from "../../addons/dashboard/types.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import type { UpRequest } from "../../cluster/operations/lifecycle/mod.ts";
-import type { ContainerTimes, Step, Traffic } from "../engine/file/types.ts";
+import type { ContainerTimes, Step, Traffic } from "../engine/experiment_file/types.ts";
 import type { surveyOfText } from "../survey/portable.ts";
 import type { Lesson } from "./lessons/types.ts";
 

@@ -2,9 +2,9 @@
 import { timersOf } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
 import { programFile } from "../../platform/program/mod.ts";
-import { experimentFormat } from "../engine/file/fields.ts";
-import { defaultCluster, readExperiment } from "../engine/file/read.ts";
-import type { Traffic } from "../engine/file/types.ts";
+import { experimentFormat } from "../engine/experiment_file/fields.ts";
+import { defaultCluster, readExperiment } from "../engine/experiment_file/read.ts";
+import type { Traffic } from "../engine/experiment_file/types.ts";
 import { prepareCluster } from "../engine/plan/prepare.ts";
 import { type ManifestOptions, readObjects, requireChartForValues } from "../input/mod.ts";
 import { assumptionLines } from "../report/assumptions.ts";

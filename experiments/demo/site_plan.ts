@@ -4,7 +4,7 @@ import { encodeYaml } from "../../api/codec/yaml.ts";
 import { asRecord } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import type { ManifestObject } from "../../cluster/model/mod.ts";
-import type { Step, Traffic } from "../engine/file/types.ts";
+import type { Step, Traffic } from "../engine/experiment_file/types.ts";
 import { Redactor } from "../input/redact.ts";
 import type { DemoPlan, SitePlan, TourStep } from "./plan.ts";
 

@@ -9,7 +9,7 @@ import { createInformer, type Informer } from "../../client/mod.ts";
 import { type FaultTable, lostNodesOf } from "../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, timersOf } from "../../cluster/model/mod.ts";
 import { poll } from "../../platform/async/mod.ts";
-import type { ObjectName } from "../engine/file/types.ts";
+import type { ObjectName } from "../engine/experiment_file/types.ts";
 import { ClusterView } from "../engine/observers/cluster_view.ts";
 import { Timeline } from "../engine/observers/timeline.ts";
 import type { TimelineEvent } from "../engine/recording/rows.ts";

@@ -5,7 +5,7 @@ import { errorMessage } from "../../base/errors.ts";
 import type { AddOn, ManifestObject } from "../../cluster/model/mod.ts";
 import { deleteObject, isAbsent } from "../../cluster/operations/lifecycle/portable.ts";
 import { poll } from "../../platform/async/mod.ts";
-import type { ObjectName, Step } from "../engine/file/types.ts";
+import type { ObjectName, Step } from "../engine/experiment_file/types.ts";
 import { StepRunner } from "../engine/steps/steps.ts";
 import type { Subject } from "../engine/subjects/subject.ts";
 import { healAll, isDisturbed, spreadPods } from "./balance.ts";

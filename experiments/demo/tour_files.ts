@@ -3,7 +3,7 @@ import { basename } from "node:path";
 import { parseYaml } from "../../api/codec/mod.ts";
 import { getPath, text } from "../../api/json_value.ts";
 import { readUserFile, usageError } from "../../cluster/system/mod.ts";
-import { readExperiment } from "../engine/file/read.ts";
+import { readExperiment } from "../engine/experiment_file/read.ts";
 import { firstProgramOf } from "../engine/plan/check_commands.ts";
 import { readLesson } from "./lessons/read.ts";
 import type { TourStep } from "./plan.ts";

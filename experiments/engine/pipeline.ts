@@ -13,8 +13,8 @@ import { type ExperimentReport, type FinishedRun, isRed, type Provenance, report
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
-import { defaultCluster, experimentError } from "./file/read.ts";
-import type { Experiment } from "./file/types.ts";
+import { defaultCluster, experimentError } from "./experiment_file/read.ts";
+import type { Experiment } from "./experiment_file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
 import { canRun, groupsOf, type PlannedRun, planRuns, type RunGroup } from "./plan/runs.ts";

@@ -1,6 +1,6 @@
 /** Writes the experiment that repeats a finding. */
 import { stringify } from "yaml";
-import { experimentFormat } from "../engine/file/fields.ts";
+import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { isCommonPath } from "../input/placeholders.ts";
 import { nameOf } from "../objects/objects.ts";
 import { type Case, trafficOf } from "./findings.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { parse } from "yaml";
 import { zonedNodes } from "../../tests/kit/objects.ts";
-import { readExperiment } from "../engine/file/read.ts";
+import { readExperiment } from "../engine/experiment_file/read.ts";
 import { requireSound } from "../engine/pipeline.ts";
 import { groupsOf } from "../engine/plan/runs.ts";
 import { unexplainedDiagnosis } from "./causes/unexplained.ts";

@@ -1,5 +1,5 @@
 /** The survey of pasted manifests. It needs neither files nor threads, and so runs in a browser. */
-import type { ClusterDescription } from "../engine/file/types.ts";
+import type { ClusterDescription } from "../engine/experiment_file/types.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { objectsOfText } from "../input/portable.ts";
 import { surveyInputOf } from "./input/input.ts";

@@ -3,7 +3,7 @@ import type { Pod, PodDisruptionBudget, Service } from "../../api/gen/types.ts";
 import { matchesLabelSelector } from "../../api/labels.ts";
 import { controllerOf } from "../../api/pods.ts";
 import { usageError } from "../../cluster/system/portable.ts";
-import { parseObjectReference } from "../engine/file/references.ts";
+import { parseObjectReference } from "../engine/experiment_file/references.ts";
 import { controlPlaneOf } from "../model/placement/control_plane.ts";
 import { nameOf, namespaceOf, objectText, ownerNameOf, someOf } from "../objects/objects.ts";
 import { causeNamed } from "./causes/mod.ts";

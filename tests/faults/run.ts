@@ -1,9 +1,9 @@
 /** Runs seeds of the probe test on one cluster, live or in the simulator. */
-import { errorMessage } from "../../base/errors.ts";
 import { must } from "../../base/assert.ts";
+import { errorMessage } from "../../base/errors.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { temporarySubject } from "../../experiments/engine/subjects/live.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 import { LiveProber } from "./live_prober.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { ScenarioReport } from "../../experiments/chaos/scenario_json.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
 import type { ExperimentReport } from "../../experiments/mod.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 import { assertShape, scenarioShape } from "../sim/scenario_shapes.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";
 
 asRootInOwnNetwork(import.meta.url, () => {

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { stringify } from "yaml";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
 import { createTestAuthority } from "../../platform/deno/test_certificates.ts";
 import { TestHome } from "../e2e/harness.ts";
 

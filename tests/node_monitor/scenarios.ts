@@ -1,7 +1,7 @@
 /** Losses of nodes with the upstream timers, and the bounds within which Kubernetes's controller manager reacts. */
 import { stringify } from "yaml";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { type PipelineOptions, runPipeline } from "../../experiments/engine/pipeline.ts";
 import type { EventName, TimelineEvent } from "../../experiments/engine/recording/rows.ts";
 

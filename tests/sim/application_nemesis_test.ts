@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { RunResult } from "../../experiments/engine/analysis/run_result.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 import { deployment, manifestText } from "../kit/objects.ts";
 import { run as runWithClient, steady } from "./scripted_client.ts";

@@ -2,10 +2,10 @@ import assert from "node:assert/strict";
 import type { Pod } from "../../api/gen/types.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
-import { Cluster } from "../../mod.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
+import { Cluster } from "../../mod.ts";
 
 const replicas = 24;
 

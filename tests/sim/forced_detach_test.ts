@@ -4,8 +4,8 @@ import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { deleteRemovedNode } from "../../cluster/operations/control/portable.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 
 /** Deletes a Node that has a volume in use, and returns the number of attachments after each wait. */

@@ -3,8 +3,8 @@ import { scenarioExperiment } from "../../experiments/chaos/scenario_experiment.
 import { scenarioFile, type ScenarioSettings } from "../../experiments/chaos/scenario_file.ts";
 import { nemesisReportOf, scenarioReportOf } from "../../experiments/chaos/scenario_json.ts";
 import { scenarios } from "../../experiments/chaos/scenarios.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 import { experimentText } from "../../experiments/engine/report/text.ts";
 import { assertShape, nemesisShape, scenarioShape } from "./scenario_shapes.ts";

@@ -3,8 +3,8 @@ import assert from "node:assert/strict";
 import type { CustomResourceDefinition } from "../../api/gen/types.ts";
 import { customResourceDefinitions } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { customKindsOf } from "../../experiments/engine/setup/conditions.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 

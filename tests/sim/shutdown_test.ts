@@ -5,8 +5,8 @@ import type { Node, Pod } from "../../api/gen/types.ts";
 import { nodes, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { addition, describeFaults, planFaults } from "../../cluster/host/faults/mod.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import type { Subject } from "../../experiments/engine/subjects/subject.ts";
 import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
 

@@ -3,7 +3,7 @@ import type { CoreV1Event, Pod } from "../../api/gen/types.ts";
 import { events, pods } from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { timersOf } from "../../cluster/model/mod.ts";
-import { defaultCluster } from "../../experiments/engine/file/read.ts";
+import { defaultCluster } from "../../experiments/engine/experiment_file/read.ts";
 import { ClusterView } from "../../experiments/engine/observers/cluster_view.ts";
 import { Timeline } from "../../experiments/engine/observers/timeline.ts";
 import { awaitStart } from "../../experiments/engine/run/start.ts";

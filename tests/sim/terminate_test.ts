@@ -1,8 +1,8 @@
 /** Machines that a cloud terminates and adds, in virtual time. */
 import assert from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { expectedCluster, problemsOf } from "../../experiments/engine/plan/check.ts";
 import { deployment } from "../kit/objects.ts";
 import { run, runWith } from "./virtual_experiment.ts";

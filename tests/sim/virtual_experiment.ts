@@ -1,7 +1,7 @@
 import { stringify } from "yaml";
 import type { ExperimentReport } from "../../experiments/engine/analysis/report.ts";
-import { experimentFormat } from "../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 import { manifestText } from "../kit/objects.ts";
 

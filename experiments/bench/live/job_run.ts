@@ -9,7 +9,7 @@ import { inParallel, Semaphore } from "../../../platform/async/mod.ts";
 import type { Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
 import { runOpenLoop } from "../../engine/measurement/open_loop.ts";
-import { tieBreakKey } from "../../model/placement/orders.ts";
+import { tieBreakKey } from "../../model/placement/arrival_orders.ts";
 import { JobClock } from "../job_clock.ts";
 import { JobLog } from "../job_log.ts";
 import { jobLabel, taskLabel } from "../job_submission.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import { defaultCluster } from "../../engine/file/read.ts";
-import { virtualSubject } from "../../engine/subjects/virtual.ts";
 import { createRestClient } from "../../../client/mod.ts";
+import { defaultCluster } from "../../engine/experiment_file/read.ts";
+import { virtualSubject } from "../../engine/subjects/virtual.ts";
 import { ObjectWriter } from "./object_writer.ts";
 
 Deno.test("a strict ObjectWriter refuses a misspelt field, which the API would drop", async () => {

@@ -10,7 +10,7 @@ import type { Platform, Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
 import { untilQuiet } from "../../engine/measurement/cpu_time.ts";
 import { runOpenLoop } from "../../engine/measurement/open_loop.ts";
-import { tieBreakKey } from "../../model/placement/orders.ts";
+import { tieBreakKey } from "../../model/placement/arrival_orders.ts";
 import {
   type BenchWorkload,
   namespaceFor,

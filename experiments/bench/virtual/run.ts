@@ -13,7 +13,7 @@ import type { LoadedPluginDeps } from "../../../scheduler/extension/loaded_plugi
 import type { QueuePolicy } from "../../../scheduler/extension/queue_policy.ts";
 import { plugins } from "../../../scheduler/plugins/mod.ts";
 import { evaluatorWith, loadPlugins } from "../../../scheduler/replay/evaluator.ts";
-import { tieBreakKey } from "../../model/placement/orders.ts";
+import { tieBreakKey } from "../../model/placement/arrival_orders.ts";
 import { staticListers } from "../../model/placement/static_listers.ts";
 import { demandOf, hostLabel } from "../../objects/shapes.ts";
 import { type Contender, onPluginFailure, profilesFor, schedulerNameOf } from "../contenders.ts";

@@ -1,4 +1,4 @@
-import type { ContainerTimes } from "../../engine/file/types.ts";
+import type { ContainerTimes } from "../../engine/experiment_file/types.ts";
 import type { ClusterView } from "../../engine/observers/cluster_view.ts";
 import type { Subject } from "../../engine/subjects/subject.ts";
 import type { Model } from "../images/types.ts";

@@ -2,7 +2,7 @@
 import type { Statement } from "../../../addons/dashboard/core/account.ts";
 import type { Deployment, Pod } from "../../../api/gen/types.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
-import type { ObjectName } from "../../engine/file/types.ts";
+import type { ObjectName } from "../../engine/experiment_file/types.ts";
 import type { ClusterView } from "../../engine/observers/cluster_view.ts";
 import type { Model } from "../images/types.ts";
 import type { AnswersCheck, ReadyCheck } from "./types.ts";

@@ -22,8 +22,8 @@ import {
   readDocuments,
 } from "../../../cluster/compat/config/mod.ts";
 import { duration, parseObjectName } from "../../../cluster/options/portable.ts";
-import { experimentFormat } from "../../engine/file/fields.ts";
-import { parseObjectReference } from "../../engine/file/references.ts";
+import { experimentFormat } from "../../engine/experiment_file/fields.ts";
+import { parseObjectReference } from "../../engine/experiment_file/references.ts";
 import { defaultContainerTimes } from "../../engine/limits.ts";
 import { readObjects } from "../../input/mod.ts";
 import type { TourStep } from "../plan.ts";

@@ -2,7 +2,7 @@
 import type { Statement } from "../../../addons/dashboard/core/account.ts";
 import type { ApplyComponent, PartView } from "../../../addons/dashboard/lesson_types.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import type { ObjectName } from "../../engine/file/types.ts";
+import type { ObjectName } from "../../engine/experiment_file/types.ts";
 
 export interface Lesson {
   /** Whether the demo's application runs beside the lesson's objects. */

@@ -1,7 +1,7 @@
 /** Chooses between the abridged simulation, which starts sooner, and the full one (ADR 61). */
 import type { Script } from "../../../addons/dashboard/demo_types.ts";
 import { faultKinds } from "../../../cluster/host/faults/mod.ts";
-import type { Step } from "../../engine/file/types.ts";
+import type { Step } from "../../engine/experiment_file/types.ts";
 import { pictureOf, type SitePlan, stepOf } from "../plan.ts";
 
 /** These targets cannot stand for a part of the control plane. */

@@ -8,8 +8,8 @@ import {
   percentiles,
   supportedOnly,
 } from "../../report/statistics.ts";
-import { checksRegisters, withProbes } from "../file/traffic.ts";
-import type { Expectations, FailureCase, Traffic } from "../file/types.ts";
+import { checksRegisters, withProbes } from "../experiment_file/traffic.ts";
+import type { Expectations, FailureCase, Traffic } from "../experiment_file/types.ts";
 import type { RunGroup } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { csvLine } from "../../report/formats.ts";
-import type { Expectations } from "../file/types.ts";
+import type { Expectations } from "../experiment_file/types.ts";
 import type { RunGroup } from "../plan/runs.ts";
 import type { RunRecording, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";

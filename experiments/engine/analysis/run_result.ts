@@ -2,7 +2,7 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import { type Percentiles, percentiles, supportedOnly } from "../../report/statistics.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
-import type { FailureCase } from "../file/types.ts";
+import type { FailureCase } from "../experiment_file/types.ts";
 import type {
   Bystanders,
   ClientRecording,

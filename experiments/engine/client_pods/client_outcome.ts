@@ -1,6 +1,6 @@
 /** Judges a client pod that has ended: whether it has passed, which writes are lost, and what that count leaves in doubt. */
 import { timerText } from "../analysis/causes.ts";
-import type { PodTraffic } from "../file/types.ts";
+import type { PodTraffic } from "../experiment_file/types.ts";
 import { batchMs, type ClientHistory } from "./client_lines.ts";
 import type { ClientEnd } from "./client_pod.ts";
 import { registerGrammar } from "./register_lines.ts";

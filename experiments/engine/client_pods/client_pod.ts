@@ -9,7 +9,7 @@ import { isReady } from "../../../cluster/model/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { ClientPod } from "../file/types.ts";
+import type { ClientPod } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import { clientLabel, type ClusterView } from "../observers/cluster_view.ts";
 import { LogFollower } from "../observers/log_follower.ts";

@@ -5,7 +5,7 @@ import { deployments } from "../../../api/resources.ts";
 import { isReady } from "../../../cluster/model/mod.ts";
 import type { Clock } from "../../../platform/mod.ts";
 import { isProbeObject } from "../clients/pod_probes.ts";
-import type { ObjectName } from "../file/types.ts";
+import type { ObjectName } from "../experiment_file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";

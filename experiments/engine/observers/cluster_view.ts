@@ -21,7 +21,7 @@ import { zoneOfLabels } from "../../../cluster/model/mod.ts";
 import { labelKeysOf } from "../../../controllers/informers.ts";
 import type { Timer } from "../../../platform/mod.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
-import type { ObjectName } from "../file/types.ts";
+import type { ObjectName } from "../experiment_file/types.ts";
 import type { PodRow } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
 

@@ -4,7 +4,7 @@ import type { CoreV1Event, Deployment, ObjectReference, Pod } from "../../../api
 import { isPodReady, podCondition } from "../../../api/pods.ts";
 import { events as eventResource } from "../../../api/resources.ts";
 import { nameOf, objectText } from "../../objects/objects.ts";
-import type { ObjectName } from "../file/types.ts";
+import type { ObjectName } from "../experiment_file/types.ts";
 import type { Subject } from "../subjects/subject.ts";
 import type { ClusterView } from "./cluster_view.ts";
 

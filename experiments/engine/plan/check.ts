@@ -17,15 +17,21 @@ import {
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
-import { hostTarget, parseGroup, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
-import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../file/steps.ts";
-import { probesControlPlane } from "../file/traffic.ts";
-import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../file/types.ts";
+import {
+  hostTarget,
+  parseGroup,
+  parseObjectReference,
+  placedResources,
+  randomTarget,
+} from "../experiment_file/references.ts";
+import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../experiment_file/steps.ts";
+import { probesControlPlane } from "../experiment_file/traffic.ts";
+import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { withSimulatedPods } from "../subjects/virtual.ts";
 import { checkCommand, checkFoundTargets, checkSender, wordsOf } from "./check_commands.ts";
 import { chooseComponents } from "./component_targets.ts";
-import { withSimulatedPods } from "../subjects/virtual.ts";
 
 /** Returns the cluster that a request will most likely become. It has no objects. */
 export function expectedCluster(request: UpRequest, system: System): Pick<FaultableCluster, "spec" | "instances"> {

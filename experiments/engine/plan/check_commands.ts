@@ -1,8 +1,8 @@
 /** Refuses the user's commands and client pods where nothing could run them. */
 import { type ClusterSpec, runtimeOf } from "../../../cluster/model/mod.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
-import { foundTarget } from "../file/references.ts";
-import type { Step, Traffic, UserCommand, Variant } from "../file/types.ts";
+import { foundTarget } from "../experiment_file/references.ts";
+import type { Step, Traffic, UserCommand, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
 
 /** Whether a pod in the cluster sends the traffic. */

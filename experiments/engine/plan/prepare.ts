@@ -10,9 +10,9 @@ import { containerAssumptionsOf } from "../../input/completion/simulated_contain
 import { withKeptFields } from "../../model/writes/updated_objects.ts";
 import type { Assumption } from "../../objects/assumption.ts";
 import { namespaceOf, ofKind } from "../../objects/objects.ts";
-import { chaosMeshAdvice, isChaosMesh } from "../file/chaos_mesh.ts";
-import { allStepsOf } from "../file/steps.ts";
-import type { ClusterDescription, Step, Variant } from "../file/types.ts";
+import { chaosMeshAdvice, isChaosMesh } from "../experiment_file/chaos_mesh.ts";
+import { allStepsOf } from "../experiment_file/steps.ts";
+import type { ClusterDescription, Step, Variant } from "../experiment_file/types.ts";
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
 export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVirtual: boolean }): Variant {

@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import { must } from "../../../base/assert.ts";
 import { manifestText } from "../../../tests/kit/objects.ts";
-import { experimentFormat } from "../file/fields.ts";
-import { readExperiment } from "../file/read.ts";
+import { experimentFormat } from "../experiment_file/fields.ts";
+import { readExperiment } from "../experiment_file/read.ts";
 import { prepareVariant } from "./prepare.ts";
 
 Deno.test("prepareVariant() keeps a step's custom resource whose CRD an earlier step applies", async () => {

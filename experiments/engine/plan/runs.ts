@@ -1,4 +1,4 @@
-import type { Experiment, Variant } from "../file/types.ts";
+import type { Experiment, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
 
 /** A variant on one system. A report has a column for each. */

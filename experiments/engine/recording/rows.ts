@@ -5,7 +5,7 @@ import type { LoadRecord } from "../clients/load.ts";
 import type { ProbeName, ProbePace } from "../clients/probe_paces.ts";
 import type { ProbeRecord } from "../clients/probe_series.ts";
 import type { WatchedEvent, WatchRecord } from "../clients/watchers.ts";
-import type { Step, Traffic } from "../file/types.ts";
+import type { Step, Traffic } from "../experiment_file/types.ts";
 
 /** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
 export type System = "live" | "virtual" | "kubernetes";

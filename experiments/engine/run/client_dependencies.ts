@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, findNamedPort, isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { objectText } from "../../objects/objects.ts";
-import type { PodTraffic } from "../file/types.ts";
+import type { PodTraffic } from "../experiment_file/types.ts";
 import { type ClusterView, isClientPod, isDnsPod } from "../observers/cluster_view.ts";
 import type { StepRow } from "../recording/rows.ts";
 import type { HitSide } from "../steps/step_reach.ts";

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal, match, throws } from "node:assert/strict";
 import { pods } from "../../../api/resources.ts";
-import type { PodTraffic } from "../file/types.ts";
+import type { PodTraffic } from "../experiment_file/types.ts";
 import { ClientDependencies } from "./client_dependencies.ts";
 import { ScriptedCluster } from "./testing.ts";
 

@@ -1,9 +1,9 @@
 /** Finds the nodes for client pods: those that `from` selects, and those that the steps are going to hit. */
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import type { ClientPodContext } from "../client_pods/client_pod.ts";
-import { randomTarget } from "../file/references.ts";
-import { namespaceOfRequest, nemesisFaults } from "../file/steps.ts";
-import type { Step } from "../file/types.ts";
+import { randomTarget } from "../experiment_file/references.ts";
+import { namespaceOfRequest, nemesisFaults } from "../experiment_file/steps.ts";
+import type { Step } from "../experiment_file/types.ts";
 import type { FoundTargets } from "../steps/found_targets.ts";
 import { type GroupScene, membersOf } from "../steps/group_members.ts";
 import { nodeNamesOf, StepTargets } from "../steps/step_targets.ts";

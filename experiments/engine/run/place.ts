@@ -5,7 +5,7 @@ import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { namespaceOf } from "../../objects/objects.ts";
-import type { ObjectName, Place } from "../file/types.ts";
+import type { ObjectName, Place } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { nodeNamesOf, StepTargets } from "../steps/step_targets.ts";

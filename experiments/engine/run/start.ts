@@ -1,7 +1,7 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { ObjectName } from "../file/types.ts";
+import type { ObjectName } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { obstaclesOf } from "../observers/obstacles.ts";
 import type { StepRunner } from "../steps/steps.ts";

@@ -1,8 +1,8 @@
 /** Runs simulations, one at a time in each thread. */
 import { must } from "../../../base/assert.ts";
 import { Semaphore } from "../../../platform/async/mod.ts";
-import { allStepsOf } from "../file/steps.ts";
-import type { Variant } from "../file/types.ts";
+import { allStepsOf } from "../experiment_file/steps.ts";
+import type { Variant } from "../experiment_file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import { NeedsFullSimulation, virtualSubject, whyFileNeedsFull } from "../subjects/virtual.ts";
 import { driveRun, type RunOptions } from "./run.ts";

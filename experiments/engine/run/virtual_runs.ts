@@ -3,7 +3,7 @@ import { pathToFileURL } from "node:url";
 import { CliError, type ExitCode } from "../../../cluster/system/mod.ts";
 import { mapLimit } from "../../../platform/async/mod.ts";
 import { programFile } from "../../../platform/program/mod.ts";
-import type { Variant } from "../file/types.ts";
+import type { Variant } from "../experiment_file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import { whyFileNeedsFull } from "../subjects/virtual.ts";
 import { VirtualPool, type VirtualRunOptions, type VirtualThread } from "./virtual_pool.ts";

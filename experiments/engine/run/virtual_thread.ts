@@ -1,6 +1,6 @@
 /** The entry point of a worker thread that runs simulations for `virtual_runs.ts`. */
 import { CliError } from "../../../cluster/system/mod.ts";
-import type { Variant } from "../file/types.ts";
+import type { Variant } from "../experiment_file/types.ts";
 import { runVirtually } from "./virtual_pool.ts";
 import type { VirtualResponse } from "./virtual_runs.ts";
 

@@ -7,7 +7,7 @@ import { ApiError, type RestClient, TransportError } from "../../../client/mod.t
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { AwaitedCondition, Step } from "../file/types.ts";
+import type { AwaitedCondition, Step } from "../experiment_file/types.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 const pollMs = 500;

@@ -10,7 +10,7 @@ import { poll } from "../../../platform/async/mod.ts";
 import { ownGroups } from "../../input/completion/omissions.ts";
 import { groupOf, isBuiltIn, nameOf, objectText, ofKind } from "../../objects/objects.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { ObjectName } from "../file/types.ts";
+import type { ObjectName } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { conditionOf, customKindsOf, messageOfApiFailure, whyUnmet } from "./conditions.ts";

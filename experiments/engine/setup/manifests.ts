@@ -3,7 +3,7 @@ import type { PodTemplateSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { podPartOf } from "../../objects/objects.ts";
-import type { ContainerTimes } from "../file/types.ts";
+import type { ContainerTimes } from "../experiment_file/types.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 export function hasSimulatedPods({ dial, cluster }: Subject): boolean {

@@ -13,7 +13,7 @@ import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import { ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
 import { followsManifest } from "../../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
-import type { ContainerTimes } from "../file/types.ts";
+import type { ContainerTimes } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import type { Subject } from "../subjects/subject.ts";

@@ -2,7 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { lostNodesOf, resolveTargets } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
-import { parseGroup, randomTarget } from "../file/references.ts";
+import { parseGroup, randomTarget } from "../experiment_file/references.ts";
 import { type ClusterView, isClientPod } from "../observers/cluster_view.ts";
 import type { Subject } from "../subjects/subject.ts";
 import { nodeNamesOf } from "./step_targets.ts";

@@ -5,10 +5,10 @@ import { isMirrorPod, isPodTerminal } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import type { Fault, FaultableCluster } from "../../../cluster/host/faults/mod.ts";
 import { objectText } from "../../objects/objects.ts";
-import type { Traffic } from "../file/types.ts";
+import type { Traffic } from "../experiment_file/types.ts";
 import { type ClusterView, isClientPod, isDnsPod } from "../observers/cluster_view.ts";
 import type { StepReach, TimelineEvent } from "../recording/rows.ts";
-import { servicesBehind } from "../traffic/application_traffic.ts";
+import { servicesBehind } from "../traffic/service_requests.ts";
 import { nodeNamesOf, type StepTarget } from "./step_targets.ts";
 
 interface Scene {

@@ -1,7 +1,7 @@
 /** Resolves the targets of a run's steps, and remembers what their words meant, since pods and leaders move. */
 import { type FaultableCluster, resolveTargets } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
-import { hostTarget, parseObjectReference, placedResources, randomTarget } from "../file/references.ts";
+import { hostTarget, parseObjectReference, placedResources, randomTarget } from "../experiment_file/references.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 
 export type StepTarget = Awaited<ReturnType<typeof resolveTargets>>[number];

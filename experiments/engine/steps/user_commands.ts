@@ -12,7 +12,7 @@ import { abortAfter, poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { type ChildProcess, ProcessError } from "../../../platform/mod.ts";
 import { objectText } from "../../objects/objects.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { ObjectName, Step, UserCommand } from "../file/types.ts";
+import type { ObjectName, Step, UserCommand } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { LineSplitter, LogFollower } from "../observers/log_follower.ts";
 import { KeptLog, type RunLogs } from "../observers/run_logs.ts";

@@ -5,10 +5,10 @@ import { Duplex } from "node:stream";
 import { connect as connectTls } from "node:tls";
 import { abortAfter } from "../../../platform/async/mod.ts";
 import type { ByteConnection, Timers } from "../../../platform/mod.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import { requestErrors, type RequestRow } from "../recording/rows.ts";
-import type { Destination, Dial } from "./subject.ts";
 import { describeFailure, headersOf, methodOf } from "./http_messages.ts";
+import type { Destination, Dial } from "./subject.ts";
 
 type Result = Pick<RequestRow, "pod" | "error">;
 

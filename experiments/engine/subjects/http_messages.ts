@@ -1,7 +1,7 @@
 /** Words the requests of application traffic, and their failures. */
 import { utf8 } from "../../../base/bytes.ts";
 import { errorMessage } from "../../../base/errors.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import { requestErrors } from "../recording/rows.ts";
 
 export function methodOf({ method, body }: ApplicationTraffic): string {

@@ -31,7 +31,7 @@ import { freePorts } from "../../../platform/deno/peer_ports.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
 import { apiUsers } from "../clients/api_users.ts";
-import type { ClusterDescription } from "../file/types.ts";
+import type { ClusterDescription } from "../experiment_file/types.ts";
 import {
   apiServerFlags,
   isApiServerReady,

@@ -22,15 +22,15 @@ import { type Command, hostEnvironment } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
 import { apiUsers, reachableApiUrls } from "../clients/api_users.ts";
-import { storeUsers } from "../clients/store_users.ts";
 import { connectMembers } from "../clients/live_members.ts";
-import type { ClusterDescription } from "../file/types.ts";
+import { storeUsers } from "../clients/store_users.ts";
+import type { ClusterDescription } from "../experiment_file/types.ts";
 import { withOwnFaultTable } from "./earlier_release.ts";
+import { HttpClient } from "./http_client.ts";
 import { liveBalancer } from "./live_balancer.ts";
 import { readMemberLogEvents } from "./member_log.ts";
-import type { CommandAccess, Dial, Subject } from "./subject.ts";
-import { HttpClient } from "./http_client.ts";
 import { readPodPeers } from "./pod_peers.ts";
+import type { CommandAccess, Dial, Subject } from "./subject.ts";
 
 export async function existingSubject(spec: ClusterSpec, platform: Platform): Promise<Subject> {
   const { isOfEarlierRelease } = await requestFaultChange(spec.name, null, platform);

@@ -4,22 +4,22 @@ import type { Prng } from "../../../base/prng.ts";
 import type { TcpPeers } from "../../../base/proc_net_tcp.ts";
 import type { ClosableTransport, RestClient, Transport } from "../../../client/mod.ts";
 import type { BackendChange } from "../../../cluster/host/balancer/mod.ts";
-import type {
-  Fault,
-  FaultableCluster,
-  FaultChange,
-  FaultEnforcer,
-  PublishResult,
-  TargetSource,
+import {
+  createFaultPublisher,
+  type Fault,
+  type FaultableCluster,
+  type FaultChange,
+  type FaultEnforcer,
+  type PublishResult,
+  type TargetSource,
 } from "../../../cluster/host/faults/mod.ts";
-import { createFaultPublisher } from "../../../cluster/host/faults/mod.ts";
 import { TargetObjectCache } from "../../../cluster/operations/control/portable.ts";
+import type { Command } from "../../../cluster/system/mod.ts";
 import type { ByteConnection, Platform, WebSocketChannel } from "../../../platform/mod.ts";
 import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import type { MemberLogEvent, RequestRow, System } from "../recording/rows.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
-import type { Command } from "../../../cluster/system/mod.ts";
 
 export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<ByteConnection>;
 

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
-import { defaultCluster } from "../file/read.ts";
+import { defaultCluster } from "../experiment_file/read.ts";
 import { virtualProblems } from "./virtual.ts";
 
 Deno.test("the simulator refuses numbers of workers beyond its limits, and settings that it would ignore", async () => {

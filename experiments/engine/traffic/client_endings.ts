@@ -1,7 +1,7 @@
 /** Ends the traffic that pods send: finds the moment at which the clients may read back, and cuts their rows to the run. */
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { Traffic } from "../file/types.ts";
+import type { Traffic } from "../experiment_file/types.ts";
 import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses the node through which a modelled request arrives, which traffic policies and topology hints depend on. */
 import type { Prng } from "../../../base/prng.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import type { Backend, Frontend, ServiceModel } from "./service_model.ts";

@@ -1,6 +1,6 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { objectText } from "../../objects/objects.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 
 const topologyAnnotations = ["service.kubernetes.io/topology-mode", "service.kubernetes.io/topology-aware-hints"];
 

@@ -7,7 +7,7 @@ import { OperationTally, type WindowChecks } from "../checkers/window_checks.ts"
 import { startCheckedWatch } from "../clients/checked_watch.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import { firstOf, newPrefix, removeKeysAndClose, storeRegisters } from "../clients/store_users.ts";
-import type { RegisterTraffic } from "../file/types.ts";
+import type { RegisterTraffic } from "../experiment_file/types.ts";
 import { maxSampledRequests } from "../limits.ts";
 import { PeriodicWork } from "../observers/periodic.ts";
 import type { Subject } from "../subjects/subject.ts";

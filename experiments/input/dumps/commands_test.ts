@@ -1,9 +1,9 @@
 import assert from "node:assert/strict";
 import { deployment, manifestText } from "../../../tests/kit/objects.ts";
 import { runBench } from "../../bench_command.ts";
-import { experimentFormat } from "../../engine/file/fields.ts";
-import { readExperiment } from "../../engine/file/read.ts";
-import { redactedExperiment } from "../../engine/file/redact.ts";
+import { experimentFormat } from "../../engine/experiment_file/fields.ts";
+import { readExperiment } from "../../engine/experiment_file/read.ts";
+import { redactedExperiment } from "../../engine/experiment_file/redact.ts";
 import { surveyInputOf } from "../../survey/input/input.ts";
 import { plainCluster, survey, type SurveyOptions } from "../../survey/of_files.ts";
 import { conclusionOf } from "../../survey/report/sentences.ts";

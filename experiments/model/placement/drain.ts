@@ -1,9 +1,9 @@
 /** Drains nodes as kubectl does: it asks for every eviction again and again, while replacements become ready. */
 import type { Node } from "../../../api/gen/types.ts";
 import { controllerOf, staysWithNode } from "../../../api/pods.ts";
+import type { Order } from "./arrival_orders.ts";
 import { type Budgets, stillSelects, type TrackedBudget } from "./budgets.ts";
 import type { Disks } from "./disks.ts";
-import type { Order } from "./orders.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export interface Refusal {

@@ -3,7 +3,7 @@ import type { Node, Pod, Toleration } from "../../../api/gen/types.ts";
 import { tolerates } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { belongsToNode } from "../contents.ts";
-import type { Order } from "./orders.ts";
+import type { Order } from "./arrival_orders.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export const unreachableKey = "node.kubernetes.io/unreachable";

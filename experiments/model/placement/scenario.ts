@@ -4,11 +4,11 @@ import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
+import { type Order, ordersOf } from "./arrival_orders.ts";
 import { budgetsOf, type TrackedBudget } from "./budgets.ts";
 import { Disks } from "./disks.ts";
 import { drain } from "./drain.ts";
 import { unreachable } from "./hung_nodes.ts";
-import { type Order, ordersOf } from "./orders.ts";
 import { type RolloutPlan, Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 

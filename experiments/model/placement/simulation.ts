@@ -17,7 +17,7 @@ import { belongsToNode, type ClusterPod, isEnding, isFailing, isNodeUnready } fr
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import type { Replacements } from "../replacements.ts";
 import { createClaims, type KnownObjects } from "../volumes.ts";
-import { type Order, tieBreakKey } from "./orders.ts";
+import { type Order, tieBreakKey } from "./arrival_orders.ts";
 import { Provisioner } from "./provisioner.ts";
 import { type StaticListers, staticListers } from "./static_listers.ts";
 import { UndoLog } from "./undo_log.ts";

@@ -1,6 +1,6 @@
 /** Tells the findings' experiments how to read the survey's input again. */
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import type { ClusterSource, Input, ManifestOptions } from "../../input/mod.ts";
 import { redactedAssignments } from "../../input/option_values.ts";
 import { dumpText, standardInput } from "../../input/portable.ts";

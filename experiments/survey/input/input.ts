@@ -5,7 +5,7 @@ import { ValueError } from "../../../base/values/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { prepareCluster } from "../../engine/plan/prepare.ts";
 import { type RestoredCluster, restoredCluster } from "../../input/completion/restored_cluster.ts";
 import { kubeconfigNameOf } from "../../input/kubeconfig_source.ts";

@@ -1,7 +1,7 @@
 /** Finds the application of manifests, which on a real cluster includes that cluster's Services for its pods. */
 import type { Pod, Service } from "../../../api/gen/types.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { LabelIndex } from "../../objects/label_index.ts";
 import { isBuiltIn, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";

@@ -10,7 +10,7 @@ import type {
 import { clone, equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { restoredOwnerOf } from "../../input/completion/restored_pods.ts";
 import { followsManifest } from "../../input/field_origins.ts";
 import type { Input, SourceObject } from "../../input/types.ts";

@@ -1,10 +1,10 @@
 /** Answers at once what a loss does to the pods, by the scheduler's core and the rules of the budgets. */
 import { must } from "../../../base/assert.ts";
+import { type Order, ordersOf } from "../../model/placement/arrival_orders.ts";
 import { controlPlaneOf, judgeControlPlane } from "../../model/placement/control_plane.ts";
 import { drain, type Refusal } from "../../model/placement/drain.ts";
 import { dependsOnDeletion, hangNodes, unreachable } from "../../model/placement/hung_nodes.ts";
 import { hasAutoscaler, NewNodes } from "../../model/placement/new_nodes.ts";
-import { type Order, ordersOf } from "../../model/placement/orders.ts";
 import type { PodState } from "../../model/placement/simulation.ts";
 import type { Remark } from "../../model/remark.ts";
 import { damagesOf } from "../damage.ts";

@@ -3,7 +3,7 @@ import type { Container, Deployment, Namespace, PodSpec, Probe, Service, Service
 import type { KubeObject } from "../../../api/meta.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { preStopLength } from "../../../kubelet/portable.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { lossTolerationOf, unreachableKey } from "../../model/placement/hung_nodes.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { namedOfKind, type SurveyedService, type Workload } from "../input/application.ts";

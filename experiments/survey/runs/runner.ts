@@ -1,7 +1,7 @@
 /** Runs one loss in virtual time, with requests to the Services of the workloads that it follows. */
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { resultOf } from "../../engine/analysis/run_result.ts";
-import type { ClusterDescription, Step } from "../../engine/file/types.ts";
+import type { ClusterDescription, Step } from "../../engine/experiment_file/types.ts";
 import type { Setup } from "../../engine/recording/rows.ts";
 import type { VirtualPool } from "../../engine/run/virtual_pool.ts";
 import { nameOf } from "../../objects/objects.ts";

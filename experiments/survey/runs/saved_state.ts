@@ -3,7 +3,7 @@ import type { PersistentVolume, Pod } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import type { ClusterDescription } from "../../engine/file/types.ts";
+import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { restoredCluster } from "../../input/completion/restored_cluster.ts";
 import { nodesOf } from "../../input/configured_nodes.ts";
 import type { Input } from "../../input/mod.ts";

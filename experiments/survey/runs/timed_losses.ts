@@ -5,7 +5,7 @@ import { sortedJson } from "../../../api/pods.ts";
 import { must } from "../../../base/assert.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
-import { parseObjectReference } from "../../engine/file/references.ts";
+import { parseObjectReference } from "../../engine/experiment_file/references.ts";
 import { nameOf } from "../../objects/objects.ts";
 import { applicationOf, type Workload } from "../input/application.ts";
 import type { SurveySubject } from "../input/input.ts";

@@ -1,9 +1,9 @@
 import { must } from "../../../base/assert.ts";
 import { ConfigBuilder, type DocumentNode, readDocuments } from "../../../cluster/compat/config/portable.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
-import { readSteps } from "../../engine/file/steps.ts";
-import { readTraffic } from "../../engine/file/traffic.ts";
-import type { Variant } from "../../engine/file/types.ts";
+import { readSteps } from "../../engine/experiment_file/steps.ts";
+import { readTraffic } from "../../engine/experiment_file/traffic.ts";
+import type { Variant } from "../../engine/experiment_file/types.ts";
 import * as limits from "../../engine/limits.ts";
 import type { Fields } from "../input/application.ts";
 

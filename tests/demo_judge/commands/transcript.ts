@@ -1,6 +1,6 @@
 /** Types a fixed sample of the judge's lines at a cluster in virtual time, so that kubectl's answers can be recorded. */
 import { unifiedDiff } from "../../../api/unified_diff.ts";
-import { defaultCluster } from "../../../experiments/engine/file/read.ts";
+import { defaultCluster } from "../../../experiments/engine/experiment_file/read.ts";
 import type { Subject } from "../../../experiments/engine/subjects/subject.ts";
 import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
 import { Choices } from "./choices.ts";

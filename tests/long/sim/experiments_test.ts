@@ -1,8 +1,8 @@
 import assert from "node:assert/strict";
 import type { ExperimentReport } from "../../../experiments/engine/analysis/report.ts";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
-import { surveyFiles } from "../../../experiments/survey/report/files.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { survey } from "../../../experiments/survey/of_files.ts";
+import { surveyFiles } from "../../../experiments/survey/report/files.ts";
 import { examples, run } from "../../sim/virtual_experiment.ts";
 
 const small = { controlPlanes: 1, workers: 3, manifests: ["hello.yaml"] };

@@ -1,4 +1,4 @@
-import type { ClusterDescription } from "../../../experiments/engine/file/types.ts";
+import type { ClusterDescription } from "../../../experiments/engine/experiment_file/types.ts";
 import { type Checkpoint, runScenario, type Scenario } from "./scenario.ts";
 
 interface SurveyJob {

@@ -1,14 +1,14 @@
 /** Lost machines in the full simulation, as the virtual demo runs it. The same code runs under Deno and in a browser. */
 import { type ManifestObject, timersOf } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
-import type { Variant } from "../../../experiments/engine/file/types.ts";
+import type { Variant } from "../../../experiments/engine/experiment_file/types.ts";
 import { ClusterView } from "../../../experiments/engine/observers/cluster_view.ts";
 import { Timeline } from "../../../experiments/engine/observers/timeline.ts";
 import { StepRunner } from "../../../experiments/engine/steps/steps.ts";
 import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
-import { startApplicationTraffic } from "../../../experiments/engine/traffic/application_traffic.ts";
 import { startRegisterTraffic } from "../../../experiments/engine/traffic/register_traffic.ts";
 import { ServiceModel } from "../../../experiments/engine/traffic/service_model.ts";
+import { startApplicationTraffic } from "../../../experiments/engine/traffic/service_requests.ts";
 import type { TrafficSource } from "../../../experiments/engine/traffic/traffic_source.ts";
 import { sha256Hex } from "../../../platform/sha256.ts";
 

@@ -1,7 +1,7 @@
 import { parseAllDocuments } from "yaml";
 import { must } from "../../../base/assert.ts";
-import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
-import { defaultCluster, readExperiment } from "../../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
+import { defaultCluster, readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { prepareCluster } from "../../../experiments/engine/plan/prepare.ts";
 import { readObjects } from "../../../experiments/input/mod.ts";
 import { plainCluster } from "../../../experiments/survey/of_files.ts";

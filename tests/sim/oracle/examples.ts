@@ -1,5 +1,5 @@
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
-import type { Experiment } from "../../../experiments/engine/file/types.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
+import type { Experiment } from "../../../experiments/engine/experiment_file/types.ts";
 import { virtualProblems, whyFileNeedsFull } from "../../../experiments/engine/subjects/virtual.ts";
 import { examples } from "../virtual_experiment.ts";
 

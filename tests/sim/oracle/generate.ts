@@ -1,8 +1,8 @@
 /** Random experiments: a small application, a cluster, and one to three faults or changes. */
 import { type Prng, prng } from "../../../base/prng.ts";
-import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
-import type { Experiment } from "../../../experiments/engine/file/types.ts";
+import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
+import type { Experiment } from "../../../experiments/engine/experiment_file/types.ts";
 import { pick } from "../../kit/random.ts";
 
 interface Workload {

@@ -9,10 +9,10 @@ import { isDeepStrictEqual } from "node:util";
 import { ParsedObjects } from "../../../apiserver/abridged/parsed_objects.ts";
 import { prng } from "../../../base/prng.ts";
 import type { ExperimentReport } from "../../../experiments/engine/analysis/report.ts";
-import type { Experiment } from "../../../experiments/engine/file/types.ts";
+import type { Experiment } from "../../../experiments/engine/experiment_file/types.ts";
 import { runPipeline } from "../../../experiments/engine/pipeline.ts";
-import { Links } from "../../../platform/sim/links.ts";
 import { ProcessLifetime } from "../../../platform/sim/life.ts";
+import { Links } from "../../../platform/sim/links.ts";
 import { replace } from "../planted_fault.ts";
 import { differencesOf, verdictsOf } from "./compare.ts";
 

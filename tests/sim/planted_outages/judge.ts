@@ -4,7 +4,7 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { apiServerUrls } from "../../../cluster/model/mod.ts";
 import type { ProbeAvailability } from "../../../experiments/engine/analysis/availability.ts";
 import { resultOf, type RunResult } from "../../../experiments/engine/analysis/run_result.ts";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { driveRun } from "../../../experiments/engine/run/run.ts";
 import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
 import { pick } from "../../kit/random.ts";

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { parseAccepted } from "../../../experiments/survey/accepted.ts";
 import { surveyFiles } from "../../../experiments/survey/report/files.ts";
 import { surveyText } from "../../../experiments/survey/report/text.ts";

@@ -1,7 +1,7 @@
 /** A survey of a chart on a cluster follows Helm's rules. A script stands in for Helm. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { app, budget, ingress, type Objects, service } from "../../../experiments/survey/testing.ts";
 import { zonedNodes } from "../../kit/objects.ts";
 import { surveyOf, type TestOptions } from "./manifests.ts";

@@ -1,13 +1,13 @@
 import assert from "node:assert/strict";
 import { ApiLink } from "../../../cluster/sim/abridged/api_link.ts";
-import { experimentFormat } from "../../../experiments/engine/file/fields.ts";
-import { readExperiment } from "../../../experiments/engine/file/read.ts";
+import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { experimentText } from "../../../experiments/engine/report/text.ts";
-import { replace } from "../../sim/planted_fault.ts";
-import { examples } from "../../sim/virtual_experiment.ts";
 import { abridgeableExamples } from "../../sim/oracle/examples.ts";
 import { generateExperiment } from "../../sim/oracle/generate.ts";
 import { askOracle, simulate } from "../../sim/oracle/oracle.ts";
+import { replace } from "../../sim/planted_fault.ts";
+import { examples } from "../../sim/virtual_experiment.ts";
 
 const agreement = { outcome: "agrees", differences: [] };
 

@@ -4,13 +4,13 @@ import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/porta
 import type { RequestPlan } from "../../../kubelet/images/requests.ts";
 import { failureOf } from "../client_pods/client_outcome.ts";
 import { type ClientPodContext, RunningClient } from "../client_pods/client_pod.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { KeptLog } from "../observers/run_logs.ts";
 import { describeFailure, headersOf, methodOf } from "../subjects/http_messages.ts";
-import { hidesLostPods, routeOf, servicesBehind } from "./application_traffic.ts";
 import { RequestLog } from "./request_log.ts";
 import type { ServiceModel } from "./service_model.ts";
+import { hidesLostPods, routeOf, servicesBehind } from "./service_requests.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
 const exitMarginMs = 5_000;

@@ -2,7 +2,7 @@ import { deepStrictEqual as equal } from "node:assert/strict";
 import { leases } from "../../../api/resources.ts";
 import type { TimelineEvent } from "../recording/rows.ts";
 import { ScriptedCluster } from "../run/testing.ts";
-import { startLeaseTraffic } from "./lease_traffic.ts";
+import { startLeaseTraffic } from "./lease_samples.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
 /** Each character is a second. A letter renews a Lease of 3 s, `_` releases it, and `!` is a fault. */

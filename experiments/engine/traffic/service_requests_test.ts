@@ -1,11 +1,11 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
 import { ingresses, nodes } from "../../../api/resources.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
-import type { ApplicationTraffic } from "../file/types.ts";
+import type { ApplicationTraffic } from "../experiment_file/types.ts";
 import { ScriptedCluster } from "../run/testing.ts";
 import type { Destination } from "../subjects/subject.ts";
-import { hidesLostPods, routeOf, servicesBehind, startApplicationTraffic } from "./application_traffic.ts";
 import { ServiceModel } from "./service_model.ts";
+import { hidesLostPods, routeOf, servicesBehind, startApplicationTraffic } from "./service_requests.ts";
 
 const web: ApplicationTraffic = {
   kind: "service",

@@ -6,7 +6,7 @@ import { dialTimeoutMs } from "../../../proxy/mod.ts";
 import { isCommonPath } from "../../input/placeholders.ts";
 import { objectText } from "../../objects/objects.ts";
 import { timerText } from "../analysis/causes.ts";
-import type { ApplicationTraffic, ObjectName, Traffic } from "../file/types.ts";
+import type { ApplicationTraffic, ObjectName, Traffic } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import { startOpenLoop } from "../measurement/open_loop.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { node, podsOf, requesting } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
-import { ordersOf } from "./orders.ts";
+import { ordersOf } from "./arrival_orders.ts";
 
 Deno.test("ordersOf() tries the smallest pods first once, and fewer orders for many pods", () => {
   const pods = [1, 2, 3, 4, 5].map((cpu) => ({ pod: { spec: requesting(cpu) } }));

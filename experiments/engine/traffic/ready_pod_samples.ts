@@ -2,7 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { parseTarget } from "../../../cluster/sim/readiness.ts";
-import type { WorkloadTraffic } from "../file/types.ts";
+import type { WorkloadTraffic } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { obstaclesOf } from "../observers/obstacles.ts";
 import type { ReplicaCount, RequestRow } from "../recording/rows.ts";

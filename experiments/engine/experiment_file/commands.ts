@@ -1,5 +1,6 @@
 /** Reads what an experiment runs of the user's own: commands, the targets that they find, and client pods. */
 import type { EnvFromSource } from "../../../api/gen/types.ts";
+import { baseName } from "../../../base/paths.ts";
 import { trimSpaceAndQuotes } from "../../../base/values/mod.ts";
 import { type ConfigBuilder, type DocumentNode, ignoreField } from "../../../cluster/compat/config/portable.ts";
 import { parseFaultDuration } from "../../../cluster/host/faults/mod.ts";
@@ -9,7 +10,6 @@ import * as limits from "../limits.ts";
 import { namespaceField, readFields } from "./fields.ts";
 import { foundName, parseObjectReference, placedResources } from "./references.ts";
 import type { ClientPod, ObjectName, UserCommand } from "./types.ts";
-import { baseName } from "../../../base/paths.ts";
 
 const timeout = {
   value: "<duration>",

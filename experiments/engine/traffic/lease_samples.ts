@@ -1,7 +1,7 @@
 /** Samples whether an operator has a leader. A sample fails from the old holder's end until the next one holds the Lease. */
 import type { LeaseObject } from "../../../client/mod.ts";
 import type { Clock } from "../../../platform/mod.ts";
-import type { LeaseTraffic } from "../file/types.ts";
+import type { LeaseTraffic } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import type { RequestRow, TimelineEvent } from "../recording/rows.ts";
 import type { TrafficSource } from "./traffic_source.ts";

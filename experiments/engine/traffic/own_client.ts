@@ -3,7 +3,7 @@ import { ClientHistory, errorOf } from "../client_pods/client_lines.ts";
 import { outcomeOf } from "../client_pods/client_outcome.ts";
 import { type ClientPodContext, RunningClient } from "../client_pods/client_pod.ts";
 import { withSilences } from "../client_pods/client_silences.ts";
-import type { PodTraffic } from "../file/types.ts";
+import type { PodTraffic } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { KeptLog } from "../observers/run_logs.ts";
 import type { ClientRecording } from "../recording/rows.ts";
