@@ -88,6 +88,10 @@ export const plainSentences = {
     listing("Jobs whose variables, arguments or annotations may change, which the API refuses"),
     "If they do change, give the Jobs new names.",
   ),
+  "pod-may-change": withAdvice(
+    listing("Pods whose variables or arguments may change, which the API refuses"),
+    "If they do change, delete the pods first.",
+  ),
   "recreated": listing(
     "Taken to be deleted first and created again, because the API refuses most changes of a Job or a pod",
   ),

@@ -12,7 +12,13 @@ import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
-import { changedValueOf, changesClaimAnnotations, keepsBarePod, keepsValues } from "./template_changes.ts";
+import {
+  changedValueOf,
+  changesClaimAnnotations,
+  hasRedactableValues,
+  keepsBarePod,
+  keepsValues,
+} from "./template_changes.ts";
 import { type ObjectUpdate, updateOf } from "./updated_objects.ts";
 
 export interface Conflicts {
@@ -54,6 +60,7 @@ export function conflictsOf(
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: string[] = [];
   const staying: string[] = [];
+  const hidden: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
   const taken: Mention[] = [];
@@ -76,8 +83,9 @@ export function conflictsOf(
     else if (reason !== undefined) {
       refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
     } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
-    else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) staying.push(nameOf(object));
-    else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
+    else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
+      (hashes === undefined && hasRedactableValues(object) ? hidden : staying).push(nameOf(object));
+    } else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
   }
 
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
@@ -105,6 +113,7 @@ export function conflictsOf(
       "job-may-change",
       unproven,
     ),
+    ...remarkOn("unknown", "pod-may-change", hidden),
     ...remarkOn("fits", "recreated", recreated),
     ...remarkOn("fits", "pod-stays", staying),
     ...remarkOn("fits", "incomplete-in-input", sketched),

@@ -71,6 +71,11 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
     equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
 }
 
+/** Returns whether a template has variables or commands that a redacted dump hides. */
+export function hasRedactableValues(object: KubeObject): boolean {
+  return valueHashesOf(asRead(object)) === undefined;
+}
+
 /** Admission adds fields to a pod, and items to its lists, whose order it keeps. */
 function isPartOf(part: unknown, whole: unknown): boolean {
   if (Array.isArray(part)) {
