@@ -35,6 +35,10 @@ export const plainSentences = {
     listing("A quota has no room for these, unless the cluster has them already"),
     "Look for them with kubectl get.",
   ),
+  "quota-counts-finished": withAdvice(
+    listing("A quota may refuse pods or Jobs later, because it also counts the finished ones of these"),
+    "Raise its count/pods or count/jobs.batch, or limit pods instead.",
+  ),
   "refused-if-new": withAdvice(
     listing("The API would refuse these, unless the cluster has them already", reasonAlone),
     "Look for them with kubectl get.",

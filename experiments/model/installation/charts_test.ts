@@ -338,3 +338,80 @@ Deno.test("an upgrade does not fit if it deletes the account of another's worklo
   const [operated = {}] = podsOf("Database", "db", ["n0"], requesting(0, { serviceAccountName: "shared" }));
   assert.match(await upgrade(operated), /^unknown.*serviceaccount\/shared/);
 });
+
+const podCount = (hard: number, used = 0, resource = "count/pods") => ({
+  apiVersion: "v1",
+  kind: "ResourceQuota",
+  metadata: { name: "q" },
+  spec: { hard: { [resource]: `${hard}` } },
+  status: { used: { [resource]: `${used}` } },
+});
+const jobSpec = { template: { spec: requesting(0, { restartPolicy: "Never" }) } };
+const jobOf = (name: string, more: object = {}) => ({
+  apiVersion: "batch/v1",
+  kind: "Job",
+  metadata: { name },
+  spec: { ...jobSpec, ...more },
+});
+const hookOf = (object: KubeObject, events: string, policy = "before-hook-creation") =>
+  withMetadata(object, { annotations: { "helm.sh/hook": events, "helm.sh/hook-delete-policy": policy } });
+const finishedPodOf = (job: string) =>
+  podsOf("Job", job, ["n0"], requesting(0)).map((pod) => ({ ...pod, status: { phase: "Succeeded" } }));
+
+Deno.test("the finished pod of a hook counts in count/pods until it is deleted, but not in pods", async () => {
+  const install = (quota: object, ...hooks: object[]) => add([quota], { templates: [web, ...hooks] });
+  const bare = { apiVersion: "v1", kind: "Pod", metadata: { name: "m" }, ...jobSpec.template };
+  for (const task of [jobOf("m"), bare]) {
+    assert.match(await install(podCount(1), hookOf(task, "pre-install")), /^does not fit/);
+    assert.match(await install(podCount(2), hookOf(task, "pre-install")), /^fits/);
+    assert.match(await install(podCount(1, 0, "pods"), hookOf(task, "pre-install")), /^fits/);
+    assert.match(await install(podCount(1), hookOf(task, "pre-install", "hook-succeeded")), /^fits/);
+  }
+  const two = ["a", "b"].map((name) => hookOf(jobOf(name), "post-install", "hook-succeeded"));
+  assert.match(await install(podCount(2), ...two), /^does not fit/);
+  const expiring = (ttlSecondsAfterFinished: number) => hookOf(jobOf("m", { ttlSecondsAfterFinished }), "pre-install");
+  assert.match(await install(podCount(1), expiring(30)), /^fits/);
+  assert.match(await install(podCount(1), expiring(3600)), /^unknown.*finished.*job\/m/);
+});
+
+Deno.test("an upgrade frees the count/pods of the Jobs that it replaces or deletes, and a new hook may stop a rollout", async () => {
+  const [deployment, ...pods] = installed;
+  const running = [{ ...deployment, status: { replicas: 1, updatedReplicas: 1 } }, ...pods];
+  const upgrade = (cluster: object[], ...templates: object[]) => add([...running, ...cluster], { templates }, reset);
+  for (const events of ["pre-upgrade", "post-upgrade", "pre-upgrade,post-upgrade"]) {
+    const hook = hookOf(jobOf("m"), events);
+    const done = { ...hook, status: { conditions: [{ type: "Complete", status: "True" }] } };
+    assert.match(await upgrade([podCount(2, 2), done, ...finishedPodOf("m")], web, hook), /^fits/, events);
+    assert.match(await upgrade([podCount(2, 2), done, ...finishedPodOf("other")], web, hook), /^does not fit/, events);
+  }
+  const old = [podCount(2, 2), ownedBy("a", jobOf("m1", { parallelism: 0 })), ...finishedPodOf("m1")];
+  assert.match(await upgrade(old, web, jobOf("m2")), /^fits/);
+  for (const job of [hookOf(jobOf("m"), "pre-upgrade"), jobOf("m")]) {
+    assert.match(await upgrade([podCount(2, 1)], webOf(2), job), /^unknown: Rollouts that may get stuck/);
+    assert.match(await upgrade([podCount(3, 1)], webOf(2), job), /^fits/);
+  }
+});
+
+Deno.test("a new quota counts the finished pods that the cluster has", async () => {
+  assert.match(await add(finishedPodOf("other"), { templates: [podCount(1), web] }), /^does not fit/);
+});
+
+Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that they leave behind", async () => {
+  const cronJob = (more: object = {}) => ({
+    ...jobOf("c"),
+    kind: "CronJob",
+    spec: { schedule: "@daily", jobTemplate: { spec: jobSpec }, ...more },
+  });
+  const cases = [
+    [jobOf("j", { completions: 5 }), "count/pods", 5],
+    [hookOf(jobOf("j", { completions: 5 }), "pre-install", "hook-succeeded"), "count/pods", 5],
+    [hookOf(jobOf("j", { completions: 5 }), "pre-install"), "count/pods", 5],
+    [cronJob(), "count/pods", 4],
+    [cronJob({ successfulJobsHistoryLimit: 1 }), "count/jobs.batch", 2],
+  ] as const;
+  for (const [job, resource, needed] of cases) {
+    assert.match(await add([podCount(needed - 1, 0, resource)], { templates: [job] }), /^unknown.*finished.*job\//);
+    assert.match(await add([podCount(needed, 0, resource)], { templates: [job] }), /^fits/);
+    assert.match(await add([podCount(1, 0, "pods")], { templates: [job] }), /^fits/);
+  }
+});

@@ -1,10 +1,20 @@
 /** Adds a release to a cluster's contents in Helm's stages: the first hooks meet the cluster as it is. */
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { nameOf, podPartOf } from "../../objects/objects.ts";
+import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents } from "../contents.ts";
 import { isDeletedOnSuccess, runsToCompletion, type Steps } from "../helm/hooks.ts";
-import { type Manifests, withManifests, type WithObjects } from "../writes/application.ts";
+import type { FinishedPods } from "../placement/quotas.ts";
+import { type Manifests, podsIn, withManifests, type WithObjects } from "../writes/application.ts";
+import { outgrowingQuotas, podsLeftBy } from "./finished_jobs.ts";
+
+export interface WithSteps extends Omit<WithObjects, "quotas"> {
+  /** The finished pods that come and go before the rollouts end. */
+  readonly finished: FinishedPods;
+  /** The names of the Jobs and CronJobs that may leave more behind than a quota allows. */
+  readonly outgrowing: ReadonlySet<string>;
+}
 
 /** @param isPrepared whether an object of the main step exists before the first hook, as a stand-in does */
 export async function withSteps(
@@ -12,17 +22,37 @@ export async function withSteps(
   { pre, main, post }: Steps,
   isPrepared: (object: KubeObject) => boolean,
   manifests: Manifests,
-): Promise<WithObjects> {
-  const lasting = pre.filter((each) => !isDeletedOnSuccess(each) && each.kind !== "Pod").map(finished);
-  const later = await withManifests(contents, [...lasting, ...main, ...post], manifests);
-  if (pre.length === 0) return later;
+): Promise<WithSteps> {
   const prepared = main.filter((each) => isPrepared(each) && podPartOf(each) === undefined);
-  const first = await withManifests(contents, [...prepared, ...pre], { ...manifests, deleted: new Set() });
+  const first = pre.length === 0
+    ? undefined
+    : await withManifests(contents, [...prepared, ...pre], { ...manifests, deleted: new Set() });
+  const lasting = pre.filter((each) => !isDeletedOnSuccess(each));
+  const gone = manifests.deleted.union(new Set(pre.map(nameOf)));
+  const deleted = contents.finished.filter(({ owner }) => gone.has(ownerText(owner)));
+  const added = first === undefined ? [] : podsLeftBy(lasting, first.contents);
+  const later = await withManifests(
+    contents,
+    [...lasting.filter(({ kind }) => kind !== "Pod").map(withoutPods), ...main, ...post],
+    { ...manifests, finished: { deleted, added } },
+  );
+  // A Job that is made again gives back as many pods as it leaves.
+  const presentNames = new Set(contents.objects.map(nameOf));
+  const newJobs = ofKind(main, "Job").filter((each) => !presentNames.has(nameOf(each)));
+  const finished = { deleted: podsIn(deleted), added: podsIn([...added, ...podsLeftBy(newJobs, later.contents)]) };
+  const outgrowing = new Set([
+    ...first === undefined ? [] : outgrowingQuotas(pre, first.contents.pods, first),
+    ...first === undefined ? [] : outgrowingQuotas(lasting, first.contents.pods, later),
+    ...outgrowingQuotas([...main, ...post], later.contents.pods, later),
+  ]);
+  if (first === undefined) return { ...later, finished, outgrowing };
   const hookPods = first.contents.pods.filter(({ hook }) => hook !== undefined);
   const replaced = new Set([...first.contents.replaced, ...later.contents.replaced]);
   const names = new Set(later.contents.objects.map(nameOf));
   return {
     ...later,
+    finished,
+    outgrowing,
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
     contents: {
@@ -39,7 +69,7 @@ export async function withSteps(
 }
 
 /** A Job that has run has no pods, but still counts against a quota of Jobs. */
-function finished(hook: KubeObject): KubeObject {
+function withoutPods(hook: KubeObject): KubeObject {
   if (!runsToCompletion(hook)) return hook;
   return Object.assign({}, hook, { spec: { template: getPath(hook, "spec", "template"), parallelism: 0 } });
 }

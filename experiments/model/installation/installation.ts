@@ -140,8 +140,11 @@ export async function installApplication(
   const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
     .filter(({ metadata }) => metadata?.name !== release.namespace);
   // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
-  const ending = contents.pods.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
-  const limited = new Set(ofKind(present, "ResourceQuota").map(namespaceOf))
+  const quotas = ofKind(present, "ResourceQuota");
+  const counting = new Set(quotas.filter((each) => getPath(each, "spec", "hard", "count/pods")).map(namespaceOf));
+  const charged = [...contents.pods, ...contents.finished.filter(({ pod }) => counting.has(namespaceOf(pod)))];
+  const ending = charged.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
+  const limited = new Set(quotas.map(namespaceOf))
     .intersection(new Set(ending.map(({ pod }) => namespaceOf(pod))));
   const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
@@ -153,7 +156,12 @@ export async function installApplication(
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
     applied: names,
-    rollouts: { workloads: updates.rollouts, earlier: contents.objects, successors: whole.successors },
+    rollouts: {
+      workloads: updates.rollouts,
+      earlier: contents.objects,
+      successors: whole.successors,
+      finished: whole.finished,
+    },
     decidingResources: resourcesDecidingOn(given, release, contents),
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
@@ -167,6 +175,7 @@ export async function installApplication(
         optionalSecret: release.isRendered ? undefined : nameOf(secret.object),
       }),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
+      ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),

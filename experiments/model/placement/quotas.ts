@@ -1,14 +1,16 @@
 /** Keeps the usage of a cluster's ResourceQuotas while objects are added to it. */
-import type { ResourceQuota } from "../../../api/gen/types.ts";
+import type { Pod, ResourceQuota } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
+  addQuantities,
   compareQuantities,
   formatQuantity,
   parseQuantity,
   type Quantity,
+  quantityFromInteger,
   subtractQuantities,
 } from "../../../api/quantity.ts";
-import { addAmounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
+import { addAmounts, type Amounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { charged, usageIncrease } from "../../../apiserver/admission/resource_quota.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -19,12 +21,22 @@ export interface QuotaUsers {
   /** The objects and pods that count already. */
   readonly present: readonly KubeObject[];
   /**
-   * The cluster's quotas. Their status also counts what the input lacks, such as Secrets and finished pods. It cannot be
+   * The cluster's quotas. Their status also counts what the input lacks, such as Secrets. It cannot be
    * used if the pods that it counts are being made again from their templates.
    */
   readonly reported: readonly ResourceQuota[];
   /** The pods that such a status counts, and that end. */
   readonly ended: readonly KubeObject[];
+}
+
+/** The finished pods that come and go before some objects are added. They count only in `count/pods`. */
+export interface FinishedPods {
+  readonly deleted: readonly Pod[];
+  readonly added: readonly Pod[];
+}
+
+export function asFinished(pod: Readonly<Pod>): Pod {
+  return { ...pod, status: { phase: "Succeeded" } };
 }
 
 const zero = parseQuantity("0");
@@ -61,11 +73,25 @@ export class Quotas {
 
   /** Gives back what an object has used. */
   release(object: KubeObject): void {
+    this.#adjust(object, subtractQuantities);
+  }
+
+  /** Counts an object that exists already, whether or not the quotas have room for it. */
+  count(object: KubeObject): void {
+    this.#adjust(object, addQuantities);
+  }
+
+  countFinished({ deleted, added }: FinishedPods): void {
+    for (const each of deleted) this.release(each);
+    for (const each of added) this.count(each);
+  }
+
+  #adjust(object: KubeObject, combine: (used: Quantity, own: Quantity) => Quantity): void {
     const quotas = this.#byNamespace.get(namespaceOf(object))?.map((quota) => {
-      const freed = usageIn(quota, [object]);
+      const own = usageIn(quota, [object]);
       const used = Object.entries(quota.status?.used ?? {}).map(([name, amount]) => [
         name,
-        formatQuantity(subtractQuantities(parseQuantity(amount), freed.get(name) ?? zero)),
+        formatQuantity(combine(parseQuantity(amount), own.get(name) ?? zero)),
       ]);
       return { ...quota, status: { ...quota.status, used: Object.fromEntries(used) } };
     });
@@ -74,10 +100,21 @@ export class Quotas {
 
   /** Returns the API's message, and charges nothing, if a quota has no room. @param before the object that it updates */
   charge(info: ResourceInfo, object: KubeObject, before?: KubeObject): string | undefined {
-    const quotas = this.#byNamespace.get(namespaceOf(object));
-    if (quotas === undefined || !info.namespaced) return undefined;
+    if (!this.#byNamespace.has(namespaceOf(object)) || !info.namespaced) return undefined;
     const usage = usageOf(info, object, 0);
     const delta = before === undefined ? usage : usageIncrease(usage, usageOf(info, before, 0));
+    return this.#charge(info, object, delta);
+  }
+
+  /** Charges that many objects which count only by their number, and returns whether the quotas have room for them. */
+  reserve(info: ResourceInfo, object: KubeObject, count: number): boolean {
+    if (count <= 0) return true;
+    const delta = new Map(usageOf(info, object, 0).keys().map((name) => [name, quantityFromInteger(count)]));
+    return this.#charge(info, object, delta) === undefined;
+  }
+
+  #charge(info: ResourceInfo, object: KubeObject, delta: Amounts): string | undefined {
+    const quotas = this.#byNamespace.get(namespaceOf(object)) ?? [];
     return messageOf(() => {
       this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));
     });

@@ -15,7 +15,7 @@ import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owner
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
-import { Quotas } from "./quotas.ts";
+import { type FinishedPods, Quotas } from "./quotas.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export interface RolloutPlan {
@@ -25,6 +25,8 @@ export interface RolloutPlan {
   readonly earlier: readonly KubeObject[];
   /** The pods for which old ones stand in the final placement. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
+  /** The finished pods that the update deletes or leaves before its rollouts end. */
+  readonly finished?: FinishedPods;
 }
 
 /** A batch is some old pods with their successors: all those of a Deployment, or one of another workload. */
@@ -102,12 +104,13 @@ export class Rollouts {
     this.#features = features;
     this.#simulation = simulation;
     this.#contents = contents;
-    const present = [...plan.earlier, ...simulation.pods.map(({ pod }) => pod)];
+    const present = [...plan.earlier, ...[...simulation.pods, ...contents.finished].map(({ pod }) => pod)];
     this.#quotas = new Quotas(contents.objects, {
       present,
       reported: ofKind(plan.earlier, "ResourceQuota"),
       ended: [],
     });
+    if (plan.finished !== undefined) this.#quotas.countFinished(plan.finished);
   }
 
   /** Returns the names of the workloads that do not get all their new pods. */

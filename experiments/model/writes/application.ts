@@ -18,7 +18,7 @@ import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
 import { endsInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "../new_pods.ts";
-import { Quotas } from "../placement/quotas.ts";
+import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
 import { byKey, createClaims } from "../volumes.ts";
@@ -42,6 +42,8 @@ export interface Manifests {
   readonly statedReplicas: ReadonlyMap<string, number>;
   /** The names of the objects that are deleted once the manifests are applied. The pods of such a workload end. */
   readonly deleted: ReadonlySet<string>;
+  /** The finished pods that Helm's first hooks and its deletions remove from the cluster's, and add to them. */
+  readonly finished?: Record<keyof FinishedPods, readonly ClusterPod[]>;
 }
 
 export interface WithObjects {
@@ -52,6 +54,8 @@ export interface WithObjects {
   readonly unsure: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
+  /** The usage of the quotas afterwards. */
+  readonly quotas: Quotas;
 }
 
 /** A plan is what the controllers would make of some objects if the API accepted everything. */
@@ -93,6 +97,9 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
   const present = new Map(contents.objects.map((each) => [nameOf(each), each]));
   const byName = new Map(present);
   const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
+  const { deleted = [], added = [] } = manifests?.finished ?? {};
+  const finished = new Set([...contents.finished, ...added]).difference(new Set(deleted));
+  const finishedByOwner = Map.groupBy(finished, ({ owner }) => ownerText(owner));
   const assumptions: Assumption[] = [];
   const changes: WorkloadChange[] = [];
   let podCount = 0;
@@ -142,8 +149,16 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
       ...precursorsOf(object, before === undefined && existing.length === 0),
       ...fresh.claims,
     ];
-    const change = { owner, missing, renewed: staysAsItIs ? new Map() : kept, dependents, isBrief };
-    changes.push(change);
+    const isMadeAgain = (object.kind === "Job" || object.kind === "Pod") && missing.length > 0 && kept.size === 0;
+    changes.push({
+      owner,
+      missing,
+      renewed: staysAsItIs ? new Map() : kept,
+      dependents,
+      isBrief,
+      expires: typeof getPath(object, "spec", "ttlSecondsAfterFinished") === "number",
+      superseded: isMadeAgain ? podsIn(finishedByOwner.get(nameOf(object))) : [],
+    });
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
   }
@@ -165,10 +180,13 @@ function carryOut(
   const renewed = changes.flatMap((change) => [...change.renewed.keys()]);
   const ended = new Set<KubeObject>([...replaced, ...renewed].map(({ pod }) => pod));
   const quotas = new Quotas(objects, {
-    present: [...present.values(), ...contents.pods.map(({ pod }) => pod)].filter((each) => !ended.has(each)),
+    present: [...present.values(), ...podsIn(contents.pods), ...podsIn(contents.finished)].filter((each) =>
+      !ended.has(each)
+    ),
     reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),
     ended: [...ended],
   });
+  quotas.countFinished({ deleted: podsIn(manifests?.finished?.deleted), added: podsIn(manifests?.finished?.added) });
   const writes = new Writes(admission, quotas, present, objects);
   const refusals = new Map<string, string>();
   const unsure: string[] = [];
@@ -208,6 +226,7 @@ function carryOut(
     refusals,
     unsure,
     successors: writes.successors,
+    quotas,
     contents: {
       ...contents,
       pods: [...staying, ...added],
@@ -216,6 +235,10 @@ function carryOut(
       assumptions: [...contents.assumptions, ...assumptions, ...storage.assumptions],
     },
   };
+}
+
+export function podsIn(sources: readonly ClusterPod[] = []): Pod[] {
+  return sources.map(({ pod }) => pod);
 }
 
 /** Returns the contents with the pods of the workloads of which the input has only the templates. */

@@ -8,7 +8,7 @@ import { infoOfObject, nameOf, objectText } from "../../objects/objects.ts";
 import { ownerText, type PodOwner } from "../../objects/owners.ts";
 import type { ClusterPod } from "../contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "../new_pods.ts";
-import type { Quotas } from "../placement/quotas.ts";
+import { asFinished, type Quotas } from "../placement/quotas.ts";
 import { isKeptOff } from "../same_place.ts";
 import { classDefaulterOf } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
@@ -21,8 +21,12 @@ export interface WorkloadChange {
   readonly renewed: ReadonlyMap<ClusterPod, Pod>;
   /** The ReplicaSet or Job, and the claims, that its controllers need. */
   readonly dependents: readonly KubeObject[];
-  /** Whether its pods end soon, and so give their quota back. */
+  /** Whether its pods end soon, and so give their quota back, except for `count/pods`. */
   readonly isBrief: boolean;
+  /** Whether its pods are deleted some time after they end. */
+  readonly expires: boolean;
+  /** The finished pods that are deleted with an earlier Job or pod of its name. */
+  readonly superseded: readonly Pod[];
 }
 
 export class Writes {
@@ -81,7 +85,8 @@ export class Writes {
   }
 
   /** Creates pods of a workload, after the ReplicaSet or Job and the claims that each needs. */
-  createPods({ owner, dependents, isBrief }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
+  createPods({ owner, dependents, isBrief, expires, superseded }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
+    for (const each of superseded) this.#quotas.release(each);
     const absent = dependents.filter((each) => !this.#present.has(nameOf(each)));
     const byName = new Map(absent.map((each) => [nameOf(each), each]));
     const controllers = absent.filter(({ kind }) => kind !== "PersistentVolumeClaim");
@@ -94,7 +99,10 @@ export class Writes {
         this.write(each)
       ).find(Boolean) ??
         prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
-      if (isBrief && refusal === undefined) this.#quotas.release(prepared.pod);
+      if (isBrief && refusal === undefined) {
+        this.#quotas.release(prepared.pod);
+        if (!expires) this.#quotas.count(asFinished(prepared.pod));
+      }
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }
