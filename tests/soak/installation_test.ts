@@ -18,6 +18,7 @@ import {
   randomInstallation,
   unusualPort,
 } from "../long/capacity/random_installation.ts";
+import { firstLeftoverSeed, randomLeftovers } from "../long/capacity/random_leftovers.ts";
 import { definitionOf, isRelease, randomRelease } from "../long/capacity/random_release.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { RealHelm } from "../long/capacity/real_helm.ts";
@@ -32,7 +33,8 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
- * rules one by one. Without `INSTALLATION_SEED`, half as many of those follow the others.
+ * rules one by one, and those from 20,001 on finished pods and terminating claims. Without `INSTALLATION_SEED`, half as
+ * many of the former and a tenth as many of the latter follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -253,10 +255,12 @@ function hiddenResourcesOf(installation: Installation, objects: readonly KubeObj
 }
 
 function isAdmissionCase({ namespace }: Installation): boolean {
-  return Number(namespace.slice("case-".length)) >= firstAdmissionSeed;
+  const seed = Number(namespace.slice("case-".length));
+  return seed >= firstAdmissionSeed && seed < firstLeftoverSeed;
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstLeftoverSeed) return randomLeftovers(seed);
   if (seed >= firstAdmissionSeed) return randomAdmission(seed);
   return seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed);
 }
@@ -273,10 +277,10 @@ testWith(
   async () => {
     const wrong: string[] = [];
     let fitting = 0;
-    const admissionSeeds = Deno.env.has("INSTALLATION_SEED")
+    const furtherRanges = Deno.env.has("INSTALLATION_SEED")
       ? []
-      : seedRange(firstAdmissionSeed, Math.floor(seeds / 2));
-    const batches = [seedRange(firstSeed, seeds), admissionSeeds].flatMap((each) => batchesOf(each, batchSize));
+      : [seedRange(firstAdmissionSeed, Math.floor(seeds / 2)), seedRange(firstLeftoverSeed, Math.floor(seeds / 10))];
+    const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;
     for (const batchSeeds of batches) {
       await using stack = new AsyncDisposableStack();

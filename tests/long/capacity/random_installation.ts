@@ -79,11 +79,11 @@ export class Draft {
   /** Whether the earlier version has the annotation of the new one, so that their templates may be equal. */
   keepsAnnotation = false;
 
-  constructor(seed: number, zones = ["zone-a", "zone-a", "zone-b"]) {
+  constructor(seed: number, zones = ["zone-a", "zone-a", "zone-b"], kind?: string) {
     const random = this.random = prng(seed);
     this.namespace = `case-${seed}`;
     this.firstNodePort = 30_100 + seed % 1_000 * 2;
-    this.kind = pick(random, kinds);
+    this.kind = kind ?? pick(random, kinds);
     this.nodes = zones.map((zone, i) => {
       const node = nodeOf(`${this.namespace}-${i}`, "general", zone);
       const labels = { ...node.metadata?.labels, [tenantLabel]: this.namespace };

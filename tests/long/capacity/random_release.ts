@@ -203,12 +203,17 @@ const soleFeatures = [
 
 export function randomRelease(seed: number): Release {
   const draft = new ReleaseDraft(seed);
-  const { random, hooks, dropped } = draft;
+  const { random } = draft;
   if (random.int(5) < 3) {
     const isUpgrade = draft.kind !== "Job" && draft.kind !== "Pod" && random.int(5) > 0;
     if (isUpgrade) draft.earlierShape = { ...draft.shape, cpu: "250m" };
     pick(random, isUpgrade && random.int(4) > 0 ? upgradeFeatures : soleFeatures)(draft);
   } else for (const [percent, feature] of features) if (random.int(100) < percent) feature(draft);
+  return releaseOf(draft);
+}
+
+export function releaseOf(draft: ReleaseDraft): Release {
+  const { random, hooks, dropped } = draft;
   const installation = installationOf(draft);
   const { application, earlier } = installation;
   for (const workload of [...application, ...earlier]) {

@@ -23,8 +23,8 @@ export class ReleaseDraft extends Draft {
   reusesValues = false;
   isNeverPiped = false;
 
-  constructor(seed: number) {
-    super(seed, ["zone-a"]);
+  constructor(seed: number, kind?: string) {
+    super(seed, ["zone-a"], kind);
     const fields = { provisioner: hostDrivers.unlimited, volumeBindingMode: "WaitForFirstConsumer" };
     const metadata = { name: this.namespace };
     this.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, ...fields });
