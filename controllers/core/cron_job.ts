@@ -165,11 +165,11 @@ function startDue(cronJob: Readonly<CronJob>, { jobs, isTaken }: CronJobView, no
   return { before: [...before, removal(cronJob, old)], actions: [create], replaced, ...later };
 }
 
-function jobNameOf(cronJob: Readonly<CronJob>, at: number): string {
+export function jobNameOf(cronJob: Readonly<CronJob>, at: number): string {
   return `${cronJob.metadata?.name}-${Math.floor(at / 60_000)}`;
 }
 
-function jobOf(cronJob: Readonly<CronJob>, name: string, at: number): Job {
+export function jobOf(cronJob: Readonly<CronJob>, name: string, at: number): Job {
   const { metadata, spec } = cronJob.spec.jobTemplate;
   const { namespace } = cronJob.metadata ?? {};
   return {

@@ -15,6 +15,7 @@ import {
   type WorkloadResult,
 } from "../model/answer_types.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
+import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
@@ -85,6 +86,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.remarks,
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
+    replacementPolicyRemarks(scenario, pods),
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -152,6 +154,16 @@ function terminatingClaimRemarks({ contents }: CapacityScenario, pods: readonly 
   const claims = ofKind(contents.objects, "PersistentVolumeClaim")
     .filter((each) => each.metadata?.deletionTimestamp !== undefined && needed.has(keyOf(each)));
   return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal: true }));
+}
+
+function replacementPolicyRemarks({ contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
+  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound").map(({ pod }) => pod);
+  const bindings = bindingsOnReplacements(contents.objects, replacements);
+  return remarkOn(
+    "fits",
+    "replacement-policies-not-evaluated",
+    bindings.map((each) => ({ object: nameOf(each), item: keyOf(each) })),
+  );
 }
 
 /** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */

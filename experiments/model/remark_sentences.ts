@@ -39,6 +39,10 @@ export const plainSentences = {
     listing("A quota may refuse pods or Jobs later, because it also counts the finished ones of these"),
     "Raise its count/pods or count/jobs.batch, or limit pods instead.",
   ),
+  "refused-without-helm": withAdvice(
+    listing("An admission policy refuses these, unless Helm installs them"),
+    "Give --add the chart if it does.",
+  ),
   "refused-if-new": withAdvice(
     listing("The API would refuse these, unless the cluster has them already", reasonAlone),
     "Look for them with kubectl get.",
@@ -48,6 +52,10 @@ export const plainSentences = {
   "webhooks-not-run": listing("Webhooks that may change or refuse the added objects, and are not run", itemAlone),
   "policies-not-evaluated": listing(
     "Bindings of admission policies that may refuse or change the added objects, and are not evaluated",
+    itemAlone,
+  ),
+  "replacement-policies-not-evaluated": listing(
+    "Bindings of admission policies that may refuse or change the replacements of evicted pods, and are not evaluated",
     itemAlone,
   ),
   "namespace-selector-assumed": listing("Namespaces whose node selector annotation is taken to be in force", itemAlone),

@@ -1,6 +1,9 @@
 /** Says what a survey has judged, and what it has not. */
 import type { Service } from "../../api/gen/types.ts";
+import { keyOf } from "../../client/cache.ts";
+import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
 import { groupOf } from "../objects/objects.ts";
+import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
@@ -204,7 +207,15 @@ function limitsOfLosses(
   const hasBudgetsOnly = (each: Workload) =>
     each.object.kind === "StatefulSet" && whyQuorum(each) === undefined && (each.replicas ?? 0) > 2;
   const autoscaled = followed.filter(({ autoscaler }) => autoscaler !== undefined);
+  const followedNames = new Set(followed.map(({ name }) => name));
+  const replaceable = model.contents.pods.filter(({ owner }) => followedNames.has(ownerText(owner)));
   return [
+    ...about(
+      bindingsOnReplacements([...model.contents.objects, ...given], replaceable.map(({ pod }) => pod)).map(keyOf),
+      "admission policies that may refuse replacement pods",
+      (text) =>
+        `These bindings of admission policies may refuse or change a replacement pod, and were not evaluated: ${text}.`,
+    ),
     ...when(
       zonesOf(nodes).length <= 1,
       "the loss of a zone",

@@ -160,3 +160,14 @@ Deno.test("coverageOf() has a few words for each thing that is not covered", asy
   assert.equal(omissions.length, notCovered.length);
   assert.ok(omissions.includes("Services that got no requests (1)"), omissions.join());
 });
+
+Deno.test("coverageOf() names the bindings of admission policies that may refuse a replacement", async () => {
+  const binding = {
+    apiVersion: "admissionregistration.k8s.io/v1",
+    kind: "ValidatingAdmissionPolicyBinding",
+    metadata: { name: "strict" },
+    spec: { policyName: "p", validationActions: ["Deny"] },
+  };
+  assert.match((await covered([app(), binding])).text, /admission policies.*: strict\./);
+  assert.doesNotMatch((await covered([app()])).text, /admission policies/);
+});

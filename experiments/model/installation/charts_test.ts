@@ -415,3 +415,34 @@ Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that the
     assert.match(await add([podCount(1, 0, "pods")], { templates: [job] }), /^fits/);
   }
 });
+
+Deno.test("policies see a chart's objects and the release's Secret as Helm sends them", async () => {
+  const policyOn = (resource: string, expression: string) => {
+    const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [resource] }];
+    const common = { apiVersion: "admissionregistration.k8s.io/v1", metadata: { name: "p" } };
+    return [
+      {
+        ...common,
+        kind: "ValidatingAdmissionPolicy",
+        spec: { matchConstraints: { resourceRules }, validations: [{ expression }] },
+      },
+      { ...common, kind: "ValidatingAdmissionPolicyBinding", spec: { policyName: "p", validationActions: ["Deny"] } },
+    ];
+  };
+  const isManaged = "object.metadata.labels['app.kubernetes.io/managed-by'] == 'Helm'";
+  const isOwned = "object.metadata.annotations['meta.helm.sh/release-name'] == 'a'";
+  const bare = { apiVersion: "v1", kind: "Pod", metadata: { name: "m" }, ...jobSpec.template };
+  const cases = [
+    [web, "deployments", `${isManaged} && ${isOwned}`],
+    [web, "replicasets", isOwned],
+    [bare, "pods", isManaged],
+    [web, "secrets", "object.type == 'helm.sh/release.v1' && object.metadata.labels.owner == 'helm'"],
+    [web, "secrets", "object.metadata.name == 'sh.helm.release.v1.a.v1'"],
+  ] as const;
+  for (const [object, resource, truth] of cases) {
+    assert.match(await add(policyOn(resource, truth), { templates: [object] }), /^fits/, truth);
+    assert.match(await add(policyOn(resource, `!(${truth})`), { templates: [object] }), /^does not fit/, truth);
+  }
+  const hook = hookOf(jobOf("m"), "pre-install");
+  assert.match(await add(policyOn("jobs", isOwned), { templates: [hook] }), /^does not fit/);
+});

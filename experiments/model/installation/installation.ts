@@ -16,6 +16,7 @@ import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
+import { sentFormsOf } from "../helm/sent_forms.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -105,8 +106,17 @@ export async function installApplication(
   const unchanged = unchangedWorkloadsOf(given, cluster);
   const lacksDefinitions = cluster.gaps?.some(({ resource }) => resource === "customresourcedefinitions") ?? false;
   await using api = await ClusterApi.start(rules.features, contents.objects, given);
-  await api.setObjects([...contents.objects, ...objects.filter((each) => !names.has(nameOf(each)))]);
-  const { refused, immutable } = await manifestRefusalsOf(api, { given, cluster: present, ofHelm: release.objects });
+  const send = async () => {
+    await api.setObjects([...contents.objects, ...objects.filter((each) => !names.has(nameOf(each)))]);
+    return await manifestRefusalsOf(api, { given, cluster: present, ofHelm: release.objects });
+  };
+  // Only a policy reads what Helm adds to an object.
+  const isMarkRead = api.bindings.size > 0 && release.objects.size > 0;
+  const withKubectl = isMarkRead && !release.isRendered ? await send() : undefined;
+  if (isMarkRead) api.server.sentFormOf = sentFormsOf(release);
+  const { refused, immutable } = await send();
+  const needingHelm = [...withKubectl?.refused.keys() ?? []]
+    .filter((name) => !refused.has(name) && name !== nameOf(secret.object));
   const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
   const whole = await withSteps(
     { ...contents, assumptions },
@@ -176,6 +186,7 @@ export async function installApplication(
       }),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
+      ...remarkOn("unknown", "refused-without-helm", needingHelm),
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),

@@ -8,10 +8,17 @@ import type {
   ValidatingWebhookConfiguration,
 } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { defineResource, jobs, persistentVolumeClaims, pods, replicaSets } from "../../../api/resources.ts";
+import {
+  controllerRevisions,
+  defineResource,
+  jobs,
+  persistentVolumeClaims,
+  pods,
+  replicaSets,
+} from "../../../api/resources.ts";
 import { isAdmissionConfigResource, isMatched, type Matcher } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
@@ -35,10 +42,7 @@ export function admissionRemarks(
   updated: readonly KubeObject[],
 ): Remark[] {
   const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
-  const labelsOf = (name: string) => ({
-    "kubernetes.io/metadata.name": name,
-    ...namespaces.get(name)?.metadata?.labels,
-  });
+  const labelsOf = namespaceLabelsIn(all);
   const definitions = definitionsIn(all);
   function infoOf(object: KubeObject) {
     const { apiVersion = "", kind = "" } = object;
@@ -60,17 +64,18 @@ export function admissionRemarks(
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
   const ofControllers = newPods.flatMap((pod) => madeByControllers.map((info) => writeOf("CREATE", pod, info)));
   const updates = updated.map((each) => writeOf("UPDATE", each));
-  const policies = ["Mutating", "Validating"].flatMap((type) => {
-    const byName = byKey(ofKind<ValidatingAdmissionPolicy>(all, `${type}AdmissionPolicy`));
-    return ofKind<ValidatingAdmissionPolicyBinding>(all, `${type}AdmissionPolicyBinding`).filter((binding) => {
-      const { policyName = "", matchResources } = binding.spec ?? {};
-      const matchers = [byName.get(policyName)?.spec?.matchConstraints, matchResources].map((each) =>
-        widestMatcherOf(each)
-      );
-      const unseen = evaluated.has(binding) ? updates : [...writes, ...ofControllers];
-      return unseen.some((it) => matchers.every((matcher) => isMatched(matcher, it, labelsOf)));
-    });
-  });
+  const revisions = given.filter(({ kind }) => kind === "StatefulSet" || kind === "DaemonSet")
+    .map((each) =>
+      writeOf(
+        "CREATE",
+        { metadata: { ...podPartOf(each)?.pod.metadata, namespace: namespaceOf(each) } },
+        controllerRevisions,
+      )
+    );
+  const policies = bindingsMatching(all, (binding) => [
+    ...revisions,
+    ...evaluated.has(binding) ? updates : [...writes, ...ofControllers],
+  ]);
   const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   const mentionOf = (object: KubeObject) => ({ object: nameOf(object), item: keyOf(object) });
   return [
@@ -82,6 +87,36 @@ export function admissionRemarks(
       selecting.map((name) => mentionOf({ kind: "Namespace", metadata: { name } })),
     ),
   ];
+}
+
+/** Returns the bindings that may refuse or change a replacement of one of these pods. No policy is asked about those. */
+export function bindingsOnReplacements(all: readonly KubeObject[], evicted: readonly Pod[]): KubeObject[] {
+  const writes = evicted.map((object) => (
+    { operation: "CREATE", info: pods, subresource: "", namespace: namespaceOf(object), object, old: null } as const
+  ));
+  return bindingsMatching(all, ({ spec }) => spec?.validationActions?.includes("Deny") === false ? [] : writes);
+}
+
+function bindingsMatching(
+  all: readonly KubeObject[],
+  writesFor: (binding: ValidatingAdmissionPolicyBinding) => readonly Parameters<typeof isMatched>[1][],
+): KubeObject[] {
+  const labelsOf = namespaceLabelsIn(all);
+  return ["Mutating", "Validating"].flatMap((type) => {
+    const byName = byKey(ofKind<ValidatingAdmissionPolicy>(all, `${type}AdmissionPolicy`));
+    return ofKind<ValidatingAdmissionPolicyBinding>(all, `${type}AdmissionPolicyBinding`).filter((binding) => {
+      const { policyName = "", matchResources } = binding.spec ?? {};
+      const matchers = [byName.get(policyName)?.spec?.matchConstraints, matchResources].map((each) =>
+        widestMatcherOf(each)
+      );
+      return writesFor(binding).some((it) => matchers.every((matcher) => isMatched(matcher, it, labelsOf)));
+    });
+  });
+}
+
+function namespaceLabelsIn(all: readonly KubeObject[]): (name: string) => Record<string, string> {
+  const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
+  return (name) => ({ "kubernetes.io/metadata.name": name, ...namespaces.get(name)?.metadata?.labels });
 }
 
 /** Returns a matcher for all that a policy or a binding may match: exclusions, names and versions are left out. */

@@ -148,3 +148,40 @@ Deno.test("a claim may grow if the class in its old annotation allows that", asy
   assert.match(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /^fits/);
   assert.match(await add([claimOf("1Gi"), classOf(false)], [claimOf("2Gi"), webWith()]), /^does not fit.*resize/);
 });
+
+Deno.test("policies judge the ReplicaSet of a Deployment and the Job of a CronJob, and pods by names of real length", async () => {
+  const jobTemplate = { spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } } };
+  const cronJob = objectOf("batch/v1 CronJob", "c", { spec: { schedule: "@daily", jobTemplate } });
+  const cases = [
+    [webWith(), "replicasets", "object.metadata.labels.app == 'web'"],
+    [webWith(), "pods", "object.metadata.name.matches('^web-[a-z0-9]{6,10}-[a-z0-9]{5}$')"],
+    [cronJob, "jobs", "object.metadata.ownerReferences[0].kind == 'CronJob'"],
+    [cronJob, "pods", "object.metadata.name.size() == 16 && object.metadata.ownerReferences[0].kind == 'Job'"],
+  ] as const;
+  for (const [object, resource, truth] of cases) {
+    assert.match(await add(policyOn(resource, `!(${truth})`), [object]), /^does not fit.*denied/, truth);
+    assert.match(await add(policyOn(resource, truth), [object]), /^fits/, truth);
+  }
+  const set = workload("StatefulSet", "db", 1, requesting(1));
+  assert.match(await add(policyOn("controllerrevisions", "false"), [set]), /not evaluated: b\./);
+});
+
+Deno.test("Helm's output is doubted if a policy accepts it only with the annotations that Helm adds", async () => {
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "a" };
+  const rendered = { ...webWith(), metadata: { name: "web", labels } };
+  const onlyHelm = policyOn("deployments", "'meta.helm.sh/release-name' in object.metadata.?annotations.orValue({})");
+  assert.match(await add(onlyHelm, [rendered]), /^unknown.*unless Helm.*deployment\/web/);
+  assert.match(await add(onlyHelm, [webWith()]), /^does not fit/);
+});
+
+Deno.test("a binding that may refuse the replacement of an evicted pod is named", async () => {
+  const without = async (policy: readonly object[]) => {
+    const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1)), ...policy];
+    return answerIn(await benchOn(cluster, { withoutNodes: ["n0"] })).summary;
+  };
+  assert.match(await without(policyOn("pods", "false")), /replacements of evicted pods.*not evaluated: b\./);
+  assert.doesNotMatch(await without(policyOn("services", "false")), /policies/);
+  const [policy = {}, binding = {}] = policyOn("pods", "false");
+  const warning = { ...binding, spec: { policyName: "p", validationActions: ["Warn"] } };
+  assert.doesNotMatch(await without([policy, warning]), /policies/);
+});

@@ -83,7 +83,7 @@ export async function withManifests(
   const { api, refused } = manifests;
   const plan = planOf(contents, given, manifests);
   await api.setObjects(plan.objects);
-  const admission = await admissionOfTemplates(api.server, plan.changes, contents.objects, refused);
+  const admission = await admissionOfTemplates(api, plan.changes, contents.objects, refused);
   return carryOut(plan, contents, given, admission, manifests);
 }
 
@@ -152,6 +152,7 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const isMadeAgain = (object.kind === "Job" || object.kind === "Pod") && missing.length > 0 && kept.size === 0;
     changes.push({
       owner,
+      changed: manifests?.unchanged.has(nameOf(object)) ? undefined : object,
       missing,
       renewed: staysAsItIs ? new Map() : kept,
       dependents,

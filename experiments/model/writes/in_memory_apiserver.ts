@@ -70,6 +70,8 @@ const settings = {
 export class InMemoryApiServer implements AsyncDisposable {
   /** The objects for which the server gave an error that is no refusal. Nothing is known about them. */
   readonly failures: Mention[] = [];
+  /** Returns an object as its client would send it for creation. */
+  sentFormOf: (object: KubeObject) => KubeObject = (object) => object;
   readonly #store: LocalStore;
   readonly #parts: ServerComponents;
   readonly #definitions: CrdController;
@@ -116,8 +118,9 @@ export class InMemoryApiServer implements AsyncDisposable {
 
   /** @param keepsNulls whether a custom resource keeps its nulls, as it does in a server-side apply */
   create(object: KubeObject, { keepsNulls = false } = {}): Promise<DryRun> {
-    return this.#dryRun(object, (context, strategy, decoded) => {
-      const sent = keepsNulls && strategy.codec.decodeApplied?.({ ...object }, "result") || decoded;
+    const form = this.sentFormOf(object);
+    return this.#dryRun(form, (context, strategy, decoded) => {
+      const sent = keepsNulls && strategy.codec.decodeApplied?.({ ...form }, "result") || decoded;
       return create(this.#parts, context, strategy, namespaceFor(strategy, object), sent);
     });
   }

@@ -9,6 +9,8 @@ import { copyField } from "../../../base/objects.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { Admission, AdmittedPod } from "./admission.ts";
+import type { ClusterApi } from "./cluster_api.ts";
+import { controllerObjectOf, standInUid } from "./controller_objects.ts";
 import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
 import { joinCauses } from "./refusal_text.ts";
 import type { WorkloadChange } from "./writes.ts";
@@ -16,8 +18,9 @@ import type { WorkloadChange } from "./writes.ts";
 /** The pods of one template differ in these fields, or the API merges each pod's own labels into them. */
 const ownFields = ["affinity", "topologySpreadConstraints", "volumes", "hostname"] as const satisfies (keyof PodSpec)[];
 
-/** The API shortens a generated name to this length. */
-const generatedNameLength = 63;
+/** The API shortens a `generateName` to this length, and appends five random characters. */
+const prefixLength = 58;
+const randomSuffix = "x7k2p";
 
 /** The answer for the pod that was sent. */
 interface Sample extends AdmittedPod {
@@ -29,16 +32,20 @@ interface Sample extends AdmittedPod {
  * @param refused the API's message for each manifest that it refuses, by name
  */
 export async function admissionOfTemplates(
-  server: InMemoryApiServer,
+  { server, bindings }: ClusterApi,
   changes: readonly WorkloadChange[],
   present: readonly KubeObject[],
   refused: ReadonlyMap<string, string>,
 ): Promise<Admission> {
   const samples = new Map<object, Sample>();
-  for (const { owner, missing, renewed } of changes) {
+  for (const { owner, changed, missing, renewed } of changes) {
     // The last pod of a StatefulSet has the longest name.
     const pod = missing.at(-1) ?? [...renewed.values()].at(-1);
-    if (pod !== undefined) samples.set(owner, await sampleOf(server, pod));
+    if (pod === undefined) continue;
+    // Only a policy can tell such an object from its workload.
+    const controller = changed && bindings.size > 0 ? controllerObjectOf(server.sentFormOf(changed)) : undefined;
+    const refusal = controller && (await server.create(controller)).refusal?.message;
+    samples.set(owner, { ...await sampleOf(server, pod, controller), ...refusal !== undefined && { refusal } });
   }
   const refusals = new Map([
     ...await newClaimRefusalsOf(server, changes, present),
@@ -51,15 +58,29 @@ export async function admissionOfTemplates(
   };
 }
 
-async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>): Promise<Sample> {
-  const { ownerReferences, ...metadata } = given.metadata ?? {};
+/** @param controller the ReplicaSet or Job that creates the pod, if that is not its workload */
+async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>, controller?: KubeObject): Promise<Sample> {
+  const { apiVersion = "", kind = "", metadata: { name: controllerName = "" } = {} } = controller ?? {};
+  const { ownerReferences, ...metadata } = {
+    ...given.metadata,
+    ...controller && {
+      generateName: `${controllerName}-`,
+      ownerReferences: [{
+        apiVersion,
+        kind,
+        name: controllerName,
+        uid: "",
+        controller: true,
+        blockOwnerDeletion: true,
+      }],
+    },
+  };
   const { name: ownName = "", generateName } = metadata;
   // The model has made up the name of such a pod, and its owner has no UID yet.
   const isGenerated = generateName !== undefined && ownerReferences?.some(({ kind }) => kind !== "StatefulSet");
-  const shortened = (text: string) => text.slice(0, generatedNameLength);
-  const name = isGenerated ? shortened(ownName).replace(/[.-]$/, "0") : ownName;
-  if (isGenerated) metadata.generateName = shortened(generateName).replace(/\.$/, "-");
-  const owners = ownerReferences?.map((each) => ({ ...each, uid: each.uid || "00000000-0000-4000-8000-000000000000" }));
+  if (isGenerated) metadata.generateName = generateName.slice(0, prefixLength).replace(/\.$/, "-");
+  const name = isGenerated ? metadata.generateName + randomSuffix : ownName;
+  const owners = ownerReferences?.map((each) => ({ ...each, uid: each.uid || standInUid }));
   const pod: Pod = {
     ...clone(given),
     apiVersion: "v1",

@@ -15,6 +15,8 @@ import type { Admission } from "./admission.ts";
 
 export interface WorkloadChange {
   readonly owner: PodOwner;
+  /** The new version of the workload, unless its pod template stays. */
+  readonly changed: KubeObject | undefined;
   /** The pods that it lacks. */
   readonly missing: readonly Pod[];
   /** The pods that a rollout would replace by alike ones, each with its successor. */
