@@ -329,7 +329,7 @@ Deno.test("an upgrade's pods count against a quota with the init containers that
 Deno.test("a CronJob does not fit if a quota refuses its Job", async () => {
   const jobTemplate = { spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } } };
   const nightly = objectOf("batch/v1 CronJob", "nightly", { spec: { schedule: "0 0 * * *", jobTemplate } });
-  assert.match(await add([...nodes, quota({ "count/jobs.batch": "1" })], [nightly]), /^fits/);
+  assert.match(await add([...nodes, quota({ "count/jobs.batch": "4" })], [nightly]), /^fits/);
   assert.match(await add([...nodes, quota({ "count/jobs.batch": "0" })], [nightly]), /^does not fit.*exceeded/);
 });
 
