@@ -44,9 +44,12 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
     const onProgress = (done: number, all: number, what: string) => line.show(`${done} of ${all} ${what}`);
     const resolved = { ...options, out, workers, zones, controlPlanes, cluster, accepted, signal, onProgress };
     const { inputFiles, overview, ...report } = await survey(resolved).finally(line.clear);
+    const hasPage = options.out !== undefined;
     const width = terminalWidth(defaultTextWidth);
     print(
-      options.output === "json" ? JSON.stringify(report, null, 2) : surveyText({ ...report, overview }, { out, width }),
+      options.output === "json"
+        ? JSON.stringify(report, null, 2)
+        : surveyText({ ...report, overview }, { out, hasPage, width }),
     );
     const ofFindings = report.findings.flatMap(({ experiment, patch }) => [experiment, ...patch?.files ?? []]);
     const files = {

@@ -67,7 +67,7 @@ export function nodesSummaryOf(nodes: readonly NodeRow[]): string {
     ...count("not tried", (node) => !node.isLossTried && lostWith(node).length === 0),
   ];
   const all = [`${nodes.length} in all`, ...count("not ready", ({ isReady }) => !isReady)];
-  return `${all.join(", ")}. Drains: ${drains.join(", ")}. Losses: ${losses.join(", ")}.`;
+  return `${all.join(", ")}. Drains: ${drains.join(", ")}. Node failures: ${losses.join(", ")}.`;
 }
 
 export function outageTable({ outages, coverage, losses }: SurveyReport, rowsMax: number): TitledTable | undefined {

@@ -18,7 +18,7 @@ Deno.test("the table of nodes ranks and counts every state of a node", () => {
     node("etcd", { losesControlPlane: true, isLossTried: false }),
   ];
   const summary = "7 in all, 1 not ready. Drains: 2 blocked, 1 allowed with something down, 3 allowed, 1 not tried. " +
-    "Losses: 2 with something down, 4 with nothing down, 1 not tried.";
+    "Node failures: 2 with something down, 4 with nothing down, 1 not tried.";
   const rows = [
     "etcd|z|yes|-|-|the control plane",
     "both|z|no|-|deployment/web|deployment/web",
@@ -36,7 +36,7 @@ Deno.test("the table of nodes ranks and counts every state of a node", () => {
     "On 2 other nodes, nothing that was tried is blocked or takes a workload down.",
   ]);
   assert.deepEqual(linesOf(nodeTable(report({ nodes: [node("a")] }), { rowsMax: 1 })), [
-    "1 in all. Drains: 1 allowed. Losses: 1 with nothing down.",
+    "1 in all. Drains: 1 allowed. Node failures: 1 with nothing down.",
   ]);
   assert.equal(fewOf(["a", "b"], 2), "a, b");
 });

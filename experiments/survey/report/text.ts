@@ -14,12 +14,14 @@ const namesShown = 3;
 export interface TextOptions {
   /** The directory of the page and the findings' files. Without one, the text holds the patches themselves. */
   readonly out: string | null;
+  /** Whether the page is written although there is no finding, as it is with `--out`. */
+  readonly hasPage?: boolean;
   readonly width?: number;
 }
 
 type Report = SurveyReport & { readonly overview: Overview };
 
-export function surveyText(report: Report, { out, width = defaultTextWidth }: TextOptions): string {
+export function surveyText(report: Report, { out, hasPage = false, width = defaultTextWidth }: TextOptions): string {
   const line = (text: string) => wrapped("", text, width);
   const labelled = (label: string, text: string) => text === "" ? [] : [wrapped(`${label}: `, text, width)];
   const { shown = [], hidden = [] } = Object.groupBy(
@@ -43,7 +45,7 @@ export function surveyText(report: Report, { out, width = defaultTextWidth }: Te
     ...labelled("Accepted", acceptedText(report)),
     ...labelled("Not judged", listText(report.coverage.unjudged)),
     ...labelled("Not covered", `${[...report.overview.omissions, "the application's code"].join("; ")}.`),
-    ...labelled("Details", detailsText(report, hidden.length, out)),
+    ...labelled("Details", detailsText(report, hidden.length, { out, hasPage })),
     ...out === null ? [] : repeatLines(ordered, out),
   ];
   // Scripts read the last line, so it is never wrapped.
@@ -113,15 +115,21 @@ function acceptedText({ findings, overview }: Report): string {
 }
 
 /** Counts what the text leaves out, and says where that is. */
-function detailsText({ findings, assumptions, excuses, notes }: Report, hidden: number, out: string | null): string {
+function detailsText(
+  { findings, assumptions, excuses, notes }: Report,
+  hidden: number,
+  { out, hasPage }: TextOptions,
+): string {
   const parts = [
     findings.length > 0 ? "each finding" : "each loss",
     hidden > 0 && `${counted(hidden, "more warning")} with nothing to do`,
     assumptions.length > 0 && counted(assumptions.length, "assumption"),
     notes.length > 0 && counted(notes.length, "note"),
-    excuses.length > 0 && "the damage that is no finding",
+    excuses.length > 0 && "the outages that count as harmless",
   ].filter((each) => each !== false);
-  const place = out === null || findings.length === 0 ? "--out writes a page with" : `${out}/report.html has`;
+  const place = out === null || findings.length === 0 && !hasPage
+    ? "--out writes a page with"
+    : `${out}/report.html has`;
   const patches = out === null ? 0 : findings.filter(({ patch }) => patch !== null).length;
   const remedies = patches === 0 ? "" : ` ${out}/remedies has tested patches for ${counted(patches, "finding")}.`;
   return `${place} ${new Intl.ListFormat("en-GB").format(parts)}.${remedies}`;

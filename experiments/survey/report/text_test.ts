@@ -76,10 +76,11 @@ Deno.test("the text says what was accepted, not judged and not covered, and coun
     "Accepted: deployment/web (single replica). Remove the entries that match no finding, on line 4.",
     "Not judged: helmrelease/db.",
     "Not covered: Jobs (2); webhooks; the application's code.",
-    "Details: out/report.html has each finding, 1 assumption, 1 note and the damage that is no finding. " +
+    "Details: out/report.html has each finding, 1 assumption, 1 note and the outages that count as harmless. " +
     "out/remedies has tested patches for 1 finding.",
   ]);
   assert.match(log({}), /Details: --out writes a page with each loss\./);
+  assert.match(log({}, {}, { hasPage: true }), /Details: out\/report\.html has each loss\./);
 });
 
 Deno.test("the text names the nodes whose drain is blocked, and those that take something down", () => {
