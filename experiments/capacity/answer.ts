@@ -87,6 +87,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(scenario, pods),
+    unstatedDiskRemarks([...contents.nodes, ...simulation.nodes.values()], pods),
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -154,6 +155,14 @@ function terminatingClaimRemarks({ contents }: CapacityScenario, pods: readonly 
   const claims = ofKind(contents.objects, "PersistentVolumeClaim")
     .filter((each) => each.metadata?.deletionTimestamp !== undefined && needed.has(keyOf(each)));
   return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal: true }));
+}
+
+/** Every real node has a disk, so generated or hand-written nodes that state none say nothing about it. */
+function unstatedDiskRemarks(nodes: readonly Node[], pods: readonly JudgedPod[]): Remark[] {
+  if (nodes.some((node) => resourcesOf(node)["ephemeral-storage"])) return [];
+  const needing = pods.filter(({ outcome, pod }) => outcome === "unfit" && requestsOf(pod)["ephemeral-storage"]);
+  return remarkOn("unknown", "disk-not-stated", needing.map(({ source }) => ownerText(source.owner)))
+    .map((each) => ({ ...each, doubtsRefusal: true }));
 }
 
 function replacementPolicyRemarks({ contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {

@@ -27,3 +27,15 @@ Deno.test("the answer is unknown if a StatefulSet would make an evicted pod's te
   assert.match(summary, /^These claims are being deleted, so their data is lost .*persistentvolumeclaim\/data-db-0/);
   assert.equal((await answerFor("Deployment")).verdict, "does not fit");
 });
+
+Deno.test("the answer is unknown if pods request ephemeral storage, and no node states any", async () => {
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "1", "ephemeral-storage": "50Mi" } } }];
+  const app = [workload("Deployment", "web", 1, { containers })];
+  const answerFor = async (others: Record<string, string>) =>
+    answerIn(await benchOn(app, { fewestNodes: true, nodeShape: { cpu: 4_000, others } }));
+  const { verdict, summary } = await answerFor({});
+  assert.equal(verdict, "unknown");
+  assert.match(summary, /^No node states its ephemeral-storage, .*deployment\/web.*--node-shape/);
+  assert.equal((await answerFor({ "ephemeral-storage": "1Gi" })).verdict, "fits");
+  assert.equal((await answerFor({ "ephemeral-storage": "1Mi" })).verdict, "does not fit");
+});

@@ -67,6 +67,10 @@ export const plainSentences = {
       listOf(about)
     }.`,
 
+  "disk-not-stated": withAdvice(
+    listing("No node states its ephemeral-storage, which these request"),
+    "Add it to --node-shape or to the nodes' allocatable resources, as in ephemeral-storage=100Gi.",
+  ),
   "claim-made-again": withAdvice(
     listing(
       "These claims are being deleted, so their data is lost when their pods end, and a StatefulSet may then start those pods on new, empty claims",
@@ -79,7 +83,9 @@ export const plainSentences = {
   "update-partly-checked"({ about }) {
     const uncompared = about.length === 0
       ? ""
-      : `, and these were not compared with the cluster's: ${someOf(about.map(inFull), namesShown)}`;
+      : `, and these objects were not compared with their versions in the cluster: ${
+        someOf(about.map(inFull), namesShown)
+      }`;
     return `Not every reason to refuse an update is checked${uncompared}; ` +
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },

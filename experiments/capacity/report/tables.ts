@@ -158,7 +158,7 @@ export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: 
   const sentences = [
     fewestNodes !== null &&
     "The pods were placed largest first, with no room to spare for a rollout or a lost node. Each zone keeps a node, and the control plane keeps all.",
-    fewestNodes !== null &&
+    fewestNodes !== null && fewestNodes.nodes > 0 &&
     (fewestNodes.nodesInRandomOrder === null
       ? "When the pods arrived in random orders, small ones took the room of large ones even with the present nodes."
       : `When the pods arrived in random orders, they needed ${counted(fewestNodes.nodesInRandomOrder, "node")}.`),
