@@ -55,7 +55,7 @@ export const chaosSurvey = defineVerb({
       value: "<directory>",
       help: "write the report as HTML, JSON, JUnit, SARIF and Markdown, and each finding's experiment and patch",
       parse: path,
-      defaultText: "only the experiments and patches, to sauropod-survey",
+      defaultText: "only report.html, the experiments and the patches, to sauropod-survey",
     },
     workers: {
       value: "<n>",
