@@ -277,11 +277,13 @@ testWith(
   async () => {
     const wrong: string[] = [];
     let fitting = 0;
-    const furtherRanges = Deno.env.has("INSTALLATION_SEED")
+    const admission = { count: 0, fitting: 0 };
+    const furtherRanges = Deno.env.get("INSTALLATION_SEED")
       ? []
       : [seedRange(firstAdmissionSeed, Math.floor(seeds / 2)), seedRange(firstLeftoverSeed, Math.floor(seeds / 10))];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;
+    assert.ok(count > 0, "INSTALLATION_SEEDS selects a case");
     for (const batchSeeds of batches) {
       await using stack = new AsyncDisposableStack();
       const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
@@ -293,9 +295,17 @@ testWith(
       for (const text of result.wrong) console.log(text);
       wrong.push(...result.wrong);
       fitting += result.fitting;
+      if (cases.every(isAdmissionCase)) {
+        admission.count += cases.length;
+        admission.fitting += result.fitting;
+      }
     }
     console.log(`${count} applications, of which ${fitting} fit. Wrong answers: ${wrong.length}`);
     assert.equal(wrong.length, 0, "INSTALLATION_SEED=N INSTALLATION_SEEDS=1 repeats case-N");
     assert.ok(count < 10 || fitting > 0 && fitting < count, "both answers occur");
+    assert.ok(
+      admission.count < 10 || admission.fitting > 0 && admission.fitting < admission.count,
+      "both answers occur among the seeds that try admission",
+    );
   },
 );
