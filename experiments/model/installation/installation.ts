@@ -161,6 +161,8 @@ export async function installApplication(
   const onUpdates = updateRemarks(application, release, present);
   const mayExist = namesThatMayExist(given, release, present, contents);
   const presentNames = new Set([...present.map(nameOf), ...contents.pods.map(({ owner }) => ownerText(owner))]);
+  const isUpdate = release.isUpgrade ||
+    given.some((each) => each.kind !== "CustomResourceDefinition" && presentNames.has(nameOf(each)));
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -205,7 +207,7 @@ export async function installApplication(
         given,
         newPods,
         api.bindings,
-        given.filter((each) => presentNames.has(nameOf(each)) || mayExist.has(nameOf(each))),
+        given.filter((each) => isUpdate || presentNames.has(nameOf(each))),
       ),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),

@@ -11,6 +11,8 @@ import type { KubeObject } from "../../../api/meta.ts";
 import {
   controllerRevisions,
   defineResource,
+  endpoints,
+  endpointSlices,
   jobs,
   persistentVolumeClaims,
   pods,
@@ -64,16 +66,12 @@ export function admissionRemarks(
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
   const ofControllers = newPods.flatMap((pod) => madeByControllers.map((info) => writeOf("CREATE", pod, info)));
   const updates = updated.map((each) => writeOf("UPDATE", each));
-  const revisions = given.filter(({ kind }) => kind === "StatefulSet" || kind === "DaemonSet")
-    .map((each) =>
-      writeOf(
-        "CREATE",
-        { metadata: { ...podPartOf(each)?.pod.metadata, namespace: namespaceOf(each) } },
-        controllerRevisions,
-      )
-    );
+  const podNamespaces = new Set(
+    [...newPods, ...given.filter((each) => podPartOf(each) !== undefined)].map(namespaceOf),
+  );
+  const unsent = [...podNamespaces].flatMap(unsentWritesIn);
   const policies = bindingsMatching(all, (binding) => [
-    ...revisions,
+    ...unsent,
     ...evaluated.has(binding) ? updates : [...writes, ...ofControllers],
   ]);
   const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
@@ -89,6 +87,24 @@ export function admissionRemarks(
   ];
 }
 
+type Write = Parameters<typeof isMatched>[1];
+
+/** Returns the requests that controllers, the scheduler and kubelets may send for a workload, and the model never does. */
+function unsentWritesIn(namespace: string): Write[] {
+  const writeOf = (operation: Write["operation"], info: Write["info"], subresource = ""): Write => (
+    { operation, info, subresource, namespace, object: { metadata: { namespace } }, old: null }
+  );
+  const neverCreated = [controllerRevisions, endpoints, endpointSlices];
+  return [
+    ...neverCreated.map((info) => writeOf("CREATE", info)),
+    ...[pods, ...madeByControllers, ...neverCreated].flatMap((
+      info,
+    ) => [writeOf("UPDATE", info), writeOf("DELETE", info)]),
+    ...[pods, ...madeByControllers].map((info) => writeOf("UPDATE", info, "status")),
+    ...["binding", "eviction"].map((subresource) => writeOf("CREATE", pods, subresource)),
+  ];
+}
+
 /** Returns the bindings that may refuse or change a replacement of one of these pods. No policy is asked about those. */
 export function bindingsOnReplacements(all: readonly KubeObject[], evicted: readonly Pod[]): KubeObject[] {
   const writes = evicted.map((object) => (
@@ -99,7 +115,7 @@ export function bindingsOnReplacements(all: readonly KubeObject[], evicted: read
 
 function bindingsMatching(
   all: readonly KubeObject[],
-  writesFor: (binding: ValidatingAdmissionPolicyBinding) => readonly Parameters<typeof isMatched>[1][],
+  writesFor: (binding: ValidatingAdmissionPolicyBinding) => readonly Write[],
 ): KubeObject[] {
   const labelsOf = namespaceLabelsIn(all);
   return ["Mutating", "Validating"].flatMap((type) => {
@@ -119,15 +135,15 @@ function namespaceLabelsIn(all: readonly KubeObject[]): (name: string) => Record
   return (name) => ({ "kubernetes.io/metadata.name": name, ...namespaces.get(name)?.metadata?.labels });
 }
 
-/** Returns a matcher for all that a policy or a binding may match: exclusions, names and versions are left out. */
+/** Returns a matcher for all that a policy or a binding may match: exclusions, names, versions and objects' labels are left out. */
 function widestMatcherOf(
-  { resourceRules = [], namespaceSelector = {}, objectSelector = {} }: MatchResources = {},
+  { resourceRules = [], namespaceSelector = {} }: MatchResources = {},
 ): Matcher {
   const any = ["*"];
-  const everything = { operations: any, apiGroups: any, resources: any };
+  const everything = { operations: any, apiGroups: any, resources: ["*/*"] };
   const rules = (resourceRules.length === 0 ? [everything] : resourceRules).map((rule) => ({
     ...rule,
     apiVersions: any,
   }));
-  return { rules, namespaceSelector, objectSelector };
+  return { rules, namespaceSelector, objectSelector: {} };
 }

@@ -74,7 +74,7 @@ Deno.test("an object that the dump holds is not refused, although the API would 
 Deno.test("the dump's policies judge new objects and pods, unless they need what the dump does not show", async () => {
   assert.match(await add(policyOn("pods", "false"), [webWith()]), /^does not fit.*Policy 'p' with binding 'b' denied/);
   assert.match(await add(policyOn("deployments", "object.spec.replicas < 2"), [webWith()]), /^does not fit.*denied/);
-  assert.doesNotMatch(await add(policyOn("pods", "true"), [webWith()]), /^does|policies/);
+  assert.match(await add(policyOn("pods", "true"), [webWith()]), /^fits/);
   const unevaluated = [
     policyOn("pods", "request.userInfo.username == 'admin'"),
     policyOn("pods", "params.data.on == 'true'", { paramKind: { apiVersion: "v1", kind: "ConfigMap" } }),
@@ -96,9 +96,10 @@ Deno.test("a binding is named as not evaluated only if it may apply to what is a
   const elsewhere = { ...binding, spec: { policyName: "p", matchResources: { namespaceSelector } } };
   assert.doesNotMatch(await add([policy, elsewhere], [webWith()]), /not evaluated/);
   assert.match(await add([binding], [webWith()]), /not evaluated: b\./, "an absent policy may match anything");
-  // The policy has judged the new Deployment, and does not match the account that is updated.
+  // In an update, the cluster may have any of the objects.
   const account = objectOf("v1 ServiceAccount", "old");
-  assert.doesNotMatch(await add([...policyOn("deployments", "true"), account], [account, webWith()]), /not evaluated/);
+  assert.match(await add([...policyOn("deployments", "true"), account], [account, webWith()]), /not evaluated/);
+  assert.doesNotMatch(await add(policyOn("deployments", "true"), [account, webWith()]), /not evaluated/);
 });
 
 Deno.test("a refusal is a doubt if the cluster may have the object, because the dump lacks its kind", async () => {
@@ -184,4 +185,25 @@ Deno.test("a binding that may refuse the replacement of an evicted pod is named"
   const [policy = {}, binding = {}] = policyOn("pods", "false");
   const warning = { ...binding, spec: { policyName: "p", validationActions: ["Warn"] } };
   assert.doesNotMatch(await without([policy, warning]), /policies/);
+});
+
+Deno.test("a binding is named if it may refuse a request of a controller, scheduler or kubelet that is not sent", async () => {
+  const denying = (resource: string, operation: string, more: object = {}) => {
+    const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: [operation], resources: [resource] }];
+    return policyOn(resource, "false", { matchConstraints: { resourceRules, ...more } });
+  };
+  const objectSelector = { matchLabels: { other: "label" } };
+  const unsent = [
+    denying("replicasets", "UPDATE", { objectSelector }),
+    denying("persistentvolumeclaims", "UPDATE"),
+    denying("endpointslices", "CREATE"),
+    denying("endpoints", "CREATE"),
+    denying("pods", "DELETE"),
+    denying("pods/binding", "CREATE"),
+    denying("pods/status", "UPDATE"),
+  ];
+  for (const cluster of unsent) {
+    assert.match(await add(cluster, [webWith()]), /^fits.*not evaluated: b\./, JSON.stringify(cluster[0]));
+  }
+  assert.doesNotMatch(await add(denying("pods", "CREATE", { objectSelector }), [webWith()]), /not evaluated/);
 });
