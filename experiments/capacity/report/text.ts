@@ -11,6 +11,8 @@ const maxRows = 25;
 /** The text has room for this many findings of one kind, and for this many names in each. */
 const maxFindings = 4;
 const namesShown = 3;
+/** The text about an added application fits one screen. */
+const maxApplicationLines = 25;
 const maxAssumptions = { ofApplication: 2, otherwise: 12 };
 const listedElsewhere = "--out and -o json list";
 /** A larger cluster gets a character for each node instead of a line. */
@@ -80,7 +82,7 @@ function problemLines(answer: CapacityAnswer): string[] {
   const [, ...rows] = tables.problemTable(answer) ?? [];
   const lines = Array.from(Map.groupBy(rows, ([, , why]) => why), ([why, own]) => {
     const names = own.map(([workload, count]) => `${workload} (${count} pods)`);
-    return `No node for ${someOf(names, namesShown)}: ${why}`;
+    return `Not placed: ${someOf(names, namesShown)}: ${why}`;
   });
   return firstOf(lines, "reasons why pods have no node");
 }
@@ -105,8 +107,11 @@ function budgetLines(answer: CapacityAnswer): string[] {
   });
 }
 
-/** Returns the answer, and below it a line for each finding. What keeps pods from running comes first. */
-function findingsText(answer: CapacityAnswer, failures: readonly string[], width: number): string {
+/**
+ * Returns the answer, and below it a line for each finding. What keeps pods from running comes first.
+ * @param room the lines that this may take at the default width. The first finding is always shown.
+ */
+function findingsText(answer: CapacityAnswer, failures: readonly string[], width: number, room: number): string {
   const { headline, rest } = headlineOf(answer, width);
   // A first sentence that is too long for the line still belongs to the answer.
   const isBare = rest.length === answer.sentences.length;
@@ -118,10 +123,20 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
     ...rest.slice(Number(isBare)),
     ...tables.caveatsOf(answer),
   ];
-  return [
-    wrapped("", isBare ? `${headline} ${rest[0] ?? ""}` : headline, width),
-    ...findings.map((each) => wrapped("- ", each, width)),
-  ].join("\n");
+  const opening = isBare ? `${headline} ${rest[0] ?? ""}` : headline;
+  const textWith = (count: number, columns: number) => {
+    const hidden = findings.length - count;
+    const more = hidden > 0 ? [`${counted(hidden, "more finding")}, which ${listedElsewhere}.`] : [];
+    const lines = [...findings.slice(0, count), ...more].map((each) => wrapped("- ", each, columns));
+    return [wrapped("", opening, columns), ...lines].join("\n");
+  };
+  let count = findings.length;
+  while (count > 1 && linesIn(textWith(count, defaultTextWidth)) > room) count--;
+  return textWith(count, width);
+}
+
+function linesIn(text: string): number {
+  return text.split("\n").length;
 }
 
 /** The text of a question about an application leaves the nodes and the workloads to the page. */
@@ -174,13 +189,22 @@ export function capacityText(report: BenchReport, width = defaultTextWidth): str
   const [only] = answers.length === 1 ? answers : [];
   const failures = tables.failuresOf(report);
   const isAboutApplication = report.options.add !== undefined && !report.options.fewestNodes;
+  const roomFor = (answer: CapacityAnswer) => {
+    const others = [
+      ...clusterTables(answer, true, defaultTextWidth),
+      scopeText(report, defaultTextWidth),
+      "the last line",
+    ];
+    // An empty line precedes each of those parts.
+    return maxApplicationLines - linesIn(others.join("\n\n")) - 1;
+  };
   return [
     only
       ? ""
       : [wrapped("", severalText(answers), width), ...failures.map((each) => wrapped("- ", each, width))].join("\n"),
     ...tables.worstRuns(answers).flatMap((answer) => [
       only ? "" : wrapped("", `With ${answer.scheduler}, seed ${answer.seed}:`, width),
-      findingsText(answer, only ? failures : [], width),
+      findingsText(answer, only ? failures : [], width, isAboutApplication ? roomFor(answer) : Infinity),
       ...clusterTables(answer, isAboutApplication, width),
     ]),
     scopeText(report, width),

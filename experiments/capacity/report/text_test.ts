@@ -25,6 +25,17 @@ Deno.test("the text of --add has the answer as its first and last line, and at m
   }
 });
 
+Deno.test("the text of --add counts the findings for which 25 lines have no room", async () => {
+  const { report } = await adding(zonedNodes(1), [workload("Deployment", "app", 1, requesting(1))]);
+  const sentences = Array.from({ length: 20 }, (_, i) => `Finding ${i} has ${"many words ".repeat(15)}to it.`);
+  const lines = capacityText({ ...report, capacity: report.capacity.map((each) => ({ ...each, sentences })) }).split(
+    "\n",
+  );
+  assert.ok(lines.length > 22 && lines.length <= 25, lines.join("\n"));
+  const shown = lines.filter((line) => line.includes("Finding ")).length;
+  assert.ok(lines.includes(`- ${20 - shown} more findings, which --out and -o json list.`));
+});
+
 Deno.test("the text has every sentence of the summary, however narrow the terminal is", async () => {
   const { report } = await adding(zonedNodes(2), [workload("Deployment", "app", 2, requesting(0))]);
   for (const width of [10, 45, 120]) {
@@ -40,7 +51,7 @@ Deno.test("workloads that lack a node for the same reason share a line", async (
   const { report } = await adding(zonedNodes(1), app);
   assert.match(
     capacityText(report, 200),
-    /^- No node for deployment\/a \(1 of 1 pods\), deployment\/b \(1 of 1 pods\): /m,
+    /^- Not placed: deployment\/a \(1 of 1 pods\), deployment\/b \(1 of 1 pods\): /m,
   );
 });
 

@@ -13,7 +13,6 @@ import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { replicasOf } from "../../objects/workloads.ts";
-import { counted } from "../../report/text.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
@@ -329,7 +328,7 @@ function matchPods(
 function assumptionsOn(workload: PodOwner, existing: number, kept: number): Assumption[] {
   const texts = [
     existing > 0 &&
-    `The cluster has it already. Of its ${counted(existing, "pod")}, ${kept} keep their places.`,
+    `The cluster has it already. Pods that keep their places: ${kept} of ${existing}.`,
     workload.kind === "CronJob" && "One of its Jobs is taken to run.",
   ];
   return texts.filter((text) => text !== false).map((assumed) => ({ object: ownerText(workload), field: "", assumed }));
