@@ -179,7 +179,7 @@ Deno.test("an upgrade cannot change an IngressClass's controller, and names the 
   assert.match(await add(installed, chart, reset), /^fits.*immutable fields are not checked: ingressclass\/web/);
   assert.match(
     await add(installed, chart, reset),
-    /not compared with the cluster's: ingressclass\/web.*--dry-run=server/,
+    /not compared with their versions in the cluster: ingressclass\/web.*--dry-run=server/,
   );
   assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
 });
