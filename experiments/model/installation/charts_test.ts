@@ -407,6 +407,7 @@ Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that the
     [hookOf(jobOf("j", { completions: 5 }), "pre-install", "hook-succeeded"), "count/pods", 5],
     [hookOf(jobOf("j", { completions: 5 }), "pre-install"), "count/pods", 5],
     [cronJob(), "count/pods", 4],
+    [cronJob({ jobTemplate: { spec: { ...jobSpec, ttlSecondsAfterFinished: 86_400 * 7 } } }), "count/pods", 4],
     [cronJob({ successfulJobsHistoryLimit: 1 }), "count/jobs.batch", 2],
   ] as const;
   for (const [job, resource, needed] of cases) {

@@ -14,6 +14,8 @@ import type { WithObjects } from "../writes/application.ts";
 const helmTimeoutSeconds = 300;
 /** This is the API's default. */
 const defaultHistoryLimit = 3;
+/** The schedule is not read, so a CronJob is taken to run as often as one can. */
+const shortestScheduleSeconds = 60;
 
 /** Returns the new pods of those Jobs and bare pods as they are once they have finished, unless they then expire. */
 export function podsLeftBy(tasks: readonly KubeObject[], { pods }: ClusterContents): ClusterPod[] {
@@ -46,7 +48,8 @@ export function outgrowingQuotas(
       return refusesPods(((object as Job).spec?.completions ?? own.length) - (isUncounted ? 0 : own.length));
     }
     const { jobTemplate, successfulJobsHistoryLimit = defaultHistoryLimit } = (object as CronJob).spec ?? {};
-    const keptJobs = jobTemplate?.spec?.ttlSecondsAfterFinished === undefined ? successfulJobsHistoryLimit : 0;
+    const expiresBetweenRuns = (jobTemplate?.spec?.ttlSecondsAfterFinished ?? Infinity) < shortestScheduleSeconds;
+    const keptJobs = expiresBetweenRuns ? 0 : successfulJobsHistoryLimit;
     const allPods = (1 + keptJobs) * (jobTemplate?.spec?.completions ?? own.length);
     const job = { metadata: { namespace: namespaceOf(object), name: "kept" } };
     return refusesPods(allPods - own.length - (finishedBy.get(name)?.length ?? 0)) ||
