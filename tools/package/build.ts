@@ -42,7 +42,7 @@ const libraries = [
 
 /** These files are started by their path. */
 const programs =
-  /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+|experiments\/engine\/driver\/virtual_thread)\.ts$/;
+  /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+|experiments\/engine\/run\/virtual_thread)\.ts$/;
 
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
