@@ -15,6 +15,8 @@ const masks: readonly (readonly [RegExp, string])[] = [
   // The version ends in a checksum of all sources.
   [/\b\d+\.\d+\.\d+\+[0-9a-f]{8}\b/g, "VERSION"],
   [/(?<=at\sload\s|"loadAverage": ?)[\d.]+/g, "0"],
+  // The cases' imports load the CLI's output before the variable is set, so its hints show how Deno was started.
+  [/npx -y deno@[\d.]+ task cluster/g, "deno task cluster"],
   // The checkers of a history measure their own wall time.
   [/(?<="checkMs": ?)[\d.e-]+/g, "0"],
   // A survey prints its progress every ten seconds of wall time.
@@ -50,7 +52,6 @@ async function runCli(args: readonly string[], directory: string) {
   stack.use(override(navigator, "hardwareConcurrency", 1));
   const stdout = stack.use(capture(Deno.stdout));
   const stderr = stack.use(capture(Deno.stderr));
-  // The CLI reads the name of its command when it is loaded.
   const { runVerb } = await import("../../cli/frame.ts");
   const { verbs } = await import("../../cli/verbs/mod.ts");
   return { exitCode: await runVerb(verbs, args), stdout: stdout.text(), stderr: stderr.text() };
