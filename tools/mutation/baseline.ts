@@ -28,6 +28,8 @@ export interface Baseline {
 }
 
 const testMsMax = 300_000;
+/** A page embeds the source text of the function in such a file, so a probe there would change the page. */
+const embeddedScript = /[a-z]_script\.ts$/;
 
 /** Each file gets its own copy of the probe, so that it also works in bundles, workers and child processes. */
 function sourcesWithProbes(mutants: readonly Mutant[]): Sources {
@@ -43,7 +45,8 @@ function probeMutant(id) {
   }
 }
 `;
-  const sources = sourcesWith(mutants, ({ id, expression: [start, end] }) => [
+  const probed = mutants.filter(({ file }) => !embeddedScript.test(file));
+  const sources = sourcesWith(probed, ({ id, expression: [start, end] }) => [
     { offset: start, original: "", replacement: `(probeMutant(${id}), ` },
     { offset: end, original: "", replacement: ")" },
   ]);

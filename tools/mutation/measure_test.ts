@@ -21,7 +21,10 @@ export function joinedToKeyword(a: boolean) { return!a; }
 export const joinedToSign = (a: number) => a+-1;
 export const inOptionalChain = (a?: boolean[]) => a?.some(Boolean).toString();
 `,
+  "lib/page_script.ts": "export const embedded = (a: number) => a > 1;",
   "lib/rules_test.ts": `import * as rules from "./rules.ts";
+import { embedded } from "./page_script.ts";
+Deno.test("reads a script's text", () => { if (!String(embedded).endsWith("a > 1")) throw new Error("changed"); });
 Deno.test("checks", () => { if (rules.checked(1)) throw new Error("wrong"); });
 Deno.test({ name: "only calls", fn() { rules.unchecked(5); rules.checkedElsewhere([]); rules.inOptionalChain(); } });
 Deno.test("only calls unformatted code", () => { rules.joinedToKeyword(true); rules.joinedToSign(1); });
@@ -50,12 +53,13 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
       targets: [`${root}/lib/`],
       testFiles: ["lib/rules_test.ts", "other/use_test.ts", "killed/end_test.ts"],
       seed: 1,
-      count: 10,
+      count: 11,
       processes: 1,
       signal: new AbortController().signal,
       log() {},
     }, scratch);
     assert.deepEqual(report?.outcomes.map(({ position, result, caughtBy }) => [position, result, caughtBy]).sort(), [
+      ["lib/page_script.ts:1:42", "not reached", null],
       ["lib/rules.ts:11:53", "survived", null],
       ["lib/rules.ts:12:45", "survived", null],
       ["lib/rules.ts:13:54", "survived", null],
@@ -67,7 +71,7 @@ testWith(["bwrap"], skipIf(skipReason(), "a mutant is caught only by a test that
       ["lib/rules.ts:9:19", "caught", "lib/rules_test.ts: cleans up"],
     ]);
     assert.deepEqual(tests, {
-      used: 5,
+      used: 6,
       skipped: 1,
       failing: [
         "lib/rules_test.ts: is broken",
