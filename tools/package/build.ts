@@ -40,13 +40,25 @@ const libraries = [
   "api/resources.ts",
 ] as const;
 
-/** These files are started by their path. */
-const programs =
-  /^(cluster\/main|cluster\/npm\/(kind_)?launcher|cluster\/entry\/[a-z]\w*|kubelet\/images\/\w+|experiments\/engine\/run\/virtual_thread)\.ts$/;
+/** These files are started by their path, so no import leads to them. */
+const programs: readonly RegExp[] = [
+  /^cluster\/main\.ts$/,
+  /^cluster\/npm\/(kind_)?launcher\.ts$/,
+  /^cluster\/entry\/[a-z]\w*\.ts$/,
+  /^kubelet\/images\/\w+\.ts$/,
+  /^experiments\/engine\/run\/virtual_thread\.ts$/,
+];
+
+/** @throws if a pattern matches nothing, because the package would silently lack a program that has moved */
+function programsAmong(sources: readonly string[]): string[] {
+  const unmatched = programs.find((pattern) => !sources.some((path) => pattern.test(path)));
+  if (unmatched !== undefined) throw new Error(`no source file matches the program ${unmatched}`);
+  return sources.filter((path) => programs.some((pattern) => pattern.test(path)));
+}
 
 async function build(root: string): Promise<string> {
   const read = (path: string) => Deno.readTextFileSync(`${root}/${path}`);
-  const entryPoints = sourceFiles(root).filter((path) => programs.test(path));
+  const entryPoints = programsAmong(sourceFiles(root));
   const edges = edgesOf(await readGraph(root, [...libraries, ...entryPoints]), root);
   const files = filesOf([...libraries, ...entryPoints], edges);
   const settings = JSON.parse(read("deno.json"));
