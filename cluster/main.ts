@@ -13,21 +13,28 @@ function enterCallersDirectory(): void {
   }
 }
 
-/** Loads the most frequent verbs from the bundle, which `up` needs anyway and which loads three times faster. */
-async function loadBundled(verb = ""): Promise<typeof import("./entry/up.ts") | null> {
-  if (!["up", "start", "status", "stop", "down", "kind", "backup"].includes(verb)) return null;
-  const [{ findBundledEntry }, { ownProgram }, { pathToFileURL }] = await Promise.all([
+/**
+ * Runs the most frequent verbs from the bundle, which `up` needs anyway and which loads three times faster.
+ * @returns the exit code, or null for another verb, or if the sources have no bundle
+ */
+async function runBundled(args: readonly string[]): Promise<number | null> {
+  if (!["up", "start", "status", "stop", "down", "kind", "backup"].includes(args[0] ?? "")) return null;
+  const [{ EntryFileResolver }, { ownProgram }, { pathToFileURL }] = await Promise.all([
     import("./directory/bundle.ts"),
     import("./directory/program.ts"),
     import("node:url"),
   ]);
-  const file = findBundledEntry(ownProgram, "up");
-  return file === null ? null : await import(pathToFileURL(file).href);
+  // The resolver's lock keeps another command from deleting the bundle while this one loads it.
+  using entries = new EntryFileResolver(ownProgram);
+  const file = entries.bundled("up");
+  if (file === null) return null;
+  const bundled: typeof import("./entry/up.ts") = await import(pathToFileURL(file).href);
+  return await bundled.run(args);
 }
 
 async function run(args: readonly string[]): Promise<number> {
-  const bundled = await loadBundled(args[0]);
-  if (bundled !== null) return await bundled.run(args);
+  const exitCode = await runBundled(args);
+  if (exitCode !== null) return exitCode;
   const [{ runVerb }, { verbs }] = await Promise.all([import("../cli/frame.ts"), import("../cli/verbs/mod.ts")]);
   return await runVerb(verbs, args);
 }

@@ -21,6 +21,7 @@ const parts: readonly Part[] = [
   (program, into) => bundleAddOn(program, "dns", into),
 ];
 const cache = ".cache";
+const envtestSuffix = "-envtest";
 /** The minimum age at which an unlocked bundle is deleted. It gives a new bundle's supervisor time to lock it. */
 const minAgeMs = 600_000;
 /** How long a source fingerprint is cached, so that components starting together share one scan. */
@@ -44,12 +45,6 @@ async function writeVersion(program: Program, into: string): Promise<void> {
   await Deno.writeTextFile(`${into}/${versionFile}`, sourceVersion(program));
 }
 
-/** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
-export function findBundledEntry(program: Program, name: string): string | null {
-  const bundle = bundleOf(program);
-  return bundle !== null && exists(`${bundle}/${name}.js`) ? `${bundle}/${name}.js` : null;
-}
-
 export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
 
 /**
@@ -58,10 +53,10 @@ export const envtestEntries: readonly string[] = ["envtest", "envtest_etcd"];
  */
 export async function lockEnvtestBundle(program: Program): Promise<Disposable & { directory: string } | null> {
   if (isCompiled()) return { directory: program.file(packagedEnvtestBundle), [Symbol.dispose]() {} };
-  const isBuilt = await makeNamed(program, "-envtest", [
+  const isBuilt = await makeNamed(program, envtestSuffix, [
     (program, into) => bundleEntries(program, envtestEntries, into),
   ]);
-  const directory = isBuilt ? bundleOf(program, "-envtest") : null;
+  const directory = isBuilt ? bundleOf(program, envtestSuffix) : null;
   if (directory === null || !exists(directory)) return null;
   const handle = lockBundle(directory);
   return { directory, [Symbol.dispose]: () => handle.close() };
@@ -78,7 +73,7 @@ async function makeNamed(program: Program, suffix: string, wanted: readonly Part
   const tempDirectory = program.file(`${cache}/${crypto.randomUUID()}.entry`);
   try {
     await Deno.mkdir(tempDirectory, { recursive: true });
-    removeUnused(program.file(cache));
+    removeUnused(program.file(cache), ["", envtestSuffix].map((each) => bundleOf(program, each)));
     // All parts must have ended before their directory is removed.
     const results = await Promise.allSettled(wanted.map((make) => make(program, tempDirectory)));
     for (const result of results) if (result.status === "rejected") throw result.reason;
@@ -107,15 +102,26 @@ export class EntryFileResolver implements Disposable {
   }
 
   of(name: string): string {
+    return this.bundled(name) ?? this.#program.file(entryFile(name));
+  }
+
+  /** Returns the bundled form of `cluster/entry/NAME.ts`, or null if the current sources have no bundle. */
+  bundled(name: string): string | null {
     if (performance.now() - this.#scannedAt > freshMs) {
       this.#bundle = bundleOf(this.#program);
       this.#scannedAt = performance.now();
     }
     const bundle = this.#bundle;
-    if (bundle === null || !exists(`${bundle}/${name}.js`)) return this.#program.file(entryFile(name));
-    // Nothing prunes the package's bundle.
-    if (!isCompiled()) this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
-    return `${bundle}/${name}.js`;
+    if (bundle === null) return null;
+    try {
+      // Nothing prunes the package's bundle.
+      if (!isCompiled()) this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
+    } catch (error) {
+      if (error instanceof Deno.errors.NotFound) return null;
+      throw error;
+    }
+    // The check follows the lock, because the lock may have waited for another process to delete the bundle.
+    return exists(`${bundle}/${name}.js`) ? `${bundle}/${name}.js` : null;
   }
 
   [Symbol.dispose](): void {
@@ -144,9 +150,10 @@ function scanForBundle(program: Program, suffix: string): string | null {
   return program.file(`${cache}/${crc32c(utf8(lines.sort().join("\n"))).toString(16)}${suffix}.entry`);
 }
 
-function removeUnused(parent: string): void {
+/** Deletes the old bundles that no process has locked, except those of the `current` sources. */
+function removeUnused(parent: string, current: readonly (string | null)[]): void {
   for (const { name } of Deno.readDirSync(parent)) {
-    if (!name.endsWith(".entry")) continue;
+    if (!name.endsWith(".entry") || current.includes(`${parent}/${name}`)) continue;
     using directory = Deno.openSync(`${parent}/${name}`);
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
     if (ageMs > minAgeMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });

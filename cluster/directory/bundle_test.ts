@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { dirname } from "node:path";
-import { EntryFileResolver, findBundledEntry, makeBundle } from "./bundle.ts";
+import { EntryFileResolver, lockEnvtestBundle, makeBundle } from "./bundle.ts";
 import { denoRunCommand, ownProgram, type Program } from "./program.ts";
 import { sourceVersion } from "./sources.ts";
 
@@ -32,6 +32,11 @@ function smallCheckout(): Program & Disposable & { say(source: string): void } {
   };
 }
 
+function bundledEntry(program: Program, name: string): string | null {
+  using entries = new EntryFileResolver(program);
+  return entries.bundled(name);
+}
+
 function started(program: Program): string {
   using entries = new EntryFileResolver(program);
   const file = entries.of("store");
@@ -49,13 +54,13 @@ Deno.test("the cached JavaScript bundle is reused while the sources are unchange
   assert.equal(started(program), "one from a bundle");
   using supervisor = new EntryFileResolver(program);
   const held = supervisor.of("store");
-  assert.equal(findBundledEntry(program, "store"), held);
+  assert.equal(bundledEntry(program, "store"), held);
   assert.match(Deno.readTextFileSync(held.replace("store.js", "dns.bundle.js")), /"one"/);
   assert.equal(Deno.readTextFileSync(held.replace("store.js", "version.txt")), sourceVersion(program));
 
   program.say('"two"');
   assert.equal(started(program), "two from the sources");
-  assert.equal(findBundledEntry(program, "up"), null);
+  assert.equal(bundledEntry(program, "up"), null);
   await makeBundle(program);
   assert.equal(started(program), "two from a bundle");
 
@@ -63,6 +68,16 @@ Deno.test("the cached JavaScript bundle is reused while the sources are unchange
   program.say("no TypeScript");
   await assert.rejects(makeBundle(program), /the bundler exited with 1\n.*word\.ts/s);
   assert.deepEqual(bundles().map((each) => `${each}/store.js`), [held]);
+});
+
+Deno.test("making the bundle for envtest keeps the components' bundle of the same sources, however old", async () => {
+  using program = smallCheckout();
+  program.say('"one"');
+  await makeBundle(program);
+  for (const { name } of Deno.readDirSync(program.file(".cache"))) Deno.utimeSync(program.file(`.cache/${name}`), 0, 0);
+  using envtest = await lockEnvtestBundle(program);
+  assert.ok(envtest !== null);
+  assert.equal(started(program), "one from a bundle");
 });
 
 Deno.test("sources that cannot be listed are a failure to bundle, and not a choice to run without one", async () => {
@@ -89,7 +104,7 @@ Deno.test("a bundle is minified and ASCII only, and a stack trace still names it
     started(program),
     /^Error: 5 181s 129429\n +at innerArrow .*\n +at Outer\.method .*\n +at describeStack .* from a bundle$/s,
   );
-  const directory = dirname(findBundledEntry(program, "store") ?? "");
+  const directory = dirname(bundledEntry(program, "store") ?? "");
   for (const { name } of Deno.readDirSync(directory)) {
     assert.doesNotMatch(Deno.readTextFileSync(`${directory}/${name}`), /[^\n -~]|\n {2}|comment/, name);
   }

@@ -7,10 +7,8 @@ import { start } from "../../cli/verbs/start.ts";
 import { status } from "../../cli/verbs/status.ts";
 import { stop } from "../../cli/verbs/stop.ts";
 import { up } from "../../cli/verbs/up.ts";
-import { lockCurrentBundle } from "../directory/own_bundle.ts";
 
 /** @returns the exit code */
 export function run(args: readonly string[]): Promise<number> {
-  lockCurrentBundle();
   return runVerb([up, start, status, stop, down, kind, backupVerbs], args);
 }

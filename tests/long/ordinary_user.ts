@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { findBundledEntry } from "../../cluster/directory/bundle.ts";
+import { EntryFileResolver } from "../../cluster/directory/bundle.ts";
 import { ownProgram } from "../../cluster/directory/program.ts";
 import { cliEngineFlags } from "../../cluster/model/engine_flags.ts";
 import { copyInto, readableCopy } from "../../containers/testing/readable_copy.ts";
@@ -24,7 +24,8 @@ export async function ordinaryUser(id: number, firstSubordinateId: number, timeo
   const home = await makeHome(id);
   const copy = await readableCopy(home);
   // The user cannot write a bundle into root's copy, and without one each component takes twice as long to start.
-  const bundled = findBundledEntry(ownProgram, "up");
+  using entries = new EntryFileResolver(ownProgram);
+  const bundled = entries.bundled("up");
   if (bundled !== null) await copyInto(copy.pathOf(`${root}.cache`), [dirname(bundled)]);
   const kubectl = `${home}/bin/kubectl`;
   await Deno.copyFile(await findKubectl(), kubectl);
