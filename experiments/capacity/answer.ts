@@ -15,7 +15,7 @@ import {
   type WorkloadResult,
 } from "../model/answer_types.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
-import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
+import { replacementPolicyRemarks, withoutDeniers } from "../model/installation/unmodelled_admission.ts";
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
@@ -81,12 +81,13 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const remarks = [
+  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound").map(({ pod }) => pod);
+  const allRemarks = [
     controlPlaneRemarks(scenario),
     scenario.remarks,
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
-    replacementPolicyRemarks(scenario, pods),
+    replacementPolicyRemarks(contents.objects, replacements),
     unstatedDiskRemarks([...contents.nodes, ...simulation.nodes.values()], pods),
     remarkOn(
       "unknown",
@@ -94,6 +95,12 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       result.stuckRollouts ?? [],
     ),
   ].flat();
+  const remarks = withoutDeniers(allRemarks, [
+    ...allRemarks.flatMap(({ verdict, about }) =>
+      verdict === "fits" ? [] : about.flatMap(({ reason }) => reason ?? [])
+    ),
+    ...pods.flatMap(({ outcome, reason }) => outcome === "unfit" ? reason ?? [] : []),
+  ]);
   const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
   const takeRoom = (workloads: ReadonlySet<string>) =>
@@ -163,16 +170,6 @@ function unstatedDiskRemarks(nodes: readonly Node[], pods: readonly JudgedPod[])
   const needing = pods.filter(({ outcome, pod }) => outcome === "unfit" && requestsOf(pod)["ephemeral-storage"]);
   return remarkOn("unknown", "disk-not-stated", needing.map(({ source }) => ownerText(source.owner)))
     .map((each) => ({ ...each, doubtsRefusal: true }));
-}
-
-function replacementPolicyRemarks({ contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
-  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound").map(({ pod }) => pod);
-  const bindings = bindingsOnReplacements(contents.objects, replacements);
-  return remarkOn(
-    "fits",
-    "replacement-policies-not-evaluated",
-    bindings.map((each) => ({ object: nameOf(each), item: keyOf(each) })),
-  );
 }
 
 /** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */

@@ -17,6 +17,8 @@ export interface Mention {
 const namesShown = 3;
 const onlyMirrored =
   "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
+const webhooksLead = "Webhooks that may";
+const bindingsLead = "Bindings of admission policies that may";
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;
 
@@ -49,14 +51,24 @@ export const plainSentences = {
   ),
   "no-answer-from-api": listing("Not checked, because Sauropod's apiserver failed on them"),
   "taken-to-exist": listing("Taken to exist, although the input does not show them"),
-  "webhooks-not-run": listing("Webhooks that may change or refuse the added objects, and are not run", itemAlone),
-  "policies-not-evaluated": listing(
-    "Bindings of admission policies that may refuse or change the added objects, and are not evaluated",
-    itemAlone,
+  "webhooks-not-run": unchecked(`${webhooksLead} change or refuse the added objects, and are not run`),
+  "policies-absent": withAdvice(
+    unchecked(`${bindingsLead} deny the added objects, and are not evaluated`),
+    "The input lacks their policies, so give a dump that has validatingadmissionpolicies too.",
   ),
-  "replacement-policies-not-evaluated": listing(
-    "Bindings of admission policies that may refuse or change the replacements of evicted pods, and are not evaluated",
-    itemAlone,
+  "policies-may-deny": withAdvice(
+    unchecked(`${bindingsLead} deny the added objects, and are not evaluated`),
+    "Ask the cluster with kubectl apply --dry-run=server, for the manifests and for a pod of each workload.",
+  ),
+  "policies-not-evaluated": unchecked(
+    `${bindingsLead} refuse or change the added objects, and are not evaluated`,
+  ),
+  "policies-may-deny-replacements": withAdvice(
+    unchecked(`${bindingsLead} deny the replacements of evicted pods, and are not evaluated`),
+    "Ask the cluster with kubectl create --dry-run=server, for a copy of such a pod.",
+  ),
+  "replacement-policies-not-evaluated": unchecked(
+    `${bindingsLead} refuse or change the replacements of evicted pods, and are not evaluated`,
   ),
   "namespace-selector-assumed": listing("Namespaces whose node selector annotation is taken to be in force", itemAlone),
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
@@ -372,6 +384,22 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
 /** Returns a sentence that ends with the first few names. */
 function listing(lead: string, textOf = inFull): Sentence {
   return ({ about }) => `${lead}: ${listOf(about, textOf)}.`;
+}
+
+/** Returns a sentence that names every webhook or binding, since any of them may be the one that refuses. */
+function unchecked(lead: string): Sentence {
+  return ({ about }) => {
+    const groups = Array.from(
+      Map.groupBy(about, ({ reason }) => reason),
+      ([reason, own]) => `${[...new Set(own.map(itemAlone))].join(", ")}${reason === undefined ? "" : ` (${reason})`}`,
+    );
+    return `${lead}: ${groups.join("; ")}.`;
+  };
+}
+
+/** Returns whether a sentence names admission that was not run. A text shows those, however short it must be. */
+export function namesUncheckedAdmission(sentence: string): boolean {
+  return [webhooksLead, bindingsLead].some((lead) => sentence.startsWith(lead));
 }
 
 function withAdvice(sentence: Sentence, advice: string): Sentence {

@@ -11,7 +11,12 @@ import { dumpText, nameOf } from "../../experiments/input/mod.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { batchesOf, numberVariable, seedRange } from "../kit/seeds.ts";
-import { defaultPriorityClass, firstAdmissionSeed, randomAdmission } from "../long/capacity/random_admission.ts";
+import {
+  defaultPriorityClass,
+  firstAdmissionSeed,
+  firstUnevaluatedSeed,
+  randomAdmission,
+} from "../long/capacity/random_admission.ts";
 import {
   type Installation,
   newVersion,
@@ -33,8 +38,8 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
- * rules one by one, and those from 20,001 on finished pods and terminating claims. Without `INSTALLATION_SEED`, half as
- * many of the former and a tenth as many of the latter follow the others.
+ * rules one by one, those from 15,001 on policies that `bench` does not evaluate, and those from 20,001 on finished pods
+ * and terminating claims. Without `INSTALLATION_SEED`, a half, a fifth and a tenth as many of these follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -278,9 +283,11 @@ testWith(
     const wrong: string[] = [];
     let fitting = 0;
     const admission = { count: 0, fitting: 0 };
-    const furtherRanges = Deno.env.get("INSTALLATION_SEED")
-      ? []
-      : [seedRange(firstAdmissionSeed, Math.floor(seeds / 2)), seedRange(firstLeftoverSeed, Math.floor(seeds / 10))];
+    const furtherRanges = Deno.env.get("INSTALLATION_SEED") ? [] : [
+      seedRange(firstAdmissionSeed, Math.floor(seeds / 2)),
+      seedRange(firstUnevaluatedSeed, Math.floor(seeds / 5)),
+      seedRange(firstLeftoverSeed, Math.floor(seeds / 10)),
+    ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;
     assert.ok(count > 0, "INSTALLATION_SEEDS selects a case");

@@ -3,6 +3,7 @@ import { must } from "../../../base/assert.ts";
 import { type BenchReport, labelOf, provenanceText } from "../../bench/mod.ts";
 import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
+import { namesUncheckedAdmission } from "../../model/remark_sentences.ts";
 import { someOf } from "../../objects/objects.ts";
 import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import * as tables from "./tables.ts";
@@ -109,7 +110,8 @@ function budgetLines(answer: CapacityAnswer): string[] {
 
 /**
  * Returns the answer, and below it a line for each finding. What keeps pods from running comes first.
- * @param room the lines that this may take at the default width. The first finding is always shown.
+ * @param room the lines that this may take at the default width. The first finding is always shown, and so is
+ * admission that was not run.
  */
 function findingsText(answer: CapacityAnswer, failures: readonly string[], width: number, room: number): string {
   const { headline, rest } = headlineOf(answer, width);
@@ -125,9 +127,10 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
   ];
   const opening = isBare ? `${headline} ${rest[0] ?? ""}` : headline;
   const textWith = (count: number, columns: number) => {
-    const hidden = findings.length - count;
+    const shown = findings.filter((each, i) => i < count || namesUncheckedAdmission(each));
+    const hidden = findings.length - shown.length;
     const more = hidden > 0 ? [`${counted(hidden, "more finding")}, which ${listedElsewhere}.`] : [];
-    const lines = [...findings.slice(0, count), ...more].map((each) => wrapped("- ", each, columns));
+    const lines = [...shown, ...more].map((each) => wrapped("- ", each, columns));
     return [wrapped("", opening, columns), ...lines].join("\n");
   };
   let count = findings.length;

@@ -80,3 +80,19 @@ Deno.test("the text of several runs opens with their worst verdict", async () =>
   assert.match(capacityText({ ...report, capacity }), /^Unknown\. That is the answer of 1 of 3 runs\./);
   assert.match(capacityText({ ...report, interrupted: true }), /^Fits\..*\n- FAILED: interrupted\n/);
 });
+
+Deno.test("the text of --add names every webhook that is not run, however many findings come before", async () => {
+  const rules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: ["*"] }];
+  const configurations = ["a", "b", "c", "d", "e"].map((name) => ({
+    apiVersion: "admissionregistration.k8s.io/v1",
+    kind: "ValidatingWebhookConfiguration",
+    metadata: { name },
+    webhooks: [{ name: "a.example.com", rules }],
+  }));
+  const { report } = await adding([node("n0"), ...configurations], [workload("Deployment", "app", 1, requesting(1))]);
+  const others = Array.from({ length: 20 }, (_, i) => `Finding ${i} has ${"many words ".repeat(15)}to it.`);
+  const capacity = report.capacity.map((each) => ({ ...each, sentences: [...others, ...each.sentences] }));
+  const text = capacityText({ ...report, capacity });
+  assert.match(text, /are not run: a, b, c, d, e\.\n- \d+ more findings/);
+  assert.ok(text.split("\n").length <= 25, text);
+});

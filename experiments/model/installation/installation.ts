@@ -135,7 +135,10 @@ export async function installApplication(
   );
   const conflicts = conflictsOf({ given, updates: [...objectUpdates.values()], immutable }, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
-  const newPods = [...new Map(added.map(({ owner, pod }) => [owner, pod])).values()];
+  const newPods = new Map([
+    ...whole.successors.entries().map(([{ owner }, pod]) => [ownerText(owner), pod] as const),
+    ...added.map(({ owner, pod }) => [ownerText(owner), pod] as const),
+  ]);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
   const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
@@ -163,6 +166,13 @@ export async function installApplication(
   const presentNames = new Set([...present.map(nameOf), ...contents.pods.map(({ owner }) => ownerText(owner))]);
   const isUpdate = release.isUpgrade ||
     given.some((each) => each.kind !== "CustomResourceDefinition" && presentNames.has(nameOf(each)));
+  const presentKinds = new Set(present.map(({ kind }) => kind));
+  // Helm deletes a hook before it creates it again.
+  const isUpdated = (object: KubeObject) =>
+    !isHook(object) && (presentNames.has(nameOf(object)) || isUpdate && !presentKinds.has(object.kind));
+  const written = given.filter((each) =>
+    !(release.isRendered && release.isUpgrade && release.skippedIfPresent.has(each))
+  );
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -202,13 +212,14 @@ export async function installApplication(
       ...otherReleasesOf(given, contents.objects),
       ...isRefused ? [] : remarkOn("fits", "taken-to-exist", unseen(standIns, contents)),
       ...updates.remarks,
-      ...admissionRemarks(
-        [...whole.contents.objects, ...given],
-        given,
+      ...admissionRemarks({
+        all: [...whole.contents.objects, ...given],
+        given: written,
         newPods,
-        api.bindings,
-        given.filter((each) => isUpdate || presentNames.has(nameOf(each))),
-      ),
+        present: new Map(present.map((each) => [nameOf(each), each])),
+        updated: new Set(written.filter(isUpdated)),
+        sentFormOf: sentFormsOf(release),
+      }, api),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),

@@ -1,6 +1,5 @@
 /** Names what a real cluster's admission may do differently. */
 import type {
-  MatchResources,
   Namespace,
   Pod,
   ValidatingAdmissionPolicy,
@@ -8,77 +7,89 @@ import type {
   ValidatingWebhookConfiguration,
 } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import {
-  controllerRevisions,
-  defineResource,
-  endpoints,
-  endpointSlices,
-  jobs,
-  persistentVolumeClaims,
-  pods,
-  replicaSets,
-} from "../../../api/resources.ts";
-import { isAdmissionConfigResource, isMatched, type Matcher } from "../../../apiserver/admission/webhooks/match.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { groupOf, infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
-import { type Remark, remarkOn } from "../remark.ts";
+import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
-import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
-import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
+import type { ClusterApi } from "../writes/cluster_api.ts";
 import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
+import {
+  type ApiRequest,
+  type InstalledObjects,
+  laterRequestsIn,
+  neededRequestsOf,
+  podCreationOf,
+} from "./api_requests.ts";
+import { RequestMatcher } from "./request_matching.ts";
 
-/** Controllers create these for a workload, in its pods' namespace and mostly with their labels. */
-const madeByControllers = [replicaSets, jobs, persistentVolumeClaims];
+const unsentReasons = {
+  update: "no policy is asked about an update",
+  controller: "no policy is asked about that request of a controller or the scheduler",
+  definition: "the input lacks the CRD of a custom resource",
+} satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
 
-/**
- * @param all the objects of the cluster and the application
- * @param newPods one pod of each workload
- * @param evaluated the bindings whose policies have seen every creation
- * @param updated the manifests that the cluster has or may have. No policy has seen an update.
- */
+interface Binding {
+  readonly object: ValidatingAdmissionPolicyBinding;
+  /** It is undefined if the input lacks the policies. */
+  readonly policy: ValidatingAdmissionPolicy | undefined;
+  readonly canDeny: boolean;
+  readonly mayMatch: (request: ApiRequest) => boolean;
+}
+
 export function admissionRemarks(
-  all: readonly KubeObject[],
-  given: readonly KubeObject[],
-  newPods: readonly Pod[],
-  evaluated: ReadonlySet<KubeObject>,
-  updated: readonly KubeObject[],
+  installed: InstalledObjects,
+  api: Pick<ClusterApi, "bindings" | "skippedBindings">,
 ): Remark[] {
-  const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
-  const labelsOf = namespaceLabelsIn(all);
-  const definitions = definitionsIn(all);
-  function infoOf(object: KubeObject) {
-    const { apiVersion = "", kind = "" } = object;
-    const definition = definitionOf(object, definitions);
-    const version = definition && servedVersionOf(definition, object);
-    if (definition !== undefined && version !== undefined) return infoOfVersion(definition, version);
-    const plural = `${kind.toLowerCase().replace(/(?<![aeiou])y$/, "ie").replace(/(s|x|ch|sh)$/, "$1e")}s`;
-    return infoOfObject(object) ?? defineResource(groupOf(object), apiVersion.split("/").at(-1) ?? "", kind, plural);
+  const { all, given, newPods } = installed;
+  const cluster = [...installed.present.values()];
+  const matcher = new RequestMatcher(all, ofKind(cluster, "Namespace").length > 0);
+  const needed = neededRequestsOf(installed);
+  const withPods = [...newPods.values(), ...given.filter((each) => podPartOf(each) !== undefined)];
+  const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
+
+  /** Returns why the binding has not seen a request that it may match, if there is one. */
+  function gapOf({ object, policy, mayMatch }: Binding): string | undefined {
+    const matched = needed.filter(mayMatch);
+    if (matched.length === 0) return undefined;
+    if (!api.bindings.has(object)) return api.skippedBindings.get(object) ?? "the application brings it";
+    if (
+      [policy?.spec?.matchConstraints, object.spec?.matchResources].some((each) => matcher.readsUnknownLabels(each))
+    ) {
+      return "the input lacks the namespaces, whose labels it selects";
+    }
+    // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out.
+    const judged = new Set(matched.filter(({ unsent }) => unsent === undefined).map(({ info }) => info));
+    const { unsent } = matched.find(({ unsent, info }) => unsent === "controller" ? !judged.has(info) : unsent) ?? {};
+    return unsent && unsentReasons[unsent];
   }
-  const writeOf = (operation: "CREATE" | "UPDATE", object: KubeObject, info = infoOf(object)) => (
-    { operation, info, subresource: "", namespace: info.namespaced ? namespaceOf(object) : "", object, old: null }
-  );
-  const writes = [
-    ...newPods.map((pod) => writeOf("CREATE", pod, pods)),
-    ...given.flatMap((each) => [writeOf("CREATE", each), writeOf("UPDATE", each)]),
-  ].filter(({ info }) => !isAdmissionConfigResource(info));
+
+  const absent: Mention[] = [];
+  const denying: Mention[] = [];
+  const others: Mention[] = [];
+  for (const binding of bindingsIn(all, cluster, matcher)) {
+    const reason = gapOf(binding);
+    const mention = mentionOf(binding.object);
+    if (reason === undefined || !binding.canDeny) {
+      if (reason !== undefined || later.some(binding.mayMatch)) others.push(mention);
+    } else if (binding.policy === undefined) absent.push(mention);
+    else denying.push({ ...mention, reason });
+  }
+  // Whether the cluster has an object may be unknown, so a webhook for either operation is named.
+  const writes = needed.filter(({ unsent }) => unsent !== "controller")
+    .flatMap((each): ApiRequest[] =>
+      each.name === undefined ? [each] : [{ ...each, operation: "CREATE" }, { ...each, operation: "UPDATE" }]
+    );
   const webhooks = ["Mutating", "Validating"]
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
-    .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => isMatched(hook, it, labelsOf))));
-  const ofControllers = newPods.flatMap((pod) => madeByControllers.map((info) => writeOf("CREATE", pod, info)));
-  const updates = updated.map((each) => writeOf("UPDATE", each));
-  const podNamespaces = new Set(
-    [...newPods, ...given.filter((each) => podPartOf(each) !== undefined)].map(namespaceOf),
-  );
-  const unsent = [...podNamespaces].flatMap(unsentWritesIn);
-  const policies = bindingsMatching(all, (binding) => [
-    ...unsent,
-    ...evaluated.has(binding) ? updates : [...writes, ...ofControllers],
-  ]);
-  const selecting = newPods.map(namespaceOf).filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
-  const mentionOf = (object: KubeObject) => ({ object: nameOf(object), item: keyOf(object) });
+    .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => matcher.matchesWebhook(hook, it))));
+  const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
+  const selecting = [...newPods.values()].map(namespaceOf)
+    .filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   return [
+    ...remarkOn("unknown", "policies-absent", absent),
+    ...remarkOn("unknown", "policies-may-deny", denying),
     ...remarkOn("fits", "webhooks-not-run", webhooks.map(mentionOf)),
-    ...remarkOn("fits", "policies-not-evaluated", policies.map(mentionOf)),
+    ...remarkOn("fits", "policies-not-evaluated", others),
     ...remarkOn(
       "fits",
       "namespace-selector-assumed",
@@ -87,63 +98,59 @@ export function admissionRemarks(
   ];
 }
 
-type Write = Parameters<typeof isMatched>[1];
+/** Returns the bindings that may refuse or change a replacement of one of these pods. No policy is asked about those. */
+export function bindingsOnReplacements(all: readonly KubeObject[], evicted: readonly Pod[]): KubeObject[] {
+  const requests = evicted.map(podCreationOf);
+  return bindingsIn(all, all, new RequestMatcher(all, ofKind(all, "Namespace").length > 0))
+    .filter(({ object, canDeny, mayMatch }) => (canDeny || isMutating(object)) && requests.some(mayMatch))
+    .map(({ object }) => object);
+}
 
-/** Returns the requests that controllers, the scheduler and kubelets may send for a workload, and the model never does. */
-function unsentWritesIn(namespace: string): Write[] {
-  const writeOf = (operation: Write["operation"], info: Write["info"], subresource = ""): Write => (
-    { operation, info, subresource, namespace, object: { metadata: { namespace } }, old: null }
-  );
-  const neverCreated = [controllerRevisions, endpoints, endpointSlices];
+export function replacementPolicyRemarks(all: readonly KubeObject[], evicted: readonly Pod[]): Remark[] {
+  const bindings = bindingsOnReplacements(all, evicted);
   return [
-    ...neverCreated.map((info) => writeOf("CREATE", info)),
-    ...[pods, ...madeByControllers, ...neverCreated].flatMap((
-      info,
-    ) => [writeOf("UPDATE", info), writeOf("DELETE", info)]),
-    ...[pods, ...madeByControllers].map((info) => writeOf("UPDATE", info, "status")),
-    ...["binding", "eviction"].map((subresource) => writeOf("CREATE", pods, subresource)),
+    ...remarkOn(
+      "unknown",
+      "policies-may-deny-replacements",
+      bindings.filter((each) => !isMutating(each)).map(mentionOf),
+    ),
+    ...remarkOn("fits", "replacement-policies-not-evaluated", bindings.filter(isMutating).map(mentionOf)),
   ];
 }
 
-/** Returns the bindings that may refuse or change a replacement of one of these pods. No policy is asked about those. */
-export function bindingsOnReplacements(all: readonly KubeObject[], evicted: readonly Pod[]): KubeObject[] {
-  const writes = evicted.map((object) => (
-    { operation: "CREATE", info: pods, subresource: "", namespace: namespaceOf(object), object, old: null } as const
-  ));
-  return bindingsMatching(all, ({ spec }) => spec?.validationActions?.includes("Deny") === false ? [] : writes);
+/** Takes a binding off the lists of unevaluated ones if it has denied a request. @param refusals the API's messages */
+export function withoutDeniers(remarks: readonly Remark[], refusals: readonly string[]): Remark[] {
+  const deniers = new Set(refusals.flatMap((text) => /with binding '([^']+)' denied request/.exec(text)?.[1] ?? []));
+  const isDenier = ({ object, item = "" }: Mention) =>
+    object.startsWith("validatingadmissionpolicybinding/") && deniers.has(item);
+  return remarks.flatMap((remark) => {
+    if (!remark.about.some(isDenier)) return remark;
+    const about = remark.about.filter((each) => !isDenier(each));
+    return about.length === 0 ? [] : { ...remark, about };
+  });
 }
 
-function bindingsMatching(
-  all: readonly KubeObject[],
-  writesFor: (binding: ValidatingAdmissionPolicyBinding) => readonly Write[],
-): KubeObject[] {
-  const labelsOf = namespaceLabelsIn(all);
+/** The apiserver ignores a binding without a policy, and a cluster's other policies show that this one is absent. */
+function bindingsIn(all: readonly KubeObject[], cluster: readonly KubeObject[], matcher: RequestMatcher): Binding[] {
   return ["Mutating", "Validating"].flatMap((type) => {
-    const byName = byKey(ofKind<ValidatingAdmissionPolicy>(all, `${type}AdmissionPolicy`));
-    return ofKind<ValidatingAdmissionPolicyBinding>(all, `${type}AdmissionPolicyBinding`).filter((binding) => {
-      const { policyName = "", matchResources } = binding.spec ?? {};
-      const matchers = [byName.get(policyName)?.spec?.matchConstraints, matchResources].map((each) =>
-        widestMatcherOf(each)
-      );
-      return writesFor(binding).some((it) => matchers.every((matcher) => isMatched(matcher, it, labelsOf)));
+    const policies = byKey(ofKind<ValidatingAdmissionPolicy>(all, `${type}AdmissionPolicy`));
+    const hasAllPolicies = ofKind(cluster, `${type}AdmissionPolicy`).length > 0;
+    const objects = byKey(ofKind<ValidatingAdmissionPolicyBinding>(all, `${type}AdmissionPolicyBinding`));
+    return [...objects.values()].flatMap((object) => {
+      const { policyName = "", matchResources, validationActions = [] } = object.spec ?? {};
+      const policy = policies.get(policyName);
+      if (policy === undefined && hasAllPolicies) return [];
+      const mayMatch = (request: ApiRequest) =>
+        matcher.mayMatch(policy?.spec?.matchConstraints, request) && matcher.mayMatch(matchResources, request);
+      return { object, policy, canDeny: validationActions.includes("Deny"), mayMatch };
     });
   });
 }
 
-function namespaceLabelsIn(all: readonly KubeObject[]): (name: string) => Record<string, string> {
-  const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
-  return (name) => ({ "kubernetes.io/metadata.name": name, ...namespaces.get(name)?.metadata?.labels });
+function isMutating({ kind }: KubeObject): boolean {
+  return kind === "MutatingAdmissionPolicyBinding";
 }
 
-/** Returns a matcher for all that a policy or a binding may match: exclusions, names, versions and objects' labels are left out. */
-function widestMatcherOf(
-  { resourceRules = [], namespaceSelector = {} }: MatchResources = {},
-): Matcher {
-  const any = ["*"];
-  const everything = { operations: any, apiGroups: any, resources: ["*/*"] };
-  const rules = (resourceRules.length === 0 ? [everything] : resourceRules).map((rule) => ({
-    ...rule,
-    apiVersions: any,
-  }));
-  return { rules, namespaceSelector, objectSelector: {} };
+function mentionOf(object: KubeObject): Mention {
+  return { object: nameOf(object), item: keyOf(object) };
 }

@@ -81,20 +81,23 @@ Deno.test("the dump's policies judge new objects and pods, unless they need what
     policyOn("pods", "functionOfALaterVersion(object)"),
     [...policyOn("deployments", "false"), workload("Deployment", "web", 1, requesting(1))],
   ];
-  for (const cluster of unevaluated) assert.match(await add(cluster, [webWith()]), /^fits.*not evaluated: b\./);
+  for (const cluster of unevaluated) assert.match(await add(cluster, [webWith()]), /^unknown.*not evaluated: b \(/);
 });
 
 Deno.test("a binding is named as not evaluated only if it may apply to what is added", async () => {
   const withParameters = { paramKind: { apiVersion: "v1", kind: "ConfigMap" } };
   const policyFor = (resource: string) => policyOn(resource, "params.data.on == 'true'", withParameters);
   for (const resource of ["deployments", "replicasets", "pods"]) {
-    assert.match(await add(policyFor(resource), [webWith()]), /not evaluated: b\./, resource);
+    assert.match(await add(policyFor(resource), [webWith()]), /not evaluated: b \(/, resource);
   }
   assert.doesNotMatch(await add(policyFor("services"), [webWith()]), /not evaluated/);
   const [policy = {}, binding = {}] = policyFor("pods");
   const namespaceSelector = { matchLabels: { checked: "true" } };
   const elsewhere = { ...binding, spec: { policyName: "p", matchResources: { namespaceSelector } } };
-  assert.doesNotMatch(await add([policy, elsewhere], [webWith()]), /not evaluated/);
+  assert.doesNotMatch(
+    await add([policy, elsewhere, objectOf("v1 Namespace", "default")], [webWith()]),
+    /not evaluated/,
+  );
   assert.match(await add([binding], [webWith()]), /not evaluated: b\./, "an absent policy may match anything");
   // In an update, the cluster may have any of the objects.
   const account = objectOf("v1 ServiceAccount", "old");
@@ -164,7 +167,7 @@ Deno.test("policies judge the ReplicaSet of a Deployment and the Job of a CronJo
     assert.match(await add(policyOn(resource, truth), [object]), /^fits/, truth);
   }
   const set = workload("StatefulSet", "db", 1, requesting(1));
-  assert.match(await add(policyOn("controllerrevisions", "false"), [set]), /not evaluated: b\./);
+  assert.match(await add(policyOn("controllerrevisions", "false"), [set]), /^unknown.*not evaluated: b \(/);
 });
 
 Deno.test("Helm's output is doubted if a policy accepts it only with the annotations that Helm adds", async () => {
@@ -199,7 +202,6 @@ Deno.test("a binding is named if it may refuse a request of a controller, schedu
     denying("endpointslices", "CREATE"),
     denying("endpoints", "CREATE"),
     denying("pods", "DELETE"),
-    denying("pods/binding", "CREATE"),
     denying("pods/status", "UPDATE"),
   ];
   for (const cluster of unsent) {

@@ -20,6 +20,8 @@ export class ClusterApi implements AsyncDisposable {
   readonly server: InMemoryApiServer;
   /** The cluster's bindings whose policies the server evaluates for each new object. */
   readonly bindings = new Set<KubeObject>();
+  /** Says why each of the cluster's other bindings is not evaluated, unless its policy is absent. */
+  readonly skippedBindings = new Map<KubeObject, string>();
   /** The namespaces of the manifests. The objects of others do not matter. */
   readonly #namespaces: ReadonlySet<string>;
   /** The server has these unless the cluster's objects replace them. */
@@ -75,14 +77,25 @@ export class ClusterApi implements AsyncDisposable {
 
   /** A policy is left out if its answer may differ from the cluster's. @param changed the names of the manifests */
   async #addPolicies(cluster: readonly KubeObject[], changed: ReadonlySet<string>): Promise<void> {
-    const staying = <T extends KubeObject>(kind: string) =>
-      ofKind<T>(cluster, kind).filter((each) => !changed.has(nameOf(each)) && each.apiVersion?.endsWith("/v1"));
-    const policies = byKey(staying<ValidatingAdmissionPolicy>("ValidatingAdmissionPolicy"));
-    for (const binding of staying<ValidatingAdmissionPolicyBinding>("ValidatingAdmissionPolicyBinding")) {
-      const policy = policies.get(binding.spec?.policyName ?? "");
-      if (policy === undefined || policy.spec?.paramKind || unknownInputs.test(JSON.stringify(policy.spec))) continue;
+    const policies = byKey(ofKind<ValidatingAdmissionPolicy>(cluster, "ValidatingAdmissionPolicy"));
+    const obstacleOf = async (binding: KubeObject, policy: ValidatingAdmissionPolicy) => {
+      const both = [binding, policy];
+      if (both.some((each) => changed.has(nameOf(each)))) return "the application changes it or its policy";
+      if (both.some(({ apiVersion }) => !apiVersion?.endsWith("/v1"))) return "it has an earlier version than v1";
+      if (policy.spec?.paramKind) return "its policy has parameters";
+      const [input] = unknownInputs.exec(JSON.stringify(policy.spec)) ?? [];
+      if (input !== undefined) return `its policy reads ${input}`;
       // An expression that this version cannot compile would deny every request.
-      if ((await this.server.create(policy)).stored === undefined) continue;
+      return (await this.server.create(policy)).stored === undefined ? "its policy does not compile" : undefined;
+    };
+    for (const binding of ofKind<ValidatingAdmissionPolicyBinding>(cluster, "ValidatingAdmissionPolicyBinding")) {
+      const policy = policies.get(binding.spec?.policyName ?? "");
+      if (policy === undefined) continue;
+      const obstacle = await obstacleOf(binding, policy);
+      if (obstacle !== undefined) {
+        this.skippedBindings.set(binding, obstacle);
+        continue;
+      }
       this.#lasting.push(policy, withoutUpdates(binding));
       this.bindings.add(binding);
     }

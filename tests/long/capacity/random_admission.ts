@@ -12,6 +12,8 @@ import { Draft, type Installation, installationOf } from "./random_installation.
 
 /** The seeds from this one on draw these cases, so that the lower ones keep theirs. */
 export const firstAdmissionSeed = 10_001;
+/** The seeds from this one on draw a policy that `bench` does not evaluate. */
+export const firstUnevaluatedSeed = 15_001;
 
 /** All cases of a cluster share its default class. */
 export const defaultPriorityClass = {
@@ -186,6 +188,51 @@ function policy(draft: AdmissionDraft): void {
   if (resource === "widgets") draft.others.push(draft.object("example.com/v1 Widget", "own", { spec: { size: 2 } }));
 }
 
+/** The answer may be `unknown` only if the binding matches and can deny. Consecutive seeds take the reasons in turn. */
+function unevaluatedPolicy(draft: AdmissionDraft, seed: number): void {
+  const { random, namespace } = draft;
+  const reason = must(["parameters", "user", "update", "replacement"][seed % 4], "the index is in range");
+  const mismatch = pick(random, [undefined, undefined, undefined, "resource", "labels", "namespace", "action"]);
+  const isAllowed = random.int(4) === 0;
+  const expression = reason === "parameters"
+    ? "params.data.allowed == 'true'"
+    : `${reason === "user" ? "request.userInfo.username == 'nobody' || " : ""}${isAllowed}`;
+  const resourceRules = [{
+    apiGroups: ["*"],
+    apiVersions: ["*"],
+    operations: [reason === "update" ? "UPDATE" : "CREATE"],
+    resources: [mismatch === "resource" ? "ingresses" : reason === "update" ? "services" : "pods"],
+  }];
+  const policy = {
+    matchConstraints: { resourceRules },
+    validations: [{ expression }],
+    ...reason === "parameters" && { paramKind: { apiVersion: "v1", kind: "ConfigMap" } },
+  };
+  const binding = {
+    policyName: namespace,
+    validationActions: [mismatch === "action" ? "Warn" : "Deny"],
+    matchResources: {
+      namespaceSelector: {
+        matchLabels: { "kubernetes.io/metadata.name": mismatch === "namespace" ? "other" : namespace },
+      },
+      ...mismatch === "labels" && { objectSelector: { matchLabels: { app: "other" } } },
+    },
+    ...reason === "parameters" && { paramRef: { namespace, name: "parameters", parameterNotFoundAction: "Deny" } },
+  };
+  draft.present.push(draft.object("v1 ConfigMap", "parameters", { data: { allowed: String(isAllowed) } }));
+  draft.rules.push(
+    draft.global("admissionregistration.k8s.io/v1 ValidatingAdmissionPolicy", { spec: policy }),
+    draft.global("admissionregistration.k8s.io/v1 ValidatingAdmissionPolicyBinding", { spec: binding }),
+  );
+  const serviceOn = (port: number) => draft.object("v1 Service", "kept", { spec: { ports: [{ port }] } });
+  if (reason === "update") draft.updates.push([serviceOn(80), serviceOn(81)]);
+  if (reason === "replacement") {
+    draft.shape = draft.earlierShape = { ...draft.shape, replicas: 3 };
+    draft.losesNodes = true;
+  }
+  draft.mayBeUnknown = mismatch === undefined;
+}
+
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
 function labelKeys(draft: AdmissionDraft): void {
   if (draft.kind !== "StatefulSet" && draft.kind !== "Deployment") return;
@@ -226,15 +273,17 @@ const features = [
 
 /** Consecutive seeds take the features in turn, since a second refusal would hide that the first was missed. */
 export function randomAdmission(seed: number): Installation {
-  const draft = new AdmissionDraft(seed);
+  const isUnevaluated = seed >= firstUnevaluatedSeed;
+  const draft = new AdmissionDraft(seed, undefined, isUnevaluated && seed % 4 === 3 ? "Deployment" : undefined);
   draft.shape = { ...draft.shape, cpu: "100m" };
-  must(features[(seed - firstAdmissionSeed) % features.length], "the index is in range")(draft);
+  if (isUnevaluated) unevaluatedPolicy(draft, seed);
+  else must(features[(seed - firstAdmissionSeed) % features.length], "the index is in range")(draft);
   const installation = installationOf(draft);
   const workload = must(installation.application.at(-1), "the workload comes last");
   Object.assign(podPartOf(workload)?.pod.metadata?.annotations ?? {}, draft.podAnnotations);
   return {
     ...installation,
-    earlier: draft.updates.map(([before]) => before),
+    earlier: [...draft.updates.map(([before]) => before), ...installation.earlier],
     application: [...draft.updates.map(([, after]) => after), ...installation.application],
   };
 }

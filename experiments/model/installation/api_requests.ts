@@ -1,0 +1,126 @@
+/** Lists the requests that an installation causes, as far as admission needs them to decide what it looks at. */
+import type { Pod } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import {
+  controllerRevisions,
+  defineResource,
+  endpoints,
+  endpointSlices,
+  jobs,
+  persistentVolumeClaims,
+  pods,
+  replicaSets,
+  type ResourceInfo,
+} from "../../../api/resources.ts";
+import { isAdmissionConfigResource } from "../../../apiserver/admission/webhooks/match.ts";
+import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf } from "../../objects/objects.ts";
+import { controllerObjectOf } from "../writes/controller_objects.ts";
+import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
+import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
+
+export interface ApiRequest {
+  readonly operation: "CREATE" | "UPDATE" | "DELETE";
+  readonly info: ResourceInfo;
+  readonly subresource: string;
+  readonly namespace: string;
+  /** It is undefined if a controller chooses it. */
+  readonly name: string | undefined;
+  /** These objects have the labels that the request may show. There are none if those are unknown. */
+  readonly forms: readonly KubeObject[];
+  /** Says why no policy sees the request, unless the model sends it. */
+  readonly unsent?: "update" | "controller" | "definition";
+}
+
+export interface InstalledObjects {
+  /** The objects of the cluster and the application. */
+  readonly all: readonly KubeObject[];
+  readonly given: readonly KubeObject[];
+  /** One new pod of each workload, by the workload's name. */
+  readonly newPods: ReadonlyMap<string, Pod>;
+  /** The cluster's objects by name. */
+  readonly present: ReadonlyMap<string, KubeObject>;
+  /** The manifests that the cluster has or may have. */
+  readonly updated: ReadonlySet<KubeObject>;
+  /** Returns a manifest with what Helm adds to it. */
+  readonly sentFormOf: (object: KubeObject) => KubeObject;
+}
+
+/** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes. */
+export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
+  const { all, given, newPods, present, updated, sentFormOf } = installed;
+  const definitions = definitionsIn(all);
+  function* requestsFor(object: KubeObject): Generator<ApiRequest> {
+    const definition = definitionOf(object, definitions);
+    const version = definition && servedVersionOf(definition, object);
+    const info = definition && version ? infoOfVersion(definition, version) : infoOfObject(object) ?? guessOf(object);
+    const sent = sentFormOf(object);
+    const creation = { ...requestOf("CREATE", info, namespaceOf(object), [object, sent]), name: sent.metadata?.name };
+    const before = present.get(nameOf(object));
+    if (updated.has(object)) {
+      yield { ...creation, operation: "UPDATE", forms: [object, sent, before ?? object], unsent: "update" };
+    }
+    if (before === undefined || !updated.has(object)) {
+      yield isBuiltIn(object) || definition !== undefined ? creation : { ...creation, unsent: "definition" };
+    }
+    const pod = newPods.get(nameOf(object));
+    if (pod !== undefined) yield* controllerRequestsFor(object, pod, before);
+  }
+  return given.flatMap((each) => [...requestsFor(each)]).filter(({ info }) => !isAdmissionConfigResource(info));
+}
+
+/** @param before the workload that the cluster has */
+function* controllerRequestsFor(workload: KubeObject, pod: Pod, before: KubeObject | undefined): Generator<ApiRequest> {
+  const { kind } = workload;
+  const namespace = namespaceOf(pod);
+  const unsent = (request: ApiRequest): ApiRequest => ({ ...request, unsent: "controller" });
+  if (kind !== "Pod") yield podCreationOf(pod);
+  if (!pod.spec?.nodeName) yield unsent({ ...requestOf("CREATE", pods, namespace), subresource: "binding" });
+  if (kind === "Deployment") yield requestOf("CREATE", replicaSets, namespace, [pod]);
+  // A Job without labels gets those of its pods.
+  if (kind === "CronJob") yield requestOf("CREATE", jobs, namespace, [controllerObjectOf(workload) ?? pod, pod]);
+  if (kind === "StatefulSet" || kind === "DaemonSet") {
+    yield unsent(requestOf("CREATE", controllerRevisions, namespace, [pod]));
+  }
+  if (claimsOf(workload).length > 0) yield requestOf("CREATE", persistentVolumeClaims, namespace);
+  if (before === undefined || getPath(before, "spec", "selector") === undefined || kind === "Job") return;
+  // A rollout scales the ReplicaSets and deletes the old pods.
+  const forms = [pod, getPath(before, "spec", "template") ?? pod];
+  if (kind === "Deployment") yield unsent(requestOf("UPDATE", replicaSets, namespace, forms));
+  yield unsent(requestOf("DELETE", pods, namespace, forms));
+}
+
+export function podCreationOf(pod: Readonly<Pod>): ApiRequest {
+  return requestOf("CREATE", pods, namespaceOf(pod), [pod]);
+}
+
+/** Returns the requests that controllers, the scheduler and kubelets may send for workloads at any time. */
+export function laterRequestsIn(namespace: string): ApiRequest[] {
+  const owned = [pods, replicaSets, jobs, persistentVolumeClaims];
+  const neverCreated = [controllerRevisions, endpoints, endpointSlices];
+  const of = (operation: ApiRequest["operation"], info: ResourceInfo, subresource = ""): ApiRequest => (
+    { ...requestOf(operation, info, namespace), subresource, unsent: "controller" }
+  );
+  return [
+    ...neverCreated.map((info) => of("CREATE", info)),
+    ...[...owned, ...neverCreated].flatMap((info) => [of("UPDATE", info), of("DELETE", info)]),
+    ...owned.map((info) => of("UPDATE", info, "status")),
+    ...["binding", "eviction"].map((subresource) => of("CREATE", pods, subresource)),
+  ];
+}
+
+function requestOf(
+  operation: ApiRequest["operation"],
+  info: ResourceInfo,
+  namespace: string,
+  forms: readonly KubeObject[] = [],
+): ApiRequest {
+  return { operation, info, subresource: "", namespace: info.namespaced ? namespace : "", name: undefined, forms };
+}
+
+/** A custom resource without a CRD is taken to be namespaced, and to have the regular plural. */
+function guessOf(object: KubeObject): ResourceInfo {
+  const { apiVersion = "", kind = "" } = object;
+  const plural = `${kind.toLowerCase().replace(/(?<![aeiou])y$/, "ie").replace(/(s|x|ch|sh)$/, "$1e")}s`;
+  return defineResource(groupOf(object), apiVersion.split("/").at(-1) ?? "", kind, plural);
+}

@@ -1,0 +1,77 @@
+/** Says whether a policy or a webhook may see a request of which the model knows only a part. */
+import type { LabelSelector, MatchResources, Namespace, ValidatingWebhook } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { isMatched, type Matcher } from "../../../apiserver/admission/webhooks/match.ts";
+import { ofKind } from "../../objects/objects.ts";
+import { byKey } from "../volumes.ts";
+import type { ApiRequest } from "./api_requests.ts";
+
+const nameLabel = "kubernetes.io/metadata.name";
+/** Controllers add these labels, with values that the model lacks or makes up. */
+const generatedLabels =
+  /(pod-template-(hash|generation)|controller-(revision-hash|uid)|job-(name|completion-index)|pod-(name|index))$/;
+const any = ["*"];
+const everything = { operations: any, apiGroups: any, apiVersions: any, resources: ["*/*"] };
+
+export class RequestMatcher {
+  readonly #namespaces: ReadonlyMap<string, Namespace>;
+  readonly #knowsNamespaces: boolean;
+
+  /** @param knowsNamespaces whether the input shows the labels of the cluster's namespaces */
+  constructor(all: readonly KubeObject[], knowsNamespaces: boolean) {
+    this.#namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
+    this.#knowsNamespaces = knowsNamespaces;
+  }
+
+  matchesWebhook(webhook: ValidatingWebhook, request: ApiRequest): boolean {
+    return this.#matches(webhook, request);
+  }
+
+  /** A rule for another version may match too, since the apiserver converts the request. */
+  mayMatch(match: MatchResources | undefined, request: ApiRequest): boolean {
+    const { resourceRules = [], excludeResourceRules = [], namespaceSelector = {}, objectSelector = {} } = match ?? {};
+    const { name, forms } = request;
+    const exclusions = excludeResourceRules.filter(({ resourceNames = [] }) =>
+      resourceNames.length === 0 || name !== undefined && resourceNames.includes(name)
+    );
+    const named = resourceRules.filter(({ resourceNames = [] }) =>
+      resourceNames.length === 0 || name === undefined || resourceNames.includes(name)
+    );
+    const isKnownLabel = (key: string) => forms.length > 0 && (name !== undefined || !generatedLabels.test(key));
+    return !this.#matches({ rules: exclusions }, request) && this.#matches({
+      rules: resourceRules.length === 0 ? [everything] : named.map((rule) => ({ ...rule, apiVersions: any })),
+      namespaceSelector: restrictedTo(namespaceSelector, (key) => this.#knowsNamespaces || key === nameLabel),
+      objectSelector: restrictedTo(objectSelector, isKnownLabel),
+    }, request);
+  }
+
+  /** Returns whether a match depends on labels of namespaces that the input does not show. */
+  readsUnknownLabels(
+    { namespaceSelector: { matchLabels = {}, matchExpressions = [] } = {} }: MatchResources = {},
+  ): boolean {
+    const keys = [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
+    return !this.#knowsNamespaces && keys.some((key) => key !== nameLabel);
+  }
+
+  #matches(matcher: Matcher, request: ApiRequest): boolean {
+    const labelsOf = (name: string) => ({ [nameLabel]: name, ...this.#namespaces.get(name)?.metadata?.labels });
+    const forms = request.forms.length > 0 ? request.forms : [{}];
+    // The API gives a Namespace the label with its name.
+    const labelled = (form: KubeObject) =>
+      form.kind === "Namespace"
+        ? { metadata: { labels: { ...labelsOf(request.name ?? ""), ...form.metadata?.labels } } }
+        : form;
+    return forms.some((form) => isMatched(matcher, { ...request, object: labelled(form), old: null }, labelsOf));
+  }
+}
+
+/** Returns the selector without its requirements on other labels, so that it selects at least as much. */
+function restrictedTo(
+  { matchLabels = {}, matchExpressions = [] }: LabelSelector,
+  isKept: (key: string) => boolean,
+): LabelSelector {
+  return {
+    matchLabels: Object.fromEntries(Object.entries(matchLabels).filter(([key]) => isKept(key))),
+    matchExpressions: matchExpressions.filter(({ key }) => isKept(key)),
+  };
+}

@@ -1,0 +1,119 @@
+/** The seeds of `soak:installation` from 15,001 on compare such cases with Kubernetes. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+
+async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const files = { "app.yaml": application };
+  const outcome = await benchOn([node("n0"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), files);
+  const { verdict, summary, workloads } = answerIn(outcome);
+  return `${verdict}: ${summary} ${workloads.flatMap(({ reason }) => reason ?? [])}`;
+}
+
+function rulesFor(resource: string, operations = ["CREATE", "UPDATE"], more: object = {}): object[] {
+  return [{ apiGroups: ["*"], apiVersions: ["*"], operations, resources: [resource], ...more }];
+}
+
+interface Settings {
+  readonly name?: string;
+  readonly type?: "Validating" | "Mutating";
+  readonly expression?: string;
+  readonly policy?: object;
+  readonly binding?: object;
+}
+
+/** Returns a policy and its binding. */
+function policyOn(resourceRules: readonly object[], settings: Settings = {}): [KubeObject, KubeObject] {
+  const { name = "b", type = "Validating", expression = "true", policy, binding } = settings;
+  const objectOf = (kind: string, spec: object) => (
+    { apiVersion: "admissionregistration.k8s.io/v1", kind: `${type}Admission${kind}`, metadata: { name }, spec }
+  );
+  const actions = type === "Validating" && { validationActions: ["Deny"] };
+  return [
+    objectOf("Policy", { matchConstraints: { resourceRules }, validations: [{ expression }], ...policy }),
+    objectOf("PolicyBinding", { policyName: name, ...actions, ...binding }),
+  ];
+}
+
+const withParameters = { policy: { paramKind: { apiVersion: "v1", kind: "ConfigMap" } } };
+const web = workload("Deployment", "web", 2, requesting(1));
+const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } };
+const matching = (matchResources: object) => ({ ...withParameters, binding: { matchResources } });
+
+Deno.test("the verdict is unknown, with every name, the reason and advice, if unevaluated bindings may deny", async () => {
+  const names = ["a", "b", "c", "d", "e"];
+  const cluster = names.flatMap((name) => policyOn(rulesFor("pods"), { ...withParameters, name }));
+  assert.match(await add(cluster, [web]), /^unknown.*not evaluated: a, b, c, d, e \(.*parameters\).*--dry-run=server/);
+  assert.match(await add(cluster, [workload("Deployment", "big", 1, requesting(999))]), /^does not fit/);
+  assert.match(await add([], [...policyOn(rulesFor("pods")), web]), /^unknown.*b \(.*application brings/);
+});
+
+Deno.test("a binding that only warns or mutates is named, and leaves the verdict", async () => {
+  for (const more of [{ binding: { validationActions: ["Warn"] } }, { type: "Mutating" }] as const) {
+    const cluster = policyOn(rulesFor("pods"), { ...withParameters, ...more });
+    assert.match(await add(cluster, [web]), /^fits.*not evaluated: b\./);
+  }
+});
+
+Deno.test("a binding without its policy may deny anything, unless the dump has other policies", async () => {
+  const [, binding] = policyOn(rulesFor("services"));
+  assert.match(await add([binding], [web]), /^unknown.*not evaluated: b\. .*validatingadmissionpolicies/);
+  const [other] = policyOn(rulesFor("pods"), { name: "other" });
+  assert.doesNotMatch(await add([binding, other], [web]), /^unknown|not evaluated/);
+});
+
+Deno.test("a binding leaves the verdict if its resources, names, exclusions or selectors do not match", async () => {
+  const selecting = (app: string) => matching({ objectSelector: { matchLabels: { app } } });
+  const naming = (name: string) => rulesFor("deployments", ["CREATE"], { resourceNames: [name] });
+  const excluding = (name: string) => matching({ excludeResourceRules: naming(name) });
+  const labelled = matching({ namespaceSelector: { matchLabels: { checked: "true" } } });
+  const pairs = [
+    [policyOn(rulesFor("replicasets"), withParameters), policyOn(rulesFor("jobs"), withParameters)],
+    [policyOn(rulesFor("pods"), withParameters), policyOn(rulesFor("persistentvolumeclaims"), withParameters)],
+    [policyOn(rulesFor("pods"), selecting("web")), policyOn(rulesFor("pods"), selecting("other"))],
+    [policyOn(naming("web"), withParameters), policyOn(naming("other"), withParameters)],
+    [policyOn(rulesFor("deployments"), excluding("other")), policyOn(rulesFor("deployments"), excluding("web"))],
+    [policyOn(rulesFor("pods"), labelled), [...policyOn(rulesFor("pods"), labelled), namespace]],
+    [policyOn(rulesFor("pods/binding")), policyOn(rulesFor("pods/status"), withParameters)],
+    [policyOn(rulesFor("deployments"), withParameters), policyOn(rulesFor("deployments", ["UPDATE"]), withParameters)],
+  ] as const;
+  for (const [matched, unmatched] of pairs) {
+    assert.match(await add(matched, [web]), /^unknown/, JSON.stringify(matched));
+    assert.match(await add(unmatched, [web]), /^fits/, JSON.stringify(unmatched));
+  }
+});
+
+Deno.test("an evaluated binding makes the verdict unknown only for a request that it has not seen", async () => {
+  assert.match(await add(policyOn(rulesFor("*", ["*"])), [web]), /^fits/);
+  const old = [web, ...podsOf("Deployment", "web", ["n0", "n0"], requesting(1))];
+  const containers = [{ ...requesting(1).containers[0], name: "c", image: "next" }];
+  const next = workload("Deployment", "web", 2, { containers });
+  assert.match(await add([...old, ...policyOn(rulesFor("pods"))], [next]), /^fits/);
+  assert.match(await add([...old, ...policyOn(rulesFor("deployments"))], [next]), /^unknown.*b \(.*update/);
+  assert.match(await add([...old, ...policyOn(rulesFor("pods", ["DELETE"]))], [next]), /^unknown/);
+  assert.match(await add([...old, ...policyOn(rulesFor("pods", ["CREATE"]), withParameters)], [next]), /^unknown/);
+  const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "w" } };
+  assert.match(await add(policyOn(rulesFor("widgets")), [widget, web]), /^unknown.*b \(.*CRD/);
+});
+
+Deno.test("a binding whose denial is quoted is not called unevaluated", async () => {
+  for (const resource of ["pods", "*"]) {
+    const answer = await add(policyOn(rulesFor(resource, ["*"]), { expression: "false" }), [web]);
+    assert.match(answer, /^does not fit.*binding 'b' denied/);
+    assert.doesNotMatch(answer, /not evaluated/);
+  }
+});
+
+Deno.test("the verdict is unknown if a binding may deny the replacement of an evicted pod", async () => {
+  const without = async (policy: readonly object[]) => {
+    const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1)), ...policy];
+    return answerIn(await benchOn(cluster, { withoutNodes: ["n0"] })).verdict;
+  };
+  assert.equal(await without(policyOn(rulesFor("pods"))), "unknown");
+  assert.equal(await without(policyOn(rulesFor("pods"), { type: "Mutating" })), "fits");
+  assert.equal(
+    await without(policyOn(rulesFor("pods"), matching({ objectSelector: { matchLabels: { a: "b" } } }))),
+    "fits",
+  );
+});
