@@ -1,7 +1,7 @@
 /** Lists the commands whose whole outputs are recorded, and writes the files that they read. */
 import { cp } from "node:fs/promises";
 import { dirname } from "node:path";
-import { stringify } from "yaml";
+import { parse, stringify } from "yaml";
 import { readCorpus } from "../released/corpus.ts";
 import { digestOf } from "./digest.ts";
 
@@ -12,12 +12,12 @@ export interface Case {
   writeInput(directory: string): Promise<void>;
 }
 
-/** The form of a file in `testdata/inputs`. */
+/** The form of a file in `testdata/inputs`. Generated ones are JSON, and those written by hand are YAML. */
 interface StoredInput {
   /** The arguments of each command, by the word that ends its case's name. */
   readonly commands: Readonly<Record<string, readonly string[]>>;
-  /** The objects of each file, by its path. */
-  readonly files: Readonly<Record<string, readonly object[]>>;
+  /** The objects or the text of each file, by its path. */
+  readonly files: Readonly<Record<string, readonly object[] | string>>;
 }
 
 const inputsDirectory = new URL("testdata/inputs/", import.meta.url);
@@ -29,9 +29,12 @@ export function allCases(): Case[] {
 function storedCases(): Case[] {
   const fileNames = Array.from(Deno.readDirSync(inputsDirectory), ({ name }) => name).sort();
   return fileNames.flatMap((fileName) => {
-    const { commands, files }: StoredInput = JSON.parse(Deno.readTextFileSync(new URL(fileName, inputsDirectory)));
+    const text = Deno.readTextFileSync(new URL(fileName, inputsDirectory));
+    const { commands, files }: StoredInput = fileName.endsWith(".json")
+      ? JSON.parse(text)
+      : parse(text, { merge: true });
     return Object.entries(commands).map(([word, args]) => ({
-      name: fileName.replace(/\.json$/, `-${word}`),
+      name: fileName.replace(/\.(json|yaml)$/, `-${word}`),
       args: [...args, "--out", "out"],
       writeInput: (directory: string) => writeFiles(directory, files),
     }));
@@ -39,9 +42,9 @@ function storedCases(): Case[] {
 }
 
 async function writeFiles(directory: string, files: StoredInput["files"]): Promise<void> {
-  for (const [path, objects] of Object.entries(files)) {
+  for (const [path, content] of Object.entries(files)) {
     await Deno.mkdir(dirname(`${directory}/${path}`), { recursive: true });
-    await Deno.writeTextFile(`${directory}/${path}`, fileText(path, objects));
+    await Deno.writeTextFile(`${directory}/${path}`, typeof content === "string" ? content : fileText(path, content));
   }
 }
 

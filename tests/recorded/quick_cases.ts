@@ -31,7 +31,10 @@ export const quickSimulations: ReadonlySet<string> = new Set([
 /** These runs of `bench` replay a trace or search for long, and each has a cheaper relative. */
 const slowBenchmarks = /^(cluster-1-shape|released-bench-(sacct-(?!7d82)|jobs-(?!9a15)|shop-cluster))/;
 
+/** These experiments were written to be cheap, and nothing else compares the whole reports of their steps. */
+const quickExperiments = /^(steps|failover)-/;
+
 /** Returns whether `deno task test` runs a case. Most runs of `bench` take a twentieth of a CPU second. */
 export function isQuick({ name, args: [verb] }: Case): boolean {
-  return verb === "bench" ? !slowBenchmarks.test(name) : quickSimulations.has(name);
+  return verb === "bench" ? !slowBenchmarks.test(name) : quickSimulations.has(name) || quickExperiments.test(name);
 }
