@@ -402,12 +402,18 @@ Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that the
     kind: "CronJob",
     spec: { schedule: "@daily", jobTemplate: { spec: jobSpec }, ...more },
   });
+  const expiring = (schedule: string, ttlSecondsAfterFinished: number) =>
+    cronJob({ schedule, jobTemplate: { spec: { ...jobSpec, ttlSecondsAfterFinished } } });
+  assert.match(await add([podCount(1)], { templates: [expiring("@daily", 3_600)] }), /^fits/);
   const cases = [
     [jobOf("j", { completions: 5 }), "count/pods", 5],
     [hookOf(jobOf("j", { completions: 5 }), "pre-install", "hook-succeeded"), "count/pods", 5],
     [hookOf(jobOf("j", { completions: 5 }), "pre-install"), "count/pods", 5],
     [cronJob(), "count/pods", 4],
-    [cronJob({ jobTemplate: { spec: { ...jobSpec, ttlSecondsAfterFinished: 86_400 * 7 } } }), "count/pods", 4],
+    [expiring("@daily", 86_400 * 7), "count/pods", 4],
+    [expiring("@daily", 86_400), "count/pods", 2],
+    [expiring("0 3,4 * * *", 3_600), "count/jobs.batch", 2],
+    [expiring("@every 10s", 150), "count/pods", 3],
     [cronJob({ successfulJobsHistoryLimit: 1 }), "count/jobs.batch", 2],
   ] as const;
   for (const [job, resource, needed] of cases) {

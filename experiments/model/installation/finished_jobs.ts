@@ -1,4 +1,5 @@
 /** Says what Jobs leave behind. A finished pod counts in a quota's `count/pods`, although not in its `pods`. */
+import { parseSchedule } from "../../../api/cron.ts";
 import type { CronJob, Job } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -14,8 +15,10 @@ import type { WithObjects } from "../writes/application.ts";
 const helmTimeoutSeconds = 300;
 /** This is the API's default. */
 const defaultHistoryLimit = 3;
-/** The schedule is not read, so a CronJob is taken to run as often as one can. */
-const shortestScheduleSeconds = 60;
+/** A CronJob names its Jobs after the minute, and so starts at most one in each. */
+const shortestIntervalMs = 60_000;
+/** This many runs cover the minutes of an hour, the hours of a day, or the days of two months. */
+const sampledRuns = 64;
 
 /** Returns the new pods of those Jobs and bare pods as they are once they have finished, unless they then expire. */
 export function podsLeftBy(tasks: readonly KubeObject[], { pods }: ClusterContents): ClusterPod[] {
@@ -47,15 +50,39 @@ export function outgrowingQuotas(
       const isUncounted = isHook(object) && ttl !== undefined && ttl >= helmTimeoutSeconds;
       return refusesPods(((object as Job).spec?.completions ?? own.length) - (isUncounted ? 0 : own.length));
     }
-    const { jobTemplate, successfulJobsHistoryLimit = defaultHistoryLimit } = (object as CronJob).spec ?? {};
-    const expiresBetweenRuns = (jobTemplate?.spec?.ttlSecondsAfterFinished ?? Infinity) < shortestScheduleSeconds;
-    const keptJobs = expiresBetweenRuns ? 0 : successfulJobsHistoryLimit;
+    const { jobTemplate } = (object as CronJob).spec ?? {};
+    const keptJobs = keptJobsOf(object as CronJob);
     const allPods = (1 + keptJobs) * (jobTemplate?.spec?.completions ?? own.length);
     const job = { metadata: { namespace: namespaceOf(object), name: "kept" } };
     return refusesPods(allPods - own.length - (finishedBy.get(name)?.length ?? 0)) ||
       own.length > 0 && !quotas.reserve(resources.jobs, job, keptJobs - (jobsBy.get(name)?.length ?? 0));
   };
   return [...ofKind(given, "Job"), ...ofKind(given, "CronJob")].filter(isRefused).map(nameOf);
+}
+
+/**
+ * Returns how many successful Jobs a CronJob still has when it starts another. Its history limit and the TTL each delete
+ * them, whichever comes first. The TTL runs from a Job's end, and a Job is taken to end soon after its start.
+ * @see kubernetes pkg/controller/ttlafterfinished and pkg/controller/cronjob
+ */
+function keptJobsOf({ spec }: CronJob): number {
+  const { schedule = "", jobTemplate, successfulJobsHistoryLimit = defaultHistoryLimit } = spec ?? {};
+  const ttlSeconds = jobTemplate?.spec?.ttlSecondsAfterFinished;
+  if (ttlSeconds === undefined) return successfulJobsHistoryLimit;
+  return Math.min(successfulJobsHistoryLimit, Math.floor(ttlSeconds * 1_000 / shortestIntervalMsOf(schedule)));
+}
+
+function shortestIntervalMsOf(schedule: string): number {
+  const parsed = parseSchedule(schedule);
+  if (!parsed.ok) return shortestIntervalMs;
+  let shortest = Infinity;
+  let run = parsed.schedule.next(Date.UTC(2030, 0));
+  for (let i = 0; i < sampledRuns && run !== undefined; i++) {
+    const next = parsed.schedule.next(run);
+    shortest = Math.min(shortest, (next ?? Infinity) - run);
+    run = next;
+  }
+  return Math.max(shortestIntervalMs, shortest);
 }
 
 function isCreated({ isNew, refusal }: ClusterPod): boolean {
