@@ -1,6 +1,7 @@
 /** Checks the node ports, addresses and IP families of added Services against those of the cluster. */
 import type { Service } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { nodePortsOf } from "../../../apiserver/registry/service_allocation.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 
@@ -23,12 +24,6 @@ export function serviceRemarks(given: readonly KubeObject[], cluster: readonly K
       movedAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service")),
     ),
   ];
-}
-
-export function nodePortsOf({ spec }: Readonly<Service>): number[] {
-  return [...spec?.ports?.map(({ nodePort }) => nodePort) ?? [], spec?.healthCheckNodePort].flatMap((port) =>
-    port || []
-  );
 }
 
 /** A dump does not show the range of node ports, unless a Service has one beyond the default range. */
