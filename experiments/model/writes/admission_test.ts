@@ -209,3 +209,17 @@ Deno.test("a binding is named if it may refuse a request of a controller, schedu
   }
   assert.doesNotMatch(await add(denying("pods", "CREATE", { objectSelector }), [webWith()]), /not evaluated/);
 });
+
+Deno.test("a policy's denial has the name of the pod that the policy saw", async () => {
+  const answer = await add(policyOn("pods", "object.metadata.name.size() <= 12"), [webWith()]);
+  assert.match(answer, /^does not fit.*"web-[a-z0-9]{6,10}-[a-z0-9]{5}" is forbidden/);
+});
+
+Deno.test("a first installation is not called an update because the cluster has its CRD", async () => {
+  const versions = [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }];
+  const spec = { group: "example.com", scope: "Namespaced", names: { kind: "Widget", plural: "widgets" }, versions };
+  const definition = objectOf("apiextensions.k8s.io/v1 CustomResourceDefinition", "widgets.example.com", { spec });
+  const answer = await add([definition], [definition, webWith()]);
+  assert.match(answer, /^fits/);
+  assert.doesNotMatch(answer, /update|taken to be removed/);
+});

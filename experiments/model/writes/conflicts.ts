@@ -124,7 +124,8 @@ export function conflictsOf(
 /** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
 export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluster: readonly KubeObject[]): Remark[] {
   const given = objects.map(({ object }) => object).filter((each) => !isHook(each));
-  const names = new Set(cluster.map(nameOf));
+  // CRDs outlive a release and are shared between releases, so a first installation often meets them.
+  const names = new Set(cluster.filter(({ kind }) => kind !== "CustomResourceDefinition").map(nameOf));
   if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));

@@ -25,6 +25,8 @@ const randomSuffix = "x7k2p";
 /** The answer for the pod that was sent. */
 interface Sample extends AdmittedPod {
   readonly name: string;
+  /** Whether the name has the form that the API generates, which the names of the model's pods lack. */
+  readonly isGenerated?: boolean;
 }
 
 /**
@@ -92,7 +94,8 @@ async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>, control
   setPodDefaults(pod);
   if (refusal === undefined) return { name, pod };
   const causes = joinCauses(refusal);
-  return { name, pod, refusal: causes === undefined ? refusal.message ?? "" : `the pod is invalid: ${causes}` };
+  const message = causes === undefined ? refusal.message ?? "" : `the pod is invalid: ${causes}`;
+  return { name, isGenerated: Boolean(isGenerated), pod, refusal: message };
 }
 
 function admittedLike(sample: Sample, given: Readonly<Pod>): AdmittedPod {
@@ -101,7 +104,10 @@ function admittedLike(sample: Sample, given: Readonly<Pod>): AdmittedPod {
   const annotations = sample.pod.metadata?.annotations;
   const metadata = { ...given.metadata, ...annotations && { annotations } };
   const pod = { ...given, apiVersion: "v1", kind: "Pod", metadata, spec };
-  return sample.refusal === undefined ? { pod } : { pod, refusal: renamed(sample.refusal, sample.name, given) };
+  if (sample.refusal === undefined) return { pod };
+  // A policy may deny a pod for the length of its name, which the model's shorter name would make inexplicable.
+  const keepsName = sample.isGenerated && sample.refusal.includes("ValidatingAdmissionPolicy");
+  return { pod, refusal: keepsName ? sample.refusal : renamed(sample.refusal, sample.name, given) };
 }
 
 /** Returns the API's message for an object that is like the one that it names. */
