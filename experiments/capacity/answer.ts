@@ -88,7 +88,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(contents.objects, replacements),
-    unstatedDiskRemarks([...contents.nodes, ...simulation.nodes.values()], pods),
+    unstatedDiskRemarks(scenario, result, pods),
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -165,11 +165,24 @@ function terminatingClaimRemarks({ contents }: CapacityScenario, pods: readonly 
 }
 
 /** Every real node has a disk, so generated or hand-written nodes that state none say nothing about it. */
-function unstatedDiskRemarks(nodes: readonly Node[], pods: readonly JudgedPod[]): Remark[] {
-  if (nodes.some((node) => resourcesOf(node)["ephemeral-storage"])) return [];
-  const needing = pods.filter(({ outcome, pod }) => outcome === "unfit" && requestsOf(pod)["ephemeral-storage"]);
+function unstatedDiskRemarks(
+  { contents }: CapacityScenario,
+  { simulation, candidates }: Result,
+  pods: readonly JudgedPod[],
+): Remark[] {
+  const sizes = (candidates ?? [...simulation.nodes.values()]).map(resourcesOf);
+  if ([...contents.nodes.map(resourcesOf), ...sizes].some((size) => size["ephemeral-storage"])) return [];
+  const unfit = pods.filter(({ outcome }) => outcome === "unfit");
+  const needing = unfit.filter(({ pod }) => requestsOf(pod)["ephemeral-storage"]);
+  if (needing.length === 0) return [];
+  const exceeds = (requests: ResourceAmounts, size: ResourceAmounts) =>
+    Object.entries(requests).some(([name, amount]) => name !== "ephemeral-storage" && amount > (size[name] ?? 0));
+  // A search can add nodes, and hooks run one at a time.
+  const together = candidates === undefined ? unfit.filter(({ source }) => source.hook === undefined) : [];
+  const failsAnyway = exceeds(sumOf(together.map(({ pod }) => requestsOf(pod))), sumOf(sizes)) ||
+    unfit.some(({ pod, heldBy }) => heldBy === "admission" || sizes.every((size) => exceeds(requestsOf(pod), size)));
   return remarkOn("unknown", "disk-not-stated", needing.map(({ source }) => ownerText(source.owner)))
-    .map((each) => ({ ...each, doubtsRefusal: true }));
+    .map((each) => ({ ...each, doubtsRefusal: !failsAnyway }));
 }
 
 /** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */
@@ -278,10 +291,12 @@ function summaryOf(
   const evicted = pods.filter(({ isEvicted }) => isEvicted);
   const waited = pods.filter(({ source, outcome }) => source.from === null && outcome !== "gone");
   const isScenario = fewestNodes === null;
+  const isHopeless = fewestNodes?.nodes === 0 && pods.length > 0;
   const sentences = [
     !hasQuestion && `${counts.unchanged} pods stay where they are, on ${counted(nodes.length, "node")}.`,
     !hasQuestion && (waited.length === 0 ? "No pod is pending." : `${outOf(waited)} pending pods get a node.`),
-    fewestNodes !== null &&
+    isHopeless && "Placed anew, no pod gets a node, however many nodes there are.",
+    fewestNodes !== null && !isHopeless &&
     `Placed anew, ${outOf(pods)} pods have a node on ${counted(fewestNodes.nodes, "node")}. The input has ${
         counted(fewestNodes.nodesBefore, "node")
       }, ` +

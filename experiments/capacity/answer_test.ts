@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
+import { node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 
 Deno.test("the JSON and the page have every object of a remark, although its sentence names three", async () => {
@@ -38,4 +38,26 @@ Deno.test("the answer is unknown if pods request ephemeral storage, and no node 
   assert.match(summary, /^No node states its ephemeral-storage, .*deployment\/web.*--node-shape/);
   assert.equal((await answerFor({ "ephemeral-storage": "1Gi" })).verdict, "fits");
   assert.equal((await answerFor({ "ephemeral-storage": "1Mi" })).verdict, "does not fit");
+});
+
+Deno.test("pods that can never have their CPU do not fit, whatever disk the nodes have", async () => {
+  const verdictFor = async (replicas: number, cpu: string, fewestNodes: boolean) => {
+    const containers = [{ name: "c", image: "app", resources: { requests: { cpu, "ephemeral-storage": "50Mi" } } }];
+    const files = { "app.yaml": [workload("Deployment", "web", replicas, { containers })] };
+    const cluster = [{ ...node("n0"), status: { allocatable: { cpu: "4", memory: "8Gi", pods: "99" } } }];
+    const search = fewestNodes && { fewestNodes, nodeShape: { cpu: 8_000 } };
+    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`], ...search }), files)).verdict;
+  };
+  assert.equal(await verdictFor(1, "5", false), "does not fit");
+  assert.equal(await verdictFor(5, "1", false), "does not fit");
+  assert.equal(await verdictFor(4, "1", false), "unknown");
+  assert.equal(await verdictFor(1, "9", true), "does not fit");
+  assert.equal(await verdictFor(5, "5", true), "unknown");
+});
+
+Deno.test("a search in which no pod gets a node does not report a number of nodes", async () => {
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "9" } } }];
+  const app = [workload("Deployment", "web", 1, { containers })];
+  const { summary } = answerIn(await benchOn(app, { fewestNodes: true, nodeShape: { cpu: 4_000 } }));
+  assert.equal(summary, "1 pod does not fit. Placed anew, no pod gets a node, however many nodes there are.");
 });

@@ -2,6 +2,7 @@
  * Searches for few nodes on which the scheduler places all pods anew. Every set of nodes that it accepts was tried with
  * the scheduler's core. The problem is NP-hard, so a smaller set may exist: the lower bound says how much smaller.
  */
+import type { Node } from "../../api/gen/types.ts";
 import { getPath } from "../../api/json_value.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { prng } from "../../base/prng.ts";
@@ -22,6 +23,8 @@ import { type GroupNode, type NodeGroup, nodeGroupsOf } from "./node_groups.ts";
 
 export interface FewestNodesResult extends ScenarioResult {
   readonly fewestNodes: FewestNodes;
+  /** One node of each kind that the search could choose from. */
+  readonly candidates: readonly Node[];
   readonly boundsByPool: ReadonlyMap<string, LowerBound>;
   /** The pool of each node. A new shape would change a name that is derived from the node's size. */
   readonly poolsByNode: ReadonlyMap<string, string>;
@@ -89,6 +92,7 @@ export async function findFewestNodes(
     excused: new Set(movable.filter(({ from }) => from === null).filter(pendingTestOf(scenario))),
     nodeBefore: ({ from }) => from,
     fewestNodes: { nodes: simulation.nodes.size, nodesBefore: contents.nodes.length, lowerBound, nodesInRandomOrder },
+    candidates: groups.flatMap((group) => group.take(1)).map(({ node }) => node),
     boundsByPool: new Map([...byPool].map(([pool, own]) => [pool, boundFor(own)])),
     poolsByNode: new Map(
       groups.flatMap((group) => membersOf([group], counts).map(({ node }) => [keyOf(node), group.pool])),
