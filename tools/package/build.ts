@@ -43,7 +43,8 @@ const libraries = [
 /** These files are started by their path, so no import leads to them. */
 const programs: readonly RegExp[] = [
   /^cluster\/main\.ts$/,
-  /^cluster\/npm\/(kind_)?launcher\.ts$/,
+  /^cluster\/npm\/launcher\.ts$/,
+  /^cluster\/npm\/kind_launcher\.ts$/,
   /^cluster\/entry\/[a-z]\w*\.ts$/,
   /^kubelet\/images\/\w+\.ts$/,
   /^experiments\/engine\/run\/virtual_thread\.ts$/,
