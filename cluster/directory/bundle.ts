@@ -6,7 +6,7 @@
 import { crc32c } from "../../base/crc32c.ts";
 import { utf8 } from "../../base/bytes.ts";
 import { isCompiled, packagedBundle, packagedEnvtestBundle } from "../../platform/program/mod.ts";
-import { exists, syncTree } from "../system/mod.ts";
+import { exists, orNull, syncTree } from "../system/mod.ts";
 import { bundleAddOn, bundleComponents, bundleEntries, entryFile, minify } from "./bundler.ts";
 import { lockBundle, ownBundle } from "./own_bundle.ts";
 import type { Program } from "./program.ts";
@@ -57,9 +57,17 @@ export async function lockEnvtestBundle(program: Program): Promise<Disposable & 
     (program, into) => bundleEntries(program, envtestEntries, into),
   ]);
   const directory = isBuilt ? bundleOf(program, envtestSuffix) : null;
-  if (directory === null || !exists(directory)) return null;
-  const handle = lockBundle(directory);
+  const handle = directory === null ? null : lockIfPresent(directory);
+  if (directory === null || handle === null) return null;
   return { directory, [Symbol.dispose]: () => handle.close() };
+}
+
+/** Returns null if the bundle is absent or unreadable, or was deleted while this process waited for the lock. */
+function lockIfPresent(directory: string): Deno.FsFile | null {
+  const handle = orNull(() => lockBundle(directory));
+  if (handle === null || exists(directory)) return handle;
+  handle.close();
+  return null;
 }
 
 async function makeNamed(program: Program, suffix: string, wanted: readonly Part[]): Promise<boolean> {
@@ -113,14 +121,12 @@ export class EntryFileResolver implements Disposable {
     }
     const bundle = this.#bundle;
     if (bundle === null) return null;
-    try {
-      // Nothing prunes the package's bundle.
-      if (!isCompiled()) this.#lockedBundles.getOrInsertComputed(bundle, lockBundle);
-    } catch (error) {
-      if (error instanceof Deno.errors.NotFound) return null;
-      throw error;
+    // Nothing prunes the package's bundle.
+    if (!isCompiled() && !this.#lockedBundles.has(bundle)) {
+      const handle = lockIfPresent(bundle);
+      if (handle === null) return null;
+      this.#lockedBundles.set(bundle, handle);
     }
-    // The check follows the lock, because the lock may have waited for another process to delete the bundle.
     return exists(`${bundle}/${name}.js`) ? `${bundle}/${name}.js` : null;
   }
 
@@ -154,7 +160,9 @@ function scanForBundle(program: Program, suffix: string): string | null {
 function removeUnused(parent: string, current: readonly (string | null)[]): void {
   for (const { name } of Deno.readDirSync(parent)) {
     if (!name.endsWith(".entry") || current.includes(`${parent}/${name}`)) continue;
-    using directory = Deno.openSync(`${parent}/${name}`);
+    // A concurrent build may have renamed or deleted it.
+    using directory = orNull(() => Deno.openSync(`${parent}/${name}`));
+    if (directory === null) continue;
     const ageMs = Date.now() - (directory.statSync().mtime?.getTime() ?? 0);
     if (ageMs > minAgeMs && directory.tryLockSync(true)) Deno.removeSync(`${parent}/${name}`, { recursive: true });
   }

@@ -80,6 +80,13 @@ Deno.test("making the bundle for envtest keeps the components' bundle of the sam
   assert.equal(started(program), "one from a bundle");
 });
 
+Deno.test("a cache that cannot be opened is no bundle, and the sources run", () => {
+  using program = smallCheckout();
+  program.say('"one"');
+  Deno.writeTextFileSync(program.file(".cache"), "");
+  assert.equal(started(program), "one from the sources");
+});
+
 Deno.test("sources that cannot be listed are a failure to bundle, and not a choice to run without one", async () => {
   using program = smallCheckout();
   Deno.symlinkSync("absent.ts", program.file("cli/dangling.ts"));

@@ -6,7 +6,8 @@ import { hostPlatform } from "./host.ts";
 
 const syncsAtOnce = 16;
 
-function orNull<T>(read: () => T): T | null {
+/** Returns null if the call throws. */
+export function orNull<T>(read: () => T): T | null {
   try {
     return read();
   } catch {
