@@ -86,6 +86,7 @@ Deno.test("a binding leaves the verdict if its resources, names, exclusions or s
 
 Deno.test("an evaluated binding makes the verdict unknown only for a request that it has not seen", async () => {
   assert.match(await add(policyOn(rulesFor("*", ["*"])), [web]), /^fits/);
+  assert.doesNotMatch(await add(policyOn([...rulesFor("pods"), ...rulesFor("jobs")]), [web]), /not evaluated/);
   const old = [web, ...podsOf("Deployment", "web", ["n0", "n0"], requesting(1))];
   const containers = [{ ...requesting(1).containers[0], name: "c", image: "next" }];
   const next = workload("Deployment", "web", 2, { containers });

@@ -63,6 +63,14 @@ export function admissionRemarks(
     return unsent && unsentReasons[unsent];
   }
 
+  /** An evaluated policy that covers both operations is taken to let controllers update what it lets them create. */
+  function mayMatchLater({ object, mayMatch }: Binding): boolean {
+    const isCovered = (request: ApiRequest) =>
+      api.bindings.has(object) && request.operation === "UPDATE" && request.subresource === "" &&
+      mayMatch({ ...request, operation: "CREATE" });
+    return later.some((request) => mayMatch(request) && !isCovered(request));
+  }
+
   const absent: Mention[] = [];
   const denying: Mention[] = [];
   const others: Mention[] = [];
@@ -70,7 +78,7 @@ export function admissionRemarks(
     const reason = gapOf(binding);
     const mention = mentionOf(binding.object);
     if (reason === undefined || !binding.canDeny) {
-      if (reason !== undefined || later.some(binding.mayMatch)) others.push(mention);
+      if (reason !== undefined || mayMatchLater(binding)) others.push(mention);
     } else if (binding.policy === undefined) absent.push(mention);
     else denying.push({ ...mention, reason });
   }
