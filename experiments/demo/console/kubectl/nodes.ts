@@ -18,7 +18,9 @@ export async function selectNodes(session: KubectlSession, words: readonly strin
   if (words.length === 0 && !hasSelector) {
     throw session.usageError(`USAGE: ${session.name.slice("kubectl ".length)} NODE [flags]`);
   }
-  if (words.length > 0 && hasSelector) throw kubectlError("cannot specify both a node name and a --selector option");
+  if (words.length > 0 && hasSelector) {
+    throw session.usageError("cannot specify both a node name and a --selector option");
+  }
   const pairs: string[] = [];
   for (const word of words.flatMap((each) => each.split(","))) {
     const all = word.startsWith("zone=") ? (await session.client.list<Node>(nodes)).items : [];
@@ -31,7 +33,6 @@ export async function selectNodes(session: KubectlSession, words: readonly strin
   if (other !== undefined) {
     throw kubectlError(`invalid resource type ${other.info.resource}, only node types are supported`);
   }
-  if (found.length + session.failures.length === 0) session.print("No resources found");
   return found.map(({ object }) => object);
 }
 

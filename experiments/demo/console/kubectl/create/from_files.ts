@@ -1,6 +1,7 @@
 /** The commands that send the objects of files as they are. */
 import { nullIfNotFound } from "../../../../../client/errors.ts";
 import { deleteObjects } from "../delete.ts";
+import { kubectlError } from "../errors.ts";
 import { filenameFlag, readManifests, requireFiles } from "../files.ts";
 import { lastApplied, withLastApplied } from "../last_applied.ts";
 import { recordCommand, recordFlag } from "../record.ts";
@@ -35,7 +36,7 @@ export const replace: KubectlCommand = {
     const writer = new Writer(session);
     requireFiles(session);
     const isForced = session.given.isSet("force");
-    if (isForced && writer.dryRun !== "none") throw session.usageError("--dry-run can not be used when --force is set");
+    if (isForced && writer.dryRun !== "none") throw kubectlError("--dry-run can not be used when --force is set");
     const manifests = await readManifests(session);
     const current = await Array.fromAsync(manifests, async ({ info, object }) => {
       const { name, namespace } = targetOf(object);
