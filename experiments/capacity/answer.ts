@@ -15,7 +15,11 @@ import {
   type WorkloadResult,
 } from "../model/answer_types.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
-import { replacementPolicyRemarks, withoutDeniers } from "../model/installation/unmodelled_admission.ts";
+import {
+  replacementPolicyRemarks,
+  uncheckedAdmissionCodes,
+  withoutDeniers,
+} from "../model/installation/unmodelled_admission.ts";
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
@@ -122,6 +126,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   ];
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   const unsized = withoutRequests(scenario, pods, fewestNodes !== null);
+  const uncheckedAdmission = remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)).map(sentenceOf);
   // The summary begins with what decides the verdict.
   const sentences = [
     ...doubts.map(sentenceOf),
@@ -139,6 +144,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     verdict: doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
     summary: sentences.join(" "),
     sentences,
+    ...uncheckedAdmission.length > 0 && { uncheckedAdmission },
     remarks: [...remarks, ...unsized.remarks].map((each) => ({
       code: each.code,
       verdict: each.verdict,

@@ -17,7 +17,6 @@ export interface Mention {
 const namesShown = 3;
 const onlyMirrored =
   "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
-const webhooksLead = "Webhooks that may";
 const bindingsLead = "Bindings of admission policies that may";
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;
@@ -51,7 +50,7 @@ export const plainSentences = {
   ),
   "no-answer-from-api": listing("Not checked, because Sauropod's apiserver failed on them"),
   "taken-to-exist": listing("Taken to exist, although the input does not show them"),
-  "webhooks-not-run": unchecked(`${webhooksLead} change or refuse the added objects, and are not run`),
+  "webhooks-not-run": unchecked("Webhooks that may change or refuse the added objects, and are not run"),
   "policies-absent": withAdvice(
     unchecked(`${bindingsLead} deny the added objects, and are not evaluated`),
     "The input lacks their policies, so give a dump that has validatingadmissionpolicies too.",
@@ -395,11 +394,6 @@ function unchecked(lead: string): Sentence {
     );
     return `${lead}: ${groups.join("; ")}.`;
   };
-}
-
-/** Returns whether a sentence names admission that was not run. A text shows those, however short it must be. */
-export function namesUncheckedAdmission(sentence: string): boolean {
-  return [webhooksLead, bindingsLead].some((lead) => sentence.startsWith(lead));
 }
 
 function withAdvice(sentence: Sentence, advice: string): Sentence {

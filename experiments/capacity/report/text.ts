@@ -3,7 +3,6 @@ import { must } from "../../../base/assert.ts";
 import { type BenchReport, labelOf, provenanceText } from "../../bench/mod.ts";
 import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
-import { namesUncheckedAdmission } from "../../model/remark_sentences.ts";
 import { someOf } from "../../objects/objects.ts";
 import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import * as tables from "./tables.ts";
@@ -127,7 +126,7 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
   ];
   const opening = isBare ? `${headline} ${rest[0] ?? ""}` : headline;
   const textWith = (count: number, columns: number) => {
-    const shown = findings.filter((each, i) => i < count || namesUncheckedAdmission(each));
+    const shown = findings.filter((each, i) => i < count || answer.uncheckedAdmission?.includes(each));
     const hidden = findings.length - shown.length;
     const more = hidden > 0 ? [`${counted(hidden, "more finding")}, which ${listedElsewhere}.`] : [];
     const lines = [...shown, ...more].map((each) => wrapped("- ", each, columns));

@@ -22,6 +22,16 @@ import {
 } from "./api_requests.ts";
 import { RequestMatcher } from "./request_matching.ts";
 
+/** These remarks name webhooks and policies that were not run. */
+export const uncheckedAdmissionCodes: ReadonlySet<Remark["code"]> = new Set([
+  "webhooks-not-run",
+  "policies-absent",
+  "policies-may-deny",
+  "policies-not-evaluated",
+  "policies-may-deny-replacements",
+  "replacement-policies-not-evaluated",
+]);
+
 const unsentReasons = {
   update: "no policy is asked about an update",
   controller: "no policy is asked about that request of a controller or the scheduler",
