@@ -9,7 +9,7 @@ function smallCheckout(): Program & Disposable & { say(source: string): void } {
   const root = Deno.makeTempDirSync({ prefix: "sauropod bundle-" });
   const file = (name: string) => `${root}/${name}`;
   for (const { name, isDirectory } of Deno.readDirSync(ownProgram.file(""))) {
-    if (isDirectory) Deno.mkdirSync(file(name));
+    if (isDirectory && name !== ".cache") Deno.mkdirSync(file(name));
   }
   Deno.mkdirSync(file("cluster/entry"));
   for (const { name } of Deno.readDirSync(ownProgram.file("cluster/entry"))) {
