@@ -47,6 +47,7 @@ const resourcesForInstallation: readonly resources.ResourceInfo[] = [
   resources.clusterRoleBindings,
   resources.ingressClasses,
   resources.apiServices,
+  resources.validatingAdmissionPolicies,
   resources.validatingAdmissionPolicyBindings,
 ];
 

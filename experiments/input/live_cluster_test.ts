@@ -31,6 +31,7 @@ Deno.test("listCluster() needs nodes and pods, and does without other kinds that
     ["jobs", 403, ["jobs"], ["jobs"]],
     ["jobs", 404, [], []],
     ["clusterroles", 403, [], ["clusterroles"]],
+    ["validatingadmissionpolicies", 403, [], ["validatingadmissionpolicies"]],
     ["httproutes", 404, [], ["gateway.networking.k8s.io"]],
   ] as const;
   for (const [resource, code, ...expected] of cases) {
