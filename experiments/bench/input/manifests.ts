@@ -13,7 +13,7 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allocatableOf, podInfo } from "../../../scheduler/core/node_info.ts";
 import { ofKind } from "../../objects/objects.ts";
 import { Owners, selectorHolder, selectorOf } from "../../objects/owners.ts";
-import { classesOfPods, systemPriorities } from "../../objects/priority_classes.ts";
+import { cappedSystemPriorities, classesOfPods, defaultClassOf } from "../../objects/priority_classes.ts";
 import { defaultNode, gpuMilliIn, gpuMilliResource, hostLabel } from "../../objects/shapes.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import { gangSystemOf } from "../record_gangs.ts";
@@ -111,8 +111,8 @@ function priorityOf(
   { priorityClassName: name, priority, preemptionPolicy }: PodSpec,
   classes: readonly PriorityClass[],
 ): Partial<PodSpec> {
-  const found = classes.find((each) => name === undefined ? each.globalDefault : each.metadata?.name === name);
-  const value = Object.entries(systemPriorities).find(([each]) => each === name)?.[1] ?? found?.value ?? priority;
+  const found = name === undefined ? defaultClassOf(classes) : classes.find((each) => each.metadata?.name === name);
+  const value = Object.entries(cappedSystemPriorities).find(([each]) => each === name)?.[1] ?? found?.value ?? priority;
   if (name !== undefined && typeof value !== "number") throw new ValueError(`PriorityClass ${name} is not in the file`);
   return omitUndefined({ priority: value, preemptionPolicy: found?.preemptionPolicy ?? preemptionPolicy });
 }

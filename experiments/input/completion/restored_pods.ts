@@ -25,6 +25,7 @@ import {
 import { omitUndefined } from "../../../base/objects.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, ofKind, ownerNameOf, podPartOf } from "../../objects/objects.ts";
+import { defaultClassOf } from "../../objects/priority_classes.ts";
 
 const templateHashLabel = "pod-template-hash";
 export const revisionLabel = "controller-revision-hash";
@@ -137,7 +138,7 @@ function unmergeLabelKeys(spec: PodSpec): void {
 export function clearAdmittedFields(objects: readonly KubeObject[]): Assumption[] {
   const priorities = ofKind<PriorityClass>(objects, "PriorityClass");
   const values = new Map(priorities.map(({ metadata, value }) => [metadata?.name, value]));
-  const defaultValue = priorities.find(({ globalDefault }) => globalDefault)?.value ?? 0;
+  const defaultValue = defaultClassOf(priorities)?.value ?? 0;
   const overheads = new Map(
     ofKind<RuntimeClass>(objects, "RuntimeClass").map(({ metadata, overhead }) => [metadata?.name, overhead?.podFixed]),
   );

@@ -19,6 +19,7 @@ import { enforce } from "../../../apiserver/admission/pod_security/admit.ts";
 import { policyOf } from "../../../apiserver/admission/pod_security/policy.ts";
 import { applyRuntimeClass } from "../../../apiserver/admission/runtime_class.ts";
 import { infoOfObject, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { defaultClassOf } from "../../objects/priority_classes.ts";
 import { messageOf } from "../api_errors.ts";
 import type { ClusterContents } from "../contents.ts";
 import { byKey } from "../volumes.ts";
@@ -98,7 +99,8 @@ export class Readmission implements Admission {
     const { spec } = pod;
     if (spec === undefined) return;
     const name = spec.priorityClassName;
-    const found = this.#priorityClasses.find((each) => name ? each.metadata?.name === name : each.globalDefault);
+    const classes = this.#priorityClasses;
+    const found = name ? classes.find((each) => each.metadata?.name === name) : defaultClassOf(classes);
     if (name && !found && !Object.hasOwn(systemPriorities, name) && this.#listedKinds.has("PriorityClass")) {
       throw forbidden(pods, displayName(pod), `no PriorityClass with name ${name} was found`);
     }
