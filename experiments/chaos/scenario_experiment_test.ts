@@ -33,3 +33,22 @@ Deno.test("chaos run refuses faults on store members when the cluster's store is
   checkSupportsExperiment(external, { on: "api", bug: undefined, scenario: "apiserver-kill" });
   checkSupportsExperiment(spec, { on: "api", bug: undefined, scenario: "leader-kill" });
 });
+
+Deno.test("an existing cluster is refused if it lacks what the scenario breaks, and only then", () => {
+  const check =
+    (fields: Partial<ClusterSpec>, settings: Partial<Parameters<typeof checkSupportsExperiment>[1]>) => () =>
+      checkSupportsExperiment({ ...spec, ...fields }, {
+        on: "api",
+        bug: undefined,
+        scenario: "leader-kill",
+        ...settings,
+      });
+  assert.throws(check({ allInOne: true }, {}), /runs in one process/);
+  assert.throws(check({ bug: "skip-fsync" }, {}), /is wrong on purpose/);
+  assert.throws(check({}, { bug: "skip-fsync" }), /was not made with --bug/);
+  assert.doesNotThrow(check({ bug: "skip-fsync" }, { bug: "skip-fsync" }));
+  assert.throws(check({}, { scenario: "power-loss" }), /keeps its page cache/);
+  assert.doesNotThrow(check({ losesPageCache: true }, { scenario: "power-loss" }));
+  assert.throws(check({ storeOnly: true }, {}), /has no apiservers/);
+  assert.doesNotThrow(check({ storeOnly: true }, { on: "store" }));
+});

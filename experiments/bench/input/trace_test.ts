@@ -117,3 +117,25 @@ Deno.test("parseAmounts() and parseLifetime() accept fractional GPUs and duratio
   assert.throws(() => parseAmounts("pods=5", "pod"), /not a resource/);
   assert.throws(() => parseLifetime("2m-10s"), /range/);
 });
+
+Deno.test("each limit of a trace's field takes its last value, and refuses the next", () => {
+  for (
+    const [header, last, next, message] of [
+      ["cpu,priority", "1,1000000000", "1,1000000001", /priority 1000000001 is out of range/],
+      ["cpu,priority", "1,-2147483648", "1,-2147483649", /priority -2147483649 is out of range/],
+      ["cpu,count", "1,0", "1,-1", /count/],
+      ["cpu,group,min_pods", "1,a,0", "1,a,-1", /min/],
+      ["cpu,arrival,end", "1,5,5", "1,5,4.999", /ends before it arrives/],
+      ["cpu,arrival,start,end", "1,0,5,5", "1,0,5,4", /ends before it starts/],
+      ["cpu,arrival", "1,0", "1,", /arrival is empty/],
+      ["gpu,nodes", "1.5,3", "2.5,2", /whole GPUs or a share of one, not 1.25/],
+    ] as const
+  ) {
+    const sound = header.replace(/\w+/g, "1");
+    assert.ok(read(`${header}\n${sound}\n${last}`).count > 0, last);
+    assert.throws(() => read(`${header}\n${sound}\n${next}`), message, next);
+  }
+  const suspendedFor = (seconds: number) => read(`cpu,start,end,paused\n1,10,30,${seconds}`, "suspended=paused");
+  assert.deepEqual([5, 20].map((seconds) => suspendedFor(seconds).lifetimeAt?.(0)), [15_000, 0]);
+  assert.throws(() => suspendedFor(21), /suspended for longer than it lasts/);
+});
