@@ -32,7 +32,7 @@ export const quickSimulations: ReadonlySet<string> = new Set([
 const slowBenchmarks = /^(cluster-1-shape|released-bench-(sacct-(?!7d82)|jobs-(?!9a15)|shop-cluster))/;
 
 /** These experiments were written to be cheap, and nothing else compares the whole reports of their steps. */
-const quickExperiments = /^(steps|failover)-/;
+const quickExperiments = /^(steps-|failover-(leader|probes))/;
 
 /** Returns whether `deno task test` runs a case. Most runs of `bench` take a twentieth of a CPU second. */
 export function isQuick({ name, args: [verb] }: Case): boolean {
