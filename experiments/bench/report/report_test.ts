@@ -82,8 +82,8 @@ Deno.test("a busy machine and a period that --speed makes long get warnings, and
     });
   assert.deepEqual([...warnings(0, 1, 10_000), ...warnings(0, 60, 100)], []);
   assert.match(
-    openingOf({ ...report, warnings: warnings(0.5, 60, 10_000) }),
-    /^Warning: .* busy.*\nWarning: --speed 60 .*10.0 min of the trace/,
+    benchText({ ...report, warnings: warnings(0.5, 60, 10_000) }),
+    /^In this replay.*\n.*\n\nWarning: .* busy.*\nWarning: --speed 60 .*10.0 min of the trace/,
   );
 });
 

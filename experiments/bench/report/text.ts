@@ -64,6 +64,14 @@ export function benchText(result: BenchReport, width = Infinity): string {
   ].join("\n");
 }
 
+/** A conclusion needs its title only to tell several workloads apart. */
+function conclusionParts(report: BenchReport): string[] {
+  const conclusions = conclusionsOf(report);
+  return conclusions.map(({ title, sentences }) =>
+    conclusions.length === 1 ? sentences.map(oneLine).join("\n") : [title, ...sentences].map(oneLine).join("\n  ")
+  );
+}
+
 function placementParts(report: BenchReport): string[] {
   const sections = [...Map.groupBy(report.summaries, ({ workload }) => workload)].flatMap(([workload, summaries]) => {
     const comparisons = report.comparisons.filter((each) => each.workload === workload);
@@ -86,8 +94,8 @@ function placementParts(report: BenchReport): string[] {
   });
   const curve = curveTable(report);
   return [
+    ...conclusionParts(report),
     warningsText(report),
-    ...conclusionsOf(report).map(({ title, sentences }) => [title, ...sentences].map(oneLine).join("\n  ")),
     curve === null ? "" : `${curveTitle}\n${aligned(curve, (column) => column > 0)}`,
     [...report.clock === "virtual" ? [tables.virtualNote] : [], tables.provenanceText(report)].join("\n"),
     report.tables.map(readingText).join("\n"),
