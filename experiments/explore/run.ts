@@ -145,7 +145,7 @@ class Run {
     for (let index = 0; index <= scenario.steps.length && failure === null; index++) {
       const step = scenario.steps[index - 1];
       const own = faults.filter((fault) => fault.step === index);
-      this.#eventLog.push(step === undefined ? "The operator starts" : `ExploreStep ${index}: ${stepText(step)}`);
+      this.#eventLog.push(step === undefined ? "The operator starts" : `Step ${index}: ${stepText(step)}`);
       if (own.some(({ kind }) => kind === "down")) {
         this.#record("! the operator is down while this is applied, and then starts again");
         this.injector.injected++;

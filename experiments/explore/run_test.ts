@@ -47,7 +47,7 @@ Deno.test("explore comes to rest beside a renewed lock and an ignored heartbeat,
   const directory = await Deno.makeTempDir();
   try {
     const step = { apply: [], delete: [] };
-    const { failure, crashes } = await runScenario(
+    const { failure, crashes, story } = await runScenario(
       {
         scenario: { setup: [], steps: [step, step], ignore },
         command: [Deno.execPath(), "eval", "--no-config", operator],
@@ -68,6 +68,7 @@ Deno.test("explore comes to rest beside a renewed lock and an ignored heartbeat,
       },
       createDenoPlatform({ component: "test", logSink() {} }),
     );
+    assert.match(story.join("\n"), /^Step 2: /m);
     assert.deepEqual([failure?.step, crashes, differenceText(failure?.differences ?? [])], [
       2,
       0,
