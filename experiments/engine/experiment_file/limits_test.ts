@@ -1,11 +1,12 @@
 /** Each pair of files differs in one thing, which the manual allows in the first and refuses in the second. */
 import assert from "node:assert/strict";
+import { fileURLToPath } from "node:url";
 import { requireSound } from "../pipeline.ts";
 import { groupsOf } from "../plan/runs.ts";
 import type { System } from "../recording/rows.ts";
 import { readExperiment } from "./read.ts";
 
-const examples = new URL("../../../examples/experiments/", import.meta.url).pathname;
+const examples = fileURLToPath(new URL("../../../examples/experiments/", import.meta.url));
 const header = "apiVersion: sauropod.dev/v1alpha1\nkind: Experiment\n";
 const defaults = {
   cluster: "{ workers: 2, manifests: [../hello.yaml] }",
