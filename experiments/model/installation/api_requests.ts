@@ -53,15 +53,18 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   function* requestsFor(object: KubeObject): Generator<ApiRequest> {
     const definition = definitionOf(object, definitions);
     const version = definition && servedVersionOf(definition, object);
-    const info = definition && version ? infoOfVersion(definition, version) : infoOfObject(object) ?? guessOf(object);
+    const infos = definition && version ? [infoOfVersion(definition, version)] : possibleInfosOf(object);
     const sent = sentFormOf(object);
-    const creation = { ...requestOf("CREATE", info, namespaceOf(object), [object, sent]), name: sent.metadata?.name };
+    const forms = [object, sent];
     const before = present.get(nameOf(object));
-    if (updated.has(object)) {
-      yield { ...creation, operation: "UPDATE", forms: [object, sent, before ?? object], unsent: "update" };
-    }
-    if (before === undefined || !updated.has(object)) {
-      yield isBuiltIn(object) || definition !== undefined ? creation : { ...creation, unsent: "definition" };
+    for (const info of infos) {
+      const creation = { ...requestOf("CREATE", info, namespaceOf(object), forms), name: sent.metadata?.name };
+      if (updated.has(object)) {
+        yield { ...creation, operation: "UPDATE", forms: [...forms, before ?? object], unsent: "update" };
+      }
+      if (before === undefined || !updated.has(object)) {
+        yield isBuiltIn(object) || definition !== undefined ? creation : { ...creation, unsent: "definition" };
+      }
     }
     const pod = newPods.get(nameOf(object));
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, before);
@@ -118,9 +121,13 @@ function requestOf(
   return { operation, info, subresource: "", namespace: info.namespaced ? namespace : "", name: undefined, forms };
 }
 
-/** A custom resource without a CRD is taken to be namespaced, and to have the regular plural. */
-function guessOf(object: KubeObject): ResourceInfo {
+/** A custom resource without a CRD may have either scope, and is taken to have the regular plural. */
+function possibleInfosOf(object: KubeObject): ResourceInfo[] {
   const { apiVersion = "", kind = "" } = object;
+  const version = apiVersion.split("/").at(-1) ?? "";
+  const builtIn = infoOfObject(object);
+  if (builtIn !== undefined) return [builtIn.version === version ? builtIn : { ...builtIn, version }];
   const plural = `${kind.toLowerCase().replace(/(?<![aeiou])y$/, "ie").replace(/(s|x|ch|sh)$/, "$1e")}s`;
-  return defineResource(groupOf(object), apiVersion.split("/").at(-1) ?? "", kind, plural);
+  const guess = defineResource(groupOf(object), version, kind, plural);
+  return [guess, { ...guess, namespaced: false }];
 }

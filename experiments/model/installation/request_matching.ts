@@ -1,10 +1,13 @@
 /** Says whether a policy or a webhook may see a request of which the model knows only a part. */
-import type { LabelSelector, MatchResources, Namespace, ValidatingWebhook } from "../../../api/gen/types.ts";
+import type { LabelSelector, MatchResources, ValidatingWebhook } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { namespaces } from "../../../api/resources.ts";
 import { isMatched, type Matcher } from "../../../apiserver/admission/webhooks/match.ts";
+import { keyOf } from "../../../client/cache.ts";
 import { ofKind } from "../../objects/objects.ts";
-import { byKey } from "../volumes.ts";
 import type { ApiRequest } from "./api_requests.ts";
+
+type Labels = Readonly<Record<string, string>>;
 
 const nameLabel = "kubernetes.io/metadata.name";
 /** Controllers add these labels, with values that the model lacks or makes up. */
@@ -14,17 +17,23 @@ const any = ["*"];
 const everything = { operations: any, apiGroups: any, apiVersions: any, resources: ["*/*"] };
 
 export class RequestMatcher {
-  readonly #namespaces: ReadonlyMap<string, Namespace>;
+  /** A namespace may have the cluster's labels, its manifest's, or both, since an update keeps those of others. */
+  readonly #namespaceLabels = new Map<string, Labels[]>();
   readonly #knowsNamespaces: boolean;
 
   /** @param knowsNamespaces whether the input shows the labels of the cluster's namespaces */
   constructor(all: readonly KubeObject[], knowsNamespaces: boolean) {
-    this.#namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
+    for (const [name, own] of Map.groupBy(new Set(ofKind(all, "Namespace")), keyOf)) {
+      const each = own.map(({ metadata }) => metadata?.labels ?? {});
+      this.#namespaceLabels.set(name, [...each, Object.assign({}, ...each)]);
+    }
     this.#knowsNamespaces = knowsNamespaces;
   }
 
   matchesWebhook(webhook: ValidatingWebhook, request: ApiRequest): boolean {
-    return this.#matches(webhook, request);
+    const { matchPolicy, rules = [] } = webhook;
+    const converted = matchPolicy === "Exact" ? rules : rules.map((rule) => ({ ...rule, apiVersions: any }));
+    return this.#matches({ ...webhook, rules: converted }, request);
   }
 
   /** A rule for another version may match too, since the apiserver converts the request. */
@@ -54,14 +63,16 @@ export class RequestMatcher {
   }
 
   #matches(matcher: Matcher, request: ApiRequest): boolean {
-    const labelsOf = (name: string) => ({ [nameLabel]: name, ...this.#namespaces.get(name)?.metadata?.labels });
+    const isNamespace = request.info === namespaces;
+    const name = isNamespace ? request.name ?? "" : request.namespace;
     const forms = request.forms.length > 0 ? request.forms : [{}];
-    // The API gives a Namespace the label with its name.
-    const labelled = (form: KubeObject) =>
-      form.kind === "Namespace"
-        ? { metadata: { labels: { ...labelsOf(request.name ?? ""), ...form.metadata?.labels } } }
-        : form;
-    return forms.some((form) => isMatched(matcher, { ...request, object: labelled(form), old: null }, labelsOf));
+    return (this.#namespaceLabels.get(name) ?? [{}]).some((given) => {
+      // The API gives a Namespace the label with its name.
+      const labels = { [nameLabel]: name, ...given };
+      const labelled = (form: KubeObject) =>
+        isNamespace ? { metadata: { labels: { ...labels, ...form.metadata?.labels } } } : form;
+      return forms.some((form) => isMatched(matcher, { ...request, object: labelled(form), old: null }, () => labels));
+    });
   }
 }
 

@@ -1,7 +1,7 @@
 /** The seeds of `soak:installation` from 15,001 on compare such cases with Kubernetes. */
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
@@ -26,13 +26,13 @@ interface Settings {
 /** Returns a policy and its binding. */
 function policyOn(resourceRules: readonly object[], settings: Settings = {}): [KubeObject, KubeObject] {
   const { name = "b", type = "Validating", expression = "true", policy, binding } = settings;
-  const objectOf = (kind: string, spec: object) => (
+  const partOf = (kind: string, spec: object) => (
     { apiVersion: "admissionregistration.k8s.io/v1", kind: `${type}Admission${kind}`, metadata: { name }, spec }
   );
   const actions = type === "Validating" && { validationActions: ["Deny"] };
   return [
-    objectOf("Policy", { matchConstraints: { resourceRules }, validations: [{ expression }], ...policy }),
-    objectOf("PolicyBinding", { policyName: name, ...actions, ...binding }),
+    partOf("Policy", { matchConstraints: { resourceRules }, validations: [{ expression }], ...policy }),
+    partOf("PolicyBinding", { policyName: name, ...actions, ...binding }),
   ];
 }
 
@@ -116,5 +116,60 @@ Deno.test("the verdict is unknown if a binding may deny the replacement of an ev
   assert.equal(
     await without(policyOn(rulesFor("pods"), matching({ objectSelector: { matchLabels: { a: "b" } } }))),
     "fits",
+  );
+});
+
+Deno.test("a binding may select a namespace by the cluster's labels, by the manifest's, or by both", async () => {
+  const labelled = (labels: object) => ({ ...namespace, metadata: { name: "default", labels } });
+  const verdictFor = (matchLabels: object, settings: Settings) => {
+    const binding = { matchResources: { namespaceSelector: { matchLabels } } };
+    const cluster = [labelled({ old: "a" }), ...policyOn(rulesFor("pods"), { ...settings, binding })];
+    return add(cluster, [labelled({ new: "a" }), web]);
+  };
+  for (const labels of [{ old: "a" }, { new: "a" }, { old: "a", new: "a" }]) {
+    assert.match(await verdictFor(labels, withParameters), /^unknown/, JSON.stringify(labels));
+    assert.match(await verdictFor(labels, { expression: "false" }), /^does not fit/, JSON.stringify(labels));
+  }
+  assert.match(await verdictFor({ other: "a" }, withParameters), /^fits/);
+  assert.match(await verdictFor({ other: "a" }, { expression: "false" }), /^fits/);
+});
+
+Deno.test("a binding selects a Job without labels by those of its template", async () => {
+  const template = { metadata: { labels: { app: "task" } }, spec: requesting(1, { restartPolicy: "Never" }) };
+  const job = objectOf("batch/v1", "Job", "task", { spec: { template } });
+  const cluster = policyOn(rulesFor("jobs"), matching({ objectSelector: { matchLabels: { app: "task" } } }));
+  assert.match(await add(cluster, [job]), /^unknown/);
+  assert.match(await add(cluster, [{ ...job, metadata: { name: "task", labels: { a: "b" } } }]), /^fits/);
+});
+
+Deno.test("a custom resource without its CRD may have either scope", async () => {
+  const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "w" } };
+  for (const scope of ["Namespaced", "Cluster"]) {
+    assert.match(await add(policyOn(rulesFor("widgets", ["CREATE"], { scope })), [widget, web]), /^unknown/, scope);
+  }
+});
+
+Deno.test("a policy that accepts the pods may still deny their bindings to nodes", async () => {
+  const cluster = policyOn(rulesFor("pods/*"), { expression: "object.spec.containers.size() > 0" });
+  assert.match(await add(cluster, [web]), /^unknown.*b \(.*scheduler/);
+});
+
+Deno.test("exclusions and webhooks match the version of a manifest, or an equivalent one unless they are exact", async () => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const spec = { maxReplicas: 2, scaleTargetRef };
+  const application = [objectOf("autoscaling/v1", "HorizontalPodAutoscaler", "web", { spec }), web];
+  const rulesIn = (version: string) => rulesFor("horizontalpodautoscalers", ["CREATE"], { apiVersions: [version] });
+  const excluding = (version: string) =>
+    policyOn(rulesIn("*"), matching({ matchPolicy: "Exact", excludeResourceRules: rulesIn(version) }));
+  assert.match(await add(excluding("v2"), application), /^unknown/);
+  assert.match(await add(excluding("v1"), application), /^fits/);
+  const namesWebhook = async (version: string, matchPolicy?: string) => {
+    const webhooks = [{ name: "a.example.com", rules: rulesIn(version), ...matchPolicy && { matchPolicy } }];
+    const hook = objectOf("admissionregistration.k8s.io/v1", "ValidatingWebhookConfiguration", "h", { webhooks });
+    return (await add([hook], application)).includes("are not run: h");
+  };
+  assert.deepEqual(
+    [await namesWebhook("v1", "Exact"), await namesWebhook("v2", "Exact"), await namesWebhook("v2")],
+    [true, false, true],
   );
 });

@@ -52,7 +52,7 @@ export function admissionRemarks(
 ): Remark[] {
   const { all, given, newPods } = installed;
   const cluster = [...installed.present.values()];
-  const matcher = new RequestMatcher(all, ofKind(cluster, "Namespace").length > 0);
+  const matcher = new RequestMatcher([...cluster, ...all], ofKind(cluster, "Namespace").length > 0);
   const needed = neededRequestsOf(installed);
   const withPods = [...newPods.values(), ...given.filter((each) => podPartOf(each) !== undefined)];
   const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
@@ -69,7 +69,9 @@ export function admissionRemarks(
     }
     // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out.
     const judged = new Set(matched.filter(({ unsent }) => unsent === undefined).map(({ info }) => info));
-    const { unsent } = matched.find(({ unsent, info }) => unsent === "controller" ? !judged.has(info) : unsent) ?? {};
+    const isCovered = ({ unsent, info, subresource }: ApiRequest) =>
+      unsent === undefined || unsent === "controller" && subresource === "" && judged.has(info);
+    const unsent = matched.find((request) => !isCovered(request))?.unsent;
     return unsent && unsentReasons[unsent];
   }
 
