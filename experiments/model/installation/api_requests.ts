@@ -29,7 +29,7 @@ export interface ApiRequest {
   /** These objects have the labels that the request may show. There are none if those are unknown. */
   readonly forms: readonly KubeObject[];
   /** Says why no policy sees the request, unless the model sends it. */
-  readonly unsent?: "update" | "controller" | "definition";
+  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "revision";
 }
 
 export interface InstalledObjects {
@@ -42,34 +42,46 @@ export interface InstalledObjects {
   readonly present: ReadonlyMap<string, KubeObject>;
   /** The manifests that the cluster has or may have. */
   readonly updated: ReadonlySet<KubeObject>;
+  /** The hooks that Helm deletes, and the objects that an upgrade drops. */
+  readonly deleted: readonly KubeObject[];
+  /** The Secret in which Helm stores a revision, and which it updates when that is deployed. Only a release has it in `given`. */
+  readonly revision: KubeObject;
   /** Returns a manifest with what Helm adds to it. */
   readonly sentFormOf: (object: KubeObject) => KubeObject;
 }
 
 /** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes. */
 export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
-  const { all, given, newPods, present, updated, sentFormOf } = installed;
+  const { all, given, newPods, present, updated, deleted, revision, sentFormOf } = installed;
   const definitions = definitionsIn(all);
-  function* requestsFor(object: KubeObject): Generator<ApiRequest> {
+  function creationsOf(object: KubeObject): ApiRequest[] {
     const definition = definitionOf(object, definitions);
     const version = definition && servedVersionOf(definition, object);
     const infos = definition && version ? [infoOfVersion(definition, version)] : possibleInfosOf(object);
     const sent = sentFormOf(object);
-    const forms = [object, sent];
+    return infos.map((info) => ({
+      ...requestOf("CREATE", info, namespaceOf(object), [object, sent]),
+      name: sent.metadata?.name,
+      ...!isBuiltIn(object) && definition === undefined && { unsent: "definition" },
+    }));
+  }
+  function* requestsFor(object: KubeObject): Generator<ApiRequest> {
     const before = present.get(nameOf(object));
-    for (const info of infos) {
-      const creation = { ...requestOf("CREATE", info, namespaceOf(object), forms), name: sent.metadata?.name };
+    for (const creation of creationsOf(object)) {
       if (updated.has(object)) {
-        yield { ...creation, operation: "UPDATE", forms: [...forms, before ?? object], unsent: "update" };
-      }
-      if (before === undefined || !updated.has(object)) {
-        yield isBuiltIn(object) || definition !== undefined ? creation : { ...creation, unsent: "definition" };
-      }
+        yield { ...creation, operation: "UPDATE", forms: [...creation.forms, before ?? object], unsent: "update" };
+      } else if (object === revision) yield { ...creation, operation: "UPDATE", unsent: "revision" };
+      if (before === undefined || !updated.has(object)) yield creation;
     }
     const pod = newPods.get(nameOf(object));
-    if (pod !== undefined) yield* controllerRequestsFor(object, pod, before);
+    // The input may lack a workload that the cluster has.
+    const earlier = before ?? (updated.has(object) ? object : undefined);
+    if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier);
   }
-  return given.flatMap((each) => [...requestsFor(each)]).filter(({ info }) => !isAdmissionConfigResource(info));
+  const deletions = deleted.flatMap(creationsOf)
+    .map((each): ApiRequest => ({ ...each, operation: "DELETE", unsent: "deletion" }));
+  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions]
+    .filter(({ info }) => !isAdmissionConfigResource(info));
 }
 
 /** @param before the workload that the cluster has */

@@ -11,7 +11,7 @@ import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.t
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
-import { isHook, stepsOf } from "../helm/hooks.ts";
+import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
@@ -173,6 +173,10 @@ export async function installApplication(
   const written = given.filter((each) =>
     !(release.isRendered && release.isUpgrade && release.skippedIfPresent.has(each))
   );
+  const { pre, post } = stepsOf(given, release.isUpgrade);
+  const deletedHooks = [...pre, ...post].filter((hook) =>
+    isDeletedOnSuccess(hook) || isDeletedBeforeCreation(hook) && (isUpdate || presentNames.has(nameOf(hook)))
+  );
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -218,6 +222,8 @@ export async function installApplication(
         newPods,
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
+        deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
+        revision: secret.object,
         sentFormOf: sentFormsOf(release),
       }, api),
       ...schedulerRemarks(given, contents, schedulerNames),

@@ -173,3 +173,43 @@ Deno.test("exclusions and webhooks match the version of a manifest, or an equiva
     [true, false, true],
   );
 });
+
+/** Adds the output of `helm template`. */
+async function addFromHelm(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const text = application.map((each) => `---\n# Source: a/templates/a.yaml\n${JSON.stringify(each)}\n`).join("");
+  const outcome = await benchOn([node("n0"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": text });
+  const { verdict, summary } = answerIn(outcome);
+  return `${verdict}: ${summary}`;
+}
+
+Deno.test("a binding may deny the deletion of a hook, or of an object that an upgrade drops", async () => {
+  const keeping = policyOn(rulesFor("configmaps", ["DELETE"]), { expression: "false" });
+  const hookWith = (policy: string) =>
+    objectOf("v1", "ConfigMap", "a", {
+      metadata: { annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy } },
+    });
+  assert.match(await addFromHelm(keeping, [web, hookWith("hook-succeeded")]), /^unknown.*b \(.*that Helm deletes\)/);
+  const replaced = hookWith("before-hook-creation");
+  assert.match(await addFromHelm(keeping, [web, replaced]), /^fits/);
+  assert.match(await addFromHelm([...keeping, replaced], [web, replaced]), /^unknown.*that Helm deletes/);
+
+  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
+  const dropped = objectOf("v1", "ConfigMap", "dropped", { metadata: { annotations, labels } });
+  const managed = { ...web, metadata: { ...web.metadata, labels } };
+  assert.match(await addFromHelm([dropped], [managed]), /^fits/);
+  assert.match(await addFromHelm([...keeping, dropped], [managed]), /^unknown.*that Helm deletes/);
+});
+
+Deno.test("a binding may deny the update of Helm's Secret, unless it has accepted its creation", async () => {
+  const frozen = policyOn(rulesFor("secrets", ["UPDATE"]), { expression: "false" });
+  assert.match(await addFromHelm(frozen, [web]), /^unknown.*b \(.*update of its Secret\)/);
+  assert.match(await addFromHelm(policyOn(rulesFor("secrets")), [web]), /^fits/);
+  assert.match(await add(frozen, [web]), /^fits/);
+});
+
+Deno.test("a binding may deny a rollout's deletions, also if the dump has only the workload's pods", async () => {
+  const keeping = policyOn(rulesFor("pods", ["DELETE"]), { expression: "false" });
+  const running = podsOf("Deployment", "web", ["n0"], requesting(2));
+  assert.match(await add([...keeping, ...running], [web]), /^unknown.*not evaluated: b \(/);
+});

@@ -36,6 +36,8 @@ const unsentReasons = {
   update: "no policy is asked about an update",
   controller: "no policy is asked about that request of a controller or the scheduler",
   definition: "the input lacks the CRD of a custom resource",
+  deletion: "no policy is asked about an object that Helm deletes",
+  revision: "no policy is asked about Helm's update of its Secret",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
 
 interface Binding {
@@ -67,10 +69,12 @@ export function admissionRemarks(
     ) {
       return "the input lacks the namespaces, whose labels it selects";
     }
-    // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out.
+    // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out,
+    // and one that has accepted Helm's Secret to let Helm update it.
     const judged = new Set(matched.filter(({ unsent }) => unsent === undefined).map(({ info }) => info));
     const isCovered = ({ unsent, info, subresource }: ApiRequest) =>
-      unsent === undefined || unsent === "controller" && subresource === "" && judged.has(info);
+      unsent === undefined ||
+      (unsent === "controller" || unsent === "revision") && subresource === "" && judged.has(info);
     const unsent = matched.find((request) => !isCovered(request))?.unsent;
     return unsent && unsentReasons[unsent];
   }
@@ -97,7 +101,9 @@ export function admissionRemarks(
   // Whether the cluster has an object may be unknown, so a webhook for either operation is named.
   const writes = needed.filter(({ unsent }) => unsent !== "controller")
     .flatMap((each): ApiRequest[] =>
-      each.name === undefined ? [each] : [{ ...each, operation: "CREATE" }, { ...each, operation: "UPDATE" }]
+      each.name === undefined || each.operation === "DELETE"
+        ? [each]
+        : [{ ...each, operation: "CREATE" }, { ...each, operation: "UPDATE" }]
     );
   const webhooks = ["Mutating", "Validating"]
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
