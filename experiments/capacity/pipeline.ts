@@ -13,6 +13,7 @@ import {
   runText,
   virtualDepsOf,
 } from "../bench/mod.ts";
+import { unreadPoliciesOf } from "../input/mod.ts";
 import { clusterOf } from "./cluster.ts";
 import { readQuestion } from "./question.ts";
 import { capacityHtml } from "./report/html.ts";
@@ -51,6 +52,9 @@ export async function answer(source: InputFile | null, setup: BenchSetup, hooks:
 
   // The answer itself says where pods may be missing.
   const notes = cluster.gaps?.filter(({ resource }) => resource !== "pods").map(({ text }) => text) ?? [];
+  const createsPods = Boolean(options.add?.length || options.withoutNodes?.length);
+  const unreadPolicies = createsPods && source?.format === "manifests" && unreadPoliciesOf(source.cluster);
+  if (unreadPolicies) notes.push(unreadPolicies);
   const report = results.report({ input: { notes, assumptions: question.assumptions }, capacity });
   await results.finish(report, () => ({ html: capacityHtml(report), plots: [] }));
   return report;

@@ -93,15 +93,16 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
     assumed: text,
   }));
   const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...skipped, ...unknown];
-  return { objects, gaps, isListed: finished?.isListed ?? false, assumptions, valueHashes };
+  const { isListed = false, arePoliciesListed = false } = finished ?? {};
+  return { objects, gaps, isListed, arePoliciesListed, assumptions, valueHashes };
 }
 
 async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {
   if ("file" in source) return await readDump(source, options);
-  const { objects, assumptions, gaps, isListed } = await listKubeconfig(source.kubeconfig, source.context, source);
+  const { objects, assumptions, gaps, ...listed } = await listKubeconfig(source.kubeconfig, source.context, source);
   return {
     objects: objects.map((object) => ({ object, file: kubeconfigNameOf(source) })),
     assumptions: assumptions.filter(({ assumed }) => !gaps.some(({ text }) => text === assumed)),
-    finish: () => ({ assumptions: [], gaps, isListed }),
+    finish: () => ({ assumptions: [], gaps, ...listed }),
   };
 }

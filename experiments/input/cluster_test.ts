@@ -189,3 +189,29 @@ Deno.test("readCluster() keeps no annotation of a Secret but those of its releas
   }));
   assert.deepEqual((await objectsOf(secrets)).map(({ metadata }) => metadata?.annotations), [release, undefined]);
 });
+
+Deno.test("a listing has the admission policies whatever the question is, and its dump keeps them whole", async () => {
+  const resourceRules = [{ operations: ["CREATE"], apiGroups: [""], apiVersions: ["v1"], resources: ["pods"] }];
+  const specs = {
+    validatingadmissionpolicies: {
+      matchConstraints: { resourceRules },
+      variables: [{ name: "env", expression: "object.spec.containers[0].env" }],
+      validations: [{ expression: "size(variables.env) == 0", message: "No variables." }],
+    },
+    validatingadmissionpolicybindings: { policyName: "a", validationActions: ["Deny"] },
+  };
+  const client = createRestClient(async (path) => {
+    const own = Object.entries(specs).filter(([resource]) => path.includes(`/${resource}?`));
+    return Response.json({ items: own.map(([, spec]) => ({ metadata: { name: "a" }, spec })), metadata: {} });
+  }, { encoding: "json", userAgent: "test" });
+  const { objects, ...completeness } = await listCluster(client);
+  const file = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(file, dumpText(objects, completeness));
+    const read = await readCluster({ file });
+    assert.partialDeepStrictEqual(read.objects.map(({ object }) => object.spec), Object.values(specs));
+    assert.equal(read.arePoliciesListed, true);
+  } finally {
+    await Deno.remove(file);
+  }
+});

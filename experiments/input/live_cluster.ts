@@ -47,6 +47,10 @@ const resourcesForInstallation: readonly resources.ResourceInfo[] = [
   resources.clusterRoleBindings,
   resources.ingressClasses,
   resources.apiServices,
+];
+
+/** The role `view` may not list these. They are no gap then, because every answer says that they are not checked. */
+const policyResources: readonly resources.ResourceInfo[] = [
   resources.validatingAdmissionPolicies,
   resources.validatingAdmissionPolicyBindings,
 ];
@@ -80,30 +84,32 @@ export interface ListedCluster {
   /** The kinds that may not be listed. */
   readonly gaps: readonly Gap[];
   readonly isListed: true;
+  readonly arePoliciesListed: boolean;
 }
 
 /** @throws ApiError or TransportError, unless a kind other than nodes and pods is forbidden or not served */
 export async function listCluster(client: RestClient, { isForInstallation }: ListOptions = {}): Promise<ListedCluster> {
-  const lists: KubeObject[][] = [];
+  const lists = new Map<resources.ResourceInfo, KubeObject[]>();
   const assumptions: Assumption[] = [];
   const gaps: Gap[] = [];
   /** Returns whether the cluster may serve the resource. */
   async function read(info: resources.ResourceInfo): Promise<boolean> {
     try {
-      lists.push(await listAll(client, info));
+      lists.set(info, await listAll(client, info));
     } catch (error) {
       const isNeeded = info === resources.nodes || info === resources.pods;
       if (isNeeded || !(error instanceof ApiError) || error.code !== 403 && error.code !== 404) throw error;
       if (error.code === 404) return false;
       const assumed = `The kubeconfig's user may not list ${info.resource}, so none were read.`;
       assumptions.push({ object: info.resource, field: "", assumed });
-      if (!resourcesForInstallation.includes(info)) {
+      if (!resourcesForInstallation.includes(info) && !policyResources.includes(info)) {
         gaps.push({ text: assumed, resource: info.resource, isForbidden: true });
       }
     }
     return true;
   }
-  for (const info of [...isForInstallation ? resourcesForInstallation : [], ...listedResources]) await read(info);
+  const wanted = [...isForInstallation ? resourcesForInstallation : [], ...policyResources, ...listedResources];
+  for (const info of wanted) await read(info);
   const unserved: string[] = [];
   for (const versions of routeResources) {
     let isServed = false;
@@ -114,7 +120,9 @@ export async function listCluster(client: RestClient, { isForInstallation }: Lis
     const assumed = `The cluster has no CRD for ${unserved.join(", ")}, so it has no such routes.`;
     assumptions.push({ object: gatewayGroup, field: "", assumed });
   }
-  return { objects: lists.flat(), assumptions, gaps, isListed: true };
+  // A cluster that does not serve this version of the policies may serve an older one.
+  const arePoliciesListed = policyResources.every((info) => lists.has(info));
+  return { objects: [...lists.values()].flat(), assumptions, gaps, isListed: true, arePoliciesListed };
 }
 
 /** Lists a resource in pages, and begins again if the store compacts the list's revision meanwhile. */

@@ -65,3 +65,11 @@ Deno.test("readFailure() explains the failures of a cluster, and suggests a logi
   const bug = new TypeError();
   assert.equal(readFailure("it", bug), bug);
 });
+
+Deno.test("listCluster() says whether it has listed admission policies, and has no gap without them", async () => {
+  for (const code of [undefined, 403, 404]) {
+    const client = clientWith((resource) => resource.startsWith("validatingadmission") ? code : undefined);
+    const { arePoliciesListed, gaps } = await listCluster(client);
+    assert.deepEqual([arePoliciesListed, gaps], [code === undefined, []]);
+  }
+});

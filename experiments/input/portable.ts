@@ -4,3 +4,4 @@ export { missingPodsOf } from "./dumps/gaps.ts";
 export { dumpText } from "./redact.ts";
 export { nameOf, namespaceOf, objectText, placeOf, standardInput } from "../objects/objects.ts";
 export { listAll, listCluster } from "./live_cluster.ts";
+export { unreadPoliciesOf } from "./unread_policies.ts";

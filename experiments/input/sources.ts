@@ -189,6 +189,7 @@ export function joined(parts: readonly SourceObjects[], assumptions: readonly As
         assumptions: all.flatMap((each) => each.assumptions),
         gaps: all.flatMap(({ gaps }) => gaps),
         isListed: all.some(({ isListed }) => isListed),
+        arePoliciesListed: all.some(({ arePoliciesListed }) => arePoliciesListed),
       };
     },
   };

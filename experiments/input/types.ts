@@ -21,12 +21,14 @@ export interface Input {
   readonly gaps?: readonly Gap[];
   /** Whether the API was asked for every kind, so that a kind without objects and without a gap has none. */
   readonly isListed?: boolean;
+  /** Whether the API has listed the admission policies and their bindings, which `isListed` does not imply. */
+  readonly arePoliciesListed?: boolean;
   /** Only a cluster has these, by the name of each Job, and of each other workload or pod that has no owner. */
   readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
 }
 
 /** These facts about a cluster cannot be told from its objects, so a written dump states them. */
-export type Completeness = Pick<Input, "gaps" | "isListed">;
+export type Completeness = Pick<Input, "gaps" | "isListed" | "arePoliciesListed">;
 
 /** The settings with which `helm install` or `kubectl apply` would get the manifests. */
 export interface ManifestOptions {

@@ -7,6 +7,7 @@ import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
+import { unjudgedDrainsOf } from "./eviction_policies.ts";
 import type { Examination } from "./examination.ts";
 import { namedOfKind, type Workload } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
@@ -78,8 +79,9 @@ export function coverageOf(
   ];
   const unjudgeable = unjudgeableOf(input).map(({ blamed }) => blamed.name);
   const slow = examination.unfinished.map(({ workload }) => workload.name);
+  const drains = unjudgedDrainsOf(examination);
   const judged = new Set(examination.judged.map(({ name }) => name)).difference(
-    new Set([...missing, ...unjudgeable, ...slow]),
+    new Set([...missing, ...unjudgeable, ...slow, ...drains.map(({ workload }) => workload.name)]),
   );
   // A workload that is meant to have no pod has nothing to lose, and neither has a Job that has yet to start.
   const stopped = examination.workloads.filter((each) =>
@@ -127,6 +129,11 @@ export function coverageOf(
       sentence,
     })),
     ...about(
+      drains.flatMap(({ bindings }) => bindings),
+      "admission policies that may refuse a drain",
+      (text) => `These bindings of admission policies may deny an eviction, and were not evaluated: ${text}.`,
+    ),
+    ...about(
       unjudgeable,
       "objects whose pods are unknown",
       (text) => `The survey cannot see or place the pods of these: ${text}.`,
@@ -138,6 +145,9 @@ export function coverageOf(
     ),
     ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
     ...limitsOfLosses(input, examination, followed),
+    ...input.unreadPolicies === undefined
+      ? []
+      : [{ topic: "admission policies that the input lacks", sentence: input.unreadPolicies }],
   ];
   return {
     judged: [...judged],

@@ -169,5 +169,12 @@ Deno.test("coverageOf() names the bindings of admission policies that may refuse
     spec: { policyName: "p", validationActions: ["Deny"] },
   };
   assert.match((await covered([app(), binding])).text, /admission policies.*: strict\./);
-  assert.doesNotMatch((await covered([app()])).text, /admission policies/);
+  assert.doesNotMatch((await covered([app()])).text, /bindings of admission policies/);
+});
+
+Deno.test("coverageOf() says that admission policies are not checked, unless the input shows them all", async () => {
+  const { input, examination } = await examined([app()], []);
+  const textOf = (given: typeof input) => coverageOf(given, examination, [], []).notCovered.join("\n");
+  assert.match(textOf(input), /^Admission policies are not checked, since the input has none\.$/m);
+  assert.doesNotMatch(textOf({ ...input, unreadPolicies: undefined }), /Admission policies/);
 });

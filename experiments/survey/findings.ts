@@ -3,6 +3,8 @@ import { must } from "../../base/assert.ts";
 import { dataNotPersistent } from "./causes/data_not_persistent.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { notJudged } from "./causes/not_judged.ts";
+import { namesText } from "./coverage.ts";
+import { type UnjudgedDrain, unjudgedDrainsOf } from "./eviction_policies.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
 import type { Examination, LossTrial, Unfinished } from "./examination.ts";
 import { doubtsOf, explain } from "./explain.ts";
@@ -50,10 +52,11 @@ export interface Case extends Sighting, Effect {
 }
 
 export function sightingsOf(
-  { standing, trials, unfinished, model: { scene } }: Examination,
+  { standing, trials, unfinished, model }: Examination,
   selection: Selection,
   causes: readonly Cause[] = allCauses,
 ): Sighting[] {
+  const { scene } = model;
   const loss = scene.subject.isRunning ? { ...installation, name: "present state" } : installation;
   // Doubts about data, and about the replacements of running pods, concern every loss.
   const ofLosses = causes.filter((each) => each === dataNotPersistent || scene.subject.isRunning && each === notJudged);
@@ -64,6 +67,7 @@ export function sightingsOf(
   return [
     ...ofInput.map((weakness) => ({ weakness, loss })),
     ...unfinished.map(sightingOfUnfinished),
+    ...unjudgedDrainsOf({ trials, model }).map(sightingOfUnjudgedDrain),
     // A lost control plane concerns every workload that has lost a pod with it.
     ...trials.flatMap(({ loss, evidence, damages }) =>
       damages.flatMap((each) => explain(each, scene, causes))
@@ -82,6 +86,21 @@ function sightingOfUnfinished({ loss, workload, sentence }: Unfinished): Sightin
     severity: "warning",
     explanation: sentence.replace(/\.?$/, "."),
     remedy: advice("Run its experiment with a longer timeout, to see whether it finishes."),
+  };
+  return { weakness, loss };
+}
+
+function sightingOfUnjudgedDrain({ loss, workload, bindings }: UnjudgedDrain): Sighting {
+  const weakness: Weakness = {
+    cause: notJudged.name,
+    damage: undefined,
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: `Bindings of admission policies may deny the eviction of its pods, and were not evaluated: ${
+      namesText(bindings)
+    }.`,
+    remedy: advice("Ask the cluster with `kubectl drain NODE --ignore-daemonsets --dry-run=server`."),
   };
   return { weakness, loss };
 }

@@ -1,6 +1,7 @@
 /** Says for each node of a real cluster whether it can be drained, and what goes down with it. */
 import { isNodeUnready } from "../model/contents.ts";
 import { damagesOf } from "./damage.ts";
+import { evictionBindingsByNode } from "./eviction_policies.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Examination } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
@@ -11,8 +12,10 @@ export interface NodeRow {
   readonly zone: string;
   /** The pods of an unready node can be evicted, but do not finish terminating. */
   readonly isReady: boolean;
-  /** Whether the API allows every eviction in the end. It is null if the drain was not tried. */
+  /** Whether the API allows every eviction in the end. It is null if the drain was not tried or not judged. */
   readonly canDrain: boolean | null;
+  /** It is present if the drain was not judged, and names the bindings of policies that may deny an eviction. */
+  readonly mayBeDeniedBy?: readonly string[];
   /** The budgets that refuse an eviction, and the pods without a controller. */
   readonly blockedBy: readonly string[];
   /** The workloads that have no ready pod for some time when the node is lost, and when it is drained. A standby may serve for one. */
@@ -22,7 +25,9 @@ export interface NodeRow {
   readonly losesControlPlane: boolean;
 }
 
-export function nodeRowsOf({ trials, model: { scene: { nodes, subject } } }: Examination): NodeRow[] {
+export function nodeRowsOf({ trials, model }: Examination): NodeRow[] {
+  const { nodes, subject } = model.scene;
+  const bindingsByNode = evictionBindingsByNode(model);
   const plain = trials.filter(({ loss }) => !loss.isInRollout && !loss.isWorstPlacement);
   const byPlace = new Map(plain.map((each) => [`${each.loss.kind} ${each.loss.place}`, each]));
   const isDown = (evidence: Evidence) =>
@@ -39,11 +44,13 @@ export function nodeRowsOf({ trials, model: { scene: { nodes, subject } } }: Exa
     const blockers = refusals.flatMap(({ pod, budgets }) =>
       budgets.length === 0 ? [pod] : budgets.map((each) => each.name)
     );
+    const bindings = drained !== undefined && refusals.length === 0 ? bindingsByNode.get(name) : undefined;
     return {
       name,
       zone,
       isReady: !isNodeUnready(object),
-      canDrain: drained === undefined ? null : refusals.length === 0,
+      canDrain: drained === undefined || bindings !== undefined ? null : refusals.length === 0,
+      ...bindings !== undefined && { mayBeDeniedBy: [...bindings].sort() },
       blockedBy: [...new Set(blockers)].sort(),
       takesDown: downIn(lost?.placed),
       drainTakesDown: downIn(drained),

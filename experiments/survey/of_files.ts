@@ -53,7 +53,12 @@ async function readSurveyInput(options: SurveyOptions): Promise<SurveyInput> {
     });
   }
   await requireChartForValues(paths, options);
-  const dump = source && await readCluster(source, { recursive: options.recursive });
+  const isForInstallation = paths.length > 0;
+  const dump = source &&
+    await readCluster("file" in source ? source : { ...source, isForInstallation }, {
+      recursive: options.recursive,
+      isForInstallation,
+    });
   const objects = dump !== undefined && paths.length > 0
     ? await readForCluster(dump, { ...options, add: paths })
     : { dump, read: await readObjects(paths.map((path) => ({ path })), {}, options) };

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
-import { node, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
+import { node, objectOf, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { dumpText } from "../../input/mod.ts";
 import { capacityText } from "./text.ts";
 
 function adding(cluster: readonly object[], app: readonly object[], repeat = 1) {
@@ -95,4 +96,29 @@ Deno.test("the text of --add names every webhook that is not run, however many f
   const text = capacityText({ ...report, capacity });
   assert.match(text, /are not run: a, b, c, d, e\.\n- \d+ more findings/);
   assert.ok(text.split("\n").length <= 25, text);
+});
+
+Deno.test("the text says that admission policies are not checked, if a cluster may have some that the input lacks", async () => {
+  const nodes = zonedNodes(2).map((each, i) => ({ ...each, metadata: { ...each.metadata, uid: `${i}` } }));
+  const group = "admissionregistration.k8s.io/v1";
+  const policy = objectOf(group, "ValidatingAdmissionPolicy", "p");
+  const binding = objectOf(group, "ValidatingAdmissionPolicyBinding", "b", { spec: { policyName: "other" } });
+  const app = [workload("Deployment", "app", 1, requesting(1))];
+  const cases = [
+    [dumpText(nodes), "none"],
+    [dumpText(nodes, { isListed: true }), "none"],
+    [dumpText([...nodes, policy]), "none of their bindings"],
+    [dumpText(nodes, { isListed: true, arePoliciesListed: true }), undefined],
+    [dumpText([...nodes, policy, binding]), undefined],
+    [dumpText(zonedNodes(2)), undefined],
+  ] as const;
+  for (const [dump, expected] of cases) {
+    for (const isAdded of [true, false]) {
+      const options = (directory: string) => isAdded ? { add: [`${directory}/app.yaml`] } : { withoutNodes: ["n0"] };
+      const { report } = await benchOn([], options, { "in.yaml": dump, "app.yaml": app });
+      const line = /^Admission policies are not checked, since the input has (.*)\.$/m;
+      assert.equal(line.exec(capacityText(report))?.[1], expected);
+      assert.doesNotMatch(report.capacity[0]?.summary ?? "", /Admission policies/);
+    }
+  }
 });

@@ -72,6 +72,7 @@ export function readDumpText(file: string, whole: string): SourceObjects {
     assumptions: [],
     gaps: [...gaps(), ...stated.flatMap((each) => each.gaps)],
     isListed: stated.some(({ isListed }) => isListed),
+    arePoliciesListed: stated.some(({ arePoliciesListed }) => arePoliciesListed),
   });
   return { ...read, objects: objects(), finish };
 }

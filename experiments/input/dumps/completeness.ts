@@ -7,19 +7,23 @@ import type { Completeness, Gap } from "../types.ts";
 const annotation = "sauropod.dev/completeness";
 
 /** Returns the List's `metadata`, or undefined if there is nothing to keep. */
-export function listMetadataOf({ gaps = [], isListed = false }: Completeness): KubeObject["metadata"] {
+export function listMetadataOf(
+  { gaps = [], isListed = false, arePoliciesListed }: Completeness,
+): KubeObject["metadata"] {
   return gaps.length > 0 || isListed
-    ? { annotations: { [annotation]: JSON.stringify({ isListed, gaps }) } }
+    ? { annotations: { [annotation]: JSON.stringify({ isListed, arePoliciesListed, gaps }) } }
     : undefined;
 }
 
 /** @throws CliError if the annotation is damaged */
-export function completenessOf(list: KubeObject, file: string): Required<Completeness> {
+export function completenessOf(list: KubeObject, file: string): Completeness & { readonly gaps: readonly Gap[] } {
   const written = getPath(list, "metadata", "annotations", annotation);
   if (written === undefined) return { gaps: [], isListed: false };
   try {
-    const { gaps, isListed } = asRecord(JSON.parse(String(written)));
-    if (Array.isArray(gaps) && gaps.every(isGap)) return { gaps, isListed: isListed === true };
+    const { gaps, isListed, arePoliciesListed } = asRecord(JSON.parse(String(written)));
+    if (Array.isArray(gaps) && gaps.every(isGap)) {
+      return { gaps, isListed: isListed === true, ...arePoliciesListed === true && { arePoliciesListed } };
+    }
   } catch (error) {
     if (!(error instanceof SyntaxError)) throw error;
   }

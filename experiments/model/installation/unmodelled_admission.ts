@@ -180,3 +180,19 @@ function isMutating({ kind }: KubeObject): boolean {
 function mentionOf(object: KubeObject): Mention {
   return { object: nameOf(object), item: keyOf(object) };
 }
+
+/**
+ * Returns, for each of these namespaces, the names of the bindings that may deny the eviction of one of its pods. An
+ * `objectSelector` rules none out, because it sees the Eviction and not the pod.
+ */
+export function bindingsOnEvictions(all: readonly KubeObject[], namespaces: Iterable<string>): Map<string, string[]> {
+  const known = new Set(ofKind(all, "Namespace").map(keyOf));
+  const [ifKnown = [], ifUnknown = []] = [true, false].map((knowsLabels) =>
+    bindingsIn(all, all, new RequestMatcher(all, knowsLabels)).filter(({ canDeny }) => canDeny)
+  );
+  return new Map([...new Set(namespaces)].map((namespace) => {
+    const evictions = laterRequestsIn(namespace).filter(({ subresource }) => subresource === "eviction");
+    const matching = (known.has(namespace) ? ifKnown : ifUnknown).filter(({ mayMatch }) => evictions.some(mayMatch));
+    return [namespace, matching.map(({ object }) => keyOf(object))];
+  }));
+}

@@ -11,7 +11,7 @@ import { type RestoredCluster, restoredCluster } from "../../input/completion/re
 import { kubeconfigNameOf } from "../../input/kubeconfig_source.ts";
 import { maxNodes } from "../../input/limits.ts";
 import type { Assumption, ClusterSource, Gap, Input } from "../../input/mod.ts";
-import { nameOf, placeOf } from "../../input/portable.ts";
+import { nameOf, placeOf, unreadPoliciesOf } from "../../input/portable.ts";
 import type { ClusterContents } from "../../model/contents.ts";
 import { assumption } from "../../objects/assumption.ts";
 import { isBuiltIn, ofKind, ownerNameOf } from "../../objects/objects.ts";
@@ -53,6 +53,8 @@ export interface SurveyInput extends SurveySubject, ExperimentInput {
   readonly skippedKinds: readonly string[];
   /** The gaps of the dump, if there is one. */
   readonly gaps: readonly Gap[];
+  /** This sentence is present if the cluster may have admission policies that the dump lacks. */
+  readonly unreadPolicies?: string | undefined;
   /** The workloads that were scaled to their autoscalers' minimum. */
   readonly rescaled: ReadonlySet<string>;
 }
@@ -95,6 +97,7 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
     gaps: dump?.gaps ?? [],
+    unreadPolicies: dump && unreadPoliciesOf(dump),
     skippedKinds: [...new Set(skipped.map(({ object }) => object.kind ?? ""))],
   };
 }

@@ -23,9 +23,9 @@ export function nodeTable(
   const rows = listed.slice(0, rowsMax).map((node) => [
     node.name + (node.isReady ? "" : " (not ready)"),
     node.zone || "-",
-    node.canDrain === null ? "not tried" : !node.canDrain ? "no" : node.isReady ? "yes" : "pods stay Terminating",
+    drainText(node),
     fewOf(node.blockedBy, 2),
-    node.canDrain === null ? "not tried" : fewOf(node.drainTakesDown, 2),
+    drainText(node) === "not tried" ? "not tried" : fewOf(node.drainTakesDown, 2),
     node.isLossTried || node.losesControlPlane ? fewOf(lostWith(node), 2) : "not tried",
   ]);
   return {
@@ -41,13 +41,20 @@ export function nodeTable(
   };
 }
 
+function drainText({ canDrain, mayBeDeniedBy, isReady }: NodeRow): string {
+  if (canDrain === null) return mayBeDeniedBy === undefined ? "not tried" : "not judged";
+  return !canDrain ? "no" : isReady ? "yes" : "pods stay Terminating";
+}
+
 export function lostWith({ losesControlPlane, takesDown }: NodeRow): string[] {
   return [...losesControlPlane ? ["the control plane"] : [], ...takesDown];
 }
 
-function troubleOf({ losesControlPlane, takesDown, drainTakesDown, canDrain, isReady }: NodeRow): number {
+function troubleOf(
+  { losesControlPlane, takesDown, drainTakesDown, canDrain, mayBeDeniedBy, isReady }: NodeRow,
+): number {
   return (losesControlPlane ? 8 : 0) + (takesDown.length + drainTakesDown.length > 0 ? 4 : 0) +
-    (canDrain === false ? 2 : 0) + (isReady ? 0 : 1);
+    (canDrain === false || mayBeDeniedBy ? 2 : 0) + (isReady ? 0 : 1);
 }
 
 export function nodesSummaryOf(nodes: readonly NodeRow[]): string {
@@ -59,7 +66,7 @@ export function nodesSummaryOf(nodes: readonly NodeRow[]): string {
     ...count("blocked", ({ canDrain }) => canDrain === false),
     ...count("allowed with something down", (node) => node.canDrain === true && node.drainTakesDown.length > 0),
     ...count("allowed", (node) => node.canDrain === true && node.drainTakesDown.length === 0),
-    ...count("not tried", ({ canDrain }) => canDrain === null),
+    ...["not judged", "not tried"].flatMap((label) => count(label, (node) => drainText(node) === label)),
   ];
   const losses = [
     ...count("with something down", (node) => lostWith(node).length > 0),

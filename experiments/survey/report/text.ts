@@ -100,9 +100,14 @@ function nodesText(nodes: readonly NodeRow[] | undefined): string {
     const names = nodes.filter(test).map(({ name }) => name);
     return names.length === 0 ? [] : [`${lead} ${listText(names)}`];
   };
+  const bindings = [...new Set(nodes.flatMap(({ mayBeDeniedBy = [] }) => mayBeDeniedBy))];
   return [
     nodesSummaryOf(nodes),
     ...listed("The drain is blocked on", ({ canDrain }) => canDrain === false),
+    ...listed(
+      `An admission policy (${fewOf(bindings, namesShown)}) may refuse the drain of`,
+      ({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined,
+    ),
     ...listed("Something goes down with", (node) => lostWith(node).length + node.drainTakesDown.length > 0),
   ].join(" ");
 }
