@@ -18,9 +18,10 @@ import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf } from 
 import { controllerObjectOf } from "../writes/controller_objects.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
+import { minimumsIn } from "../writes/kept_fields.ts";
 
 export interface ApiRequest {
-  readonly operation: "CREATE" | "UPDATE" | "DELETE";
+  readonly operation: "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
   readonly info: ResourceInfo;
   readonly subresource: string;
   readonly namespace: string;
@@ -29,7 +30,7 @@ export interface ApiRequest {
   /** These objects have the labels that the request may show. There are none if those are unknown. */
   readonly forms: readonly KubeObject[];
   /** Says why no policy sees the request, unless the model sends it. */
-  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "revision";
+  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "revision" | "scale";
 }
 
 export interface InstalledObjects {
@@ -44,6 +45,8 @@ export interface InstalledObjects {
   readonly updated: ReadonlySet<KubeObject>;
   /** The hooks that Helm deletes, and the objects that an upgrade drops. */
   readonly deleted: readonly KubeObject[];
+  /** An upgrade may drop further objects of these resources, which the input could not list, in the release's namespace. */
+  readonly unlisted: readonly ResourceInfo[];
   /** The Secret in which Helm stores a revision, and which it updates when that is deployed. Only a release has it in `given`. */
   readonly revision: KubeObject;
   /** Returns a manifest with what Helm adds to it. */
@@ -52,8 +55,9 @@ export interface InstalledObjects {
 
 /** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes. */
 export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
-  const { all, given, newPods, present, updated, deleted, revision, sentFormOf } = installed;
+  const { all, given, newPods, present, updated, deleted, unlisted, revision, sentFormOf } = installed;
   const definitions = definitionsIn(all);
+  const minimums = minimumsIn(all);
   function creationsOf(object: KubeObject): ApiRequest[] {
     const definition = definitionOf(object, definitions);
     const version = definition && servedVersionOf(definition, object);
@@ -67,7 +71,12 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   }
   function* requestsFor(object: KubeObject): Generator<ApiRequest> {
     const before = present.get(nameOf(object));
+    const replicas = Number(getPath(object, "spec", "replicas") ?? getPath(before, "spec", "replicas") ?? 1);
+    // An autoscaler leaves a workload without replicas alone.
+    const isRaised = replicas > 0 && replicas < (minimums.get(nameOf(object)) ?? 0);
     for (const creation of creationsOf(object)) {
+      // A Scale does not have the labels of its workload.
+      if (isRaised) yield { ...creation, operation: "UPDATE", subresource: "scale", forms: [], unsent: "scale" };
       if (updated.has(object)) {
         yield { ...creation, operation: "UPDATE", forms: [...creation.forms, before ?? object], unsent: "update" };
       } else if (object === revision) yield { ...creation, operation: "UPDATE", unsent: "revision" };
@@ -78,7 +87,8 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     const earlier = before ?? (updated.has(object) ? object : undefined);
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier);
   }
-  const deletions = deleted.flatMap(creationsOf)
+  const unseen = unlisted.map((info) => requestOf("DELETE", info, namespaceOf(revision)));
+  const deletions = [...deleted.flatMap(creationsOf), ...unseen]
     .map((each): ApiRequest => ({ ...each, operation: "DELETE", unsent: "deletion" }));
   return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions]
     .filter(({ info }) => !isAdmissionConfigResource(info));
@@ -122,6 +132,30 @@ export function laterRequestsIn(namespace: string): ApiRequest[] {
     ...owned.map((info) => of("UPDATE", info, "status")),
     ...["binding", "eviction"].map((subresource) => of("CREATE", pods, subresource)),
   ];
+}
+
+/** The other subresources are updated, except `log`, which admission does not see. */
+const subresourceOperations: Readonly<Record<string, ApiRequest["operation"]>> = {
+  attach: "CONNECT",
+  exec: "CONNECT",
+  portforward: "CONNECT",
+  proxy: "CONNECT",
+  binding: "CREATE",
+  eviction: "CREATE",
+  token: "CREATE",
+};
+
+/** Returns the requests that anybody may send for the objects of these requests, once they exist. */
+export function otherRequestsFor(needed: readonly ApiRequest[]): ApiRequest[] {
+  return needed.filter(({ operation, subresource }) => operation !== "DELETE" && subresource === "").flatMap((
+    request,
+  ): ApiRequest[] => [
+    { ...request, operation: "UPDATE" },
+    { ...request, operation: "DELETE" },
+    ...request.info.subresources.filter((each) => each !== "log").map((subresource) => (
+      { ...request, operation: subresourceOperations[subresource] ?? "UPDATE", subresource, forms: [] }
+    )),
+  ]);
 }
 
 function requestOf(

@@ -3,6 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
+import { resources } from "../../../api/resources.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
@@ -223,6 +224,9 @@ export async function installApplication(
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
         deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
+        unlisted: resources.filter(({ resource }) =>
+          release.isUpgrade && cluster.gaps?.some((gap) => gap.resource === resource)
+        ),
         revision: secret.object,
         sentFormOf: sentFormsOf(release),
       }, api),

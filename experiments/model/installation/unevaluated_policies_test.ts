@@ -2,6 +2,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { dumpText } from "../../input/mod.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
@@ -201,6 +202,20 @@ Deno.test("a binding may deny the deletion of a hook, or of an object that an up
   assert.match(await addFromHelm([...keeping, dropped], [managed]), /^unknown.*that Helm deletes/);
 });
 
+Deno.test("a binding may deny the deletion of an object whose kind the user may not list", async () => {
+  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
+  const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
+  const cluster = [node("n0"), managed, ...policyOn(rulesFor("serviceaccounts", ["DELETE"]), { expression: "false" })];
+  const gaps = [{ text: "No serviceaccounts.", resource: "serviceaccounts", isForbidden: true }];
+  const files = {
+    "app.yaml": `# Source: a/templates/a.yaml\n${JSON.stringify(managed)}\n`,
+    "partial.yaml": dumpText(cluster, { gaps, isListed: true }),
+  };
+  const outcome = await benchOn([], (at) => ({ input: `${at}/partial.yaml`, add: [`${at}/app.yaml`] }), files);
+  assert.match(answerIn(outcome).summary, /not evaluated: b \(.*that Helm deletes/);
+});
+
 Deno.test("a binding may deny the update of Helm's Secret, unless it has accepted its creation", async () => {
   const frozen = policyOn(rulesFor("secrets", ["UPDATE"]), { expression: "false" });
   assert.match(await addFromHelm(frozen, [web]), /^unknown.*b \(.*update of its Secret\)/);
@@ -212,4 +227,76 @@ Deno.test("a binding may deny a rollout's deletions, also if the dump has only t
   const keeping = policyOn(rulesFor("pods", ["DELETE"]), { expression: "false" });
   const running = podsOf("Deployment", "web", ["n0"], requesting(2));
   assert.match(await add([...keeping, ...running], [web]), /^unknown.*not evaluated: b \(/);
+});
+
+const jobSpec = { template: { spec: requesting(1, { restartPolicy: "Never" }) } };
+const jobWith = (more: object = {}) => objectOf("batch/v1", "Job", "task", { spec: { ...jobSpec, ...more } });
+const cronJob = objectOf("batch/v1", "CronJob", "task", {
+  spec: { schedule: "* * * * *", jobTemplate: { spec: jobSpec } },
+});
+const daemonSet = workload("DaemonSet", "agent", 1, requesting(1));
+
+Deno.test("a policy sees what the apiserver and the controllers add to a pod", async () => {
+  const tracked = "object.metadata.finalizers == ['batch.kubernetes.io/job-tracking']";
+  const cases = [
+    [web, "object.spec.tolerations.filter(t, t.tolerationSeconds == 300).size() == 2"],
+    [web, "object.spec.volumes.exists(v, has(v.projected))"],
+    [jobWith(), `${tracked} && object.metadata.labels.size() == 4`],
+    [cronJob, `${tracked} && object.metadata.labels['job-name'] == object.metadata.ownerReferences[0].name`],
+    [daemonSet, "object.metadata.labels.size() == 3 && object.metadata.labels.all(k, k == 'app' || k.contains('-'))"],
+  ] as const;
+  for (const [application, expression] of cases) {
+    const answerFor = (text: string) => add(policyOn(rulesFor("pods"), { expression: text }), [application]);
+    assert.match(await answerFor(expression), /^fits/, expression);
+    assert.match(await answerFor(`!(${expression})`), /^does not fit.*failed expression/, expression);
+  }
+});
+
+Deno.test("the default tolerations that a policy sees open no tainted node to a pod", async () => {
+  const taints = [{ key: "node.kubernetes.io/unreachable", effect: "NoExecute" }];
+  const cluster = [{ ...node("n1"), spec: { taints } }, ...policyOn(rulesFor("pods"))];
+  const pinned = requesting(1, { nodeSelector: { "kubernetes.io/hostname": "n1" } });
+  assert.match(await add(cluster, [workload("Deployment", "web", 1, pinned)]), /^does not fit.*taint/);
+});
+
+Deno.test("a policy is not evaluated if it reads a field that the model lacks or makes up", async () => {
+  const indexed = jobWith({ completionMode: "Indexed", completions: 1 });
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { spec } } }];
+  const withClaim = workload("Deployment", "web", 1, requesting(1, { volumes }));
+  const cases = [
+    [web, "deployments", "object.metadata.managedFields.size() > 0", "managedFields"],
+    [indexed, "pods", "has(object.spec.hostname)", "hostname"],
+    [withClaim, "persistentvolumeclaims", "has(object.metadata.ownerReferences)", "ownerReferences"],
+  ] as const;
+  for (const [application, resource, expression, field] of cases) {
+    const answer = await add(policyOn(rulesFor(resource), { expression }), [application]);
+    assert.match(answer, new RegExp(`^unknown.*b \\(its policy reads ${field}\\)`));
+  }
+  const hasHostname = { expression: "has(object.spec.hostname)" };
+  assert.match(await add(policyOn(rulesFor("pods"), hasHostname), [jobWith()]), /^does not fit/);
+});
+
+Deno.test("a binding may deny the request by which an autoscaler raises the replicas to its minimum", async () => {
+  const cluster = policyOn(rulesFor("deployments/scale", ["UPDATE"]), { expression: "object.spec.replicas <= 2" });
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const autoscaler = (minReplicas: number) =>
+    objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", {
+      spec: { scaleTargetRef, minReplicas, maxReplicas: 5 },
+    });
+  assert.match(await add(cluster, [web, autoscaler(3)]), /^unknown.*b \(.*autoscaler/);
+  assert.match(await add([...cluster, autoscaler(3)], [web]), /^unknown.*b \(.*autoscaler/);
+  assert.match(await add(cluster, [web, autoscaler(2)]), /^fits.*not evaluated: b\./);
+});
+
+Deno.test("a binding that may deny any other request for the application's objects is named", async () => {
+  const application = [web, objectOf("v1", "ConfigMap", "a")];
+  const named = [["configmaps", "DELETE"], ["configmaps", "UPDATE"], ["deployments/status", "*"], ["pods/exec", "*"]];
+  for (const [resource = "", operation = ""] of named) {
+    assert.match(await add(policyOn(rulesFor(resource, [operation])), application), /^fits.*evaluated: b\./, resource);
+  }
+  const ordinary = ["configmaps", "deployments", "pods", "pods/ephemeralcontainers"].flatMap((each) => rulesFor(each));
+  for (const rules of [ordinary, rulesFor("services", ["DELETE"])]) {
+    assert.doesNotMatch(await add(policyOn(rules), application), /not evaluated/);
+  }
 });

@@ -18,6 +18,7 @@ import {
   type InstalledObjects,
   laterRequestsIn,
   neededRequestsOf,
+  otherRequestsFor,
   podCreationOf,
 } from "./api_requests.ts";
 import { RequestMatcher } from "./request_matching.ts";
@@ -38,7 +39,11 @@ const unsentReasons = {
   definition: "the input lacks the CRD of a custom resource",
   deletion: "no policy is asked about an object that Helm deletes",
   revision: "no policy is asked about Helm's update of its Secret",
+  scale: "no policy is asked about the request of an autoscaler",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
+
+/** A policy for pods lists these subresources to apply the same rules to a change of a pod's spec. */
+const specSubresources: readonly string[] = ["", "ephemeralcontainers", "resize"];
 
 interface Binding {
   readonly object: ValidatingAdmissionPolicyBinding;
@@ -58,6 +63,7 @@ export function admissionRemarks(
   const needed = neededRequestsOf(installed);
   const withPods = [...newPods.values(), ...given.filter((each) => podPartOf(each) !== undefined)];
   const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
+  const possible = [...later, ...otherRequestsFor(needed)];
 
   /** Returns why the binding has not seen a request that it may match, if there is one. */
   function gapOf({ object, policy, mayMatch }: Binding): string | undefined {
@@ -80,11 +86,11 @@ export function admissionRemarks(
   }
 
   /** An evaluated policy that covers both operations is taken to let controllers update what it lets them create. */
-  function mayMatchLater({ object, mayMatch }: Binding): boolean {
+  function mayMatchLater({ object, canDeny, mayMatch }: Binding): boolean {
     const isCovered = (request: ApiRequest) =>
-      api.bindings.has(object) && request.operation === "UPDATE" && request.subresource === "" &&
-      mayMatch({ ...request, operation: "CREATE" });
-    return later.some((request) => mayMatch(request) && !isCovered(request));
+      api.bindings.has(object) && request.operation === "UPDATE" && specSubresources.includes(request.subresource) &&
+      mayMatch({ ...request, operation: "CREATE", subresource: "" });
+    return (canDeny ? possible : later).some((request) => mayMatch(request) && !isCovered(request));
   }
 
   const absent: Mention[] = [];

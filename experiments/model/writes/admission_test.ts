@@ -101,8 +101,8 @@ Deno.test("a binding is named as not evaluated only if it may apply to what is a
   assert.match(await add([binding], [webWith()]), /not evaluated: b\./, "an absent policy may match anything");
   // In an update, the cluster may have any of the objects.
   const account = objectOf("v1 ServiceAccount", "old");
-  assert.match(await add([...policyOn("deployments", "true"), account], [account, webWith()]), /not evaluated/);
-  assert.doesNotMatch(await add(policyOn("deployments", "true"), [account, webWith()]), /not evaluated/);
+  assert.match(await add([...policyOn("deployments", "true"), account], [account, webWith()]), /^unknown.*update/);
+  assert.match(await add(policyOn("deployments", "true"), [account, webWith()]), /^fits/);
 });
 
 Deno.test("a refusal is a doubt if the cluster may have the object, because the dump lacks its kind", async () => {

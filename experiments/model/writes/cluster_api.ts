@@ -9,12 +9,10 @@ import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind, podPartOf } from ".
 import { byKey } from "../volumes.ts";
 import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
 import { withUpstreamSelector } from "./namespace_selectors.ts";
+import { firstInputRead, unknownInputsOf } from "./policy_inputs.ts";
 
 const clusterWideKinds: readonly string[] = ["PriorityClass", "RuntimeClass", "StorageClass", "IngressClass"];
 const namespacedKinds: readonly string[] = ["LimitRange", "ServiceAccount"];
-
-/** An expression that mentions one of these reads who sends the request and how, or what a dump may have lost. */
-const unknownInputs = /userInfo|authorizer|dryRun|request\.options|namespaceObject/;
 
 export class ClusterApi implements AsyncDisposable {
   readonly server: InMemoryApiServer;
@@ -36,7 +34,7 @@ export class ClusterApi implements AsyncDisposable {
     // Only a question with manifests pays for loading the apiserver.
     const { InMemoryApiServer } = await import("./in_memory_apiserver.ts");
     const api = new ClusterApi(await InMemoryApiServer.start(features), cluster, given);
-    await api.#addPolicies(cluster, new Set(given.map(nameOf)));
+    await api.#addPolicies(cluster, given);
     return api;
   }
 
@@ -75,15 +73,17 @@ export class ClusterApi implements AsyncDisposable {
     return isRead ? [object] : [];
   }
 
-  /** A policy is left out if its answer may differ from the cluster's. @param changed the names of the manifests */
-  async #addPolicies(cluster: readonly KubeObject[], changed: ReadonlySet<string>): Promise<void> {
+  /** A policy is left out if its answer may differ from the cluster's. @param given the manifests */
+  async #addPolicies(cluster: readonly KubeObject[], given: readonly KubeObject[]): Promise<void> {
+    const changed = new Set(given.map(nameOf));
+    const unknownInputs = unknownInputsOf(given, cluster);
     const policies = byKey(ofKind<ValidatingAdmissionPolicy>(cluster, "ValidatingAdmissionPolicy"));
-    const obstacleOf = async (binding: KubeObject, policy: ValidatingAdmissionPolicy) => {
+    const obstacleOf = async (binding: ValidatingAdmissionPolicyBinding, policy: ValidatingAdmissionPolicy) => {
       const both = [binding, policy];
       if (both.some((each) => changed.has(nameOf(each)))) return "the application changes it or its policy";
       if (both.some(({ apiVersion }) => !apiVersion?.endsWith("/v1"))) return "it has an earlier version than v1";
       if (policy.spec?.paramKind) return "its policy has parameters";
-      const [input] = unknownInputs.exec(JSON.stringify(policy.spec)) ?? [];
+      const input = firstInputRead(unknownInputs, policy, binding);
       if (input !== undefined) return `its policy reads ${input}`;
       // An expression that this version cannot compile would deny every request.
       return (await this.server.create(policy)).stored === undefined ? "its policy does not compile" : undefined;

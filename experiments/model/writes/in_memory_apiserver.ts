@@ -57,7 +57,8 @@ const settings = {
   serviceCidr: "10.96.0.0/12,fd00:10:96::/108",
   allowLoopbackEndpoints: true,
   advertise: { address: "192.0.2.1", port: 6443 },
-  timers: {},
+  // This is the default of kube-apiserver, whose flags a dump does not show.
+  timers: { podTolerationSeconds: 300 },
   allowsEverything: true,
   admissionPlugins: {
     // A namespace's annotation shows that the cluster runs this plug-in, which does nothing otherwise.

@@ -82,7 +82,7 @@ export function editedFieldRemarks(
 }
 
 /** Returns the minimum of each autoscaler, by the name of its workload. */
-function minimumsIn(objects: readonly KubeObject[]): Map<string, number> {
+export function minimumsIn(objects: readonly KubeObject[]): Map<string, number> {
   return new Map(
     ofKind<HorizontalPodAutoscaler>(objects, "HorizontalPodAutoscaler").map(({ metadata, spec }) => {
       const { kind = "", name = "" } = spec?.scaleTargetRef ?? {};

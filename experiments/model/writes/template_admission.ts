@@ -1,12 +1,15 @@
 /** Asks the apiserver about one pod and one claim of each template, and gives its answer to all the others. */
-import type { PersistentVolumeClaim, Pod, PodSpec } from "../../../api/gen/types.ts";
+import type { PersistentVolumeClaim, Pod, PodSpec, Toleration } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { podTemplateHash } from "../../../api/pods.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { copyField } from "../../../base/objects.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { revisionLabel } from "../../../controllers/core/daemon_pods.ts";
+import { trackingFinalizer } from "../../../controllers/core/job_observation.ts";
 import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { Admission, AdmittedPod } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -89,13 +92,43 @@ async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>, control
     kind: "Pod",
     metadata: { ...metadata, name, ...owners && { ownerReferences: owners } },
   };
-  const { stored, refusal } = await server.create(pod);
-  if (stored !== undefined) return { name, pod: stored() };
+  const { stored, refusal } = await server.create(withControllerMetadata(pod));
+  if (stored !== undefined) return { name, pod: withoutDefaultTolerations(stored(), given) };
   setPodDefaults(pod);
   if (refusal === undefined) return { name, pod };
   const causes = joinCauses(refusal);
   const message = causes === undefined ? refusal.message ?? "" : `the pod is invalid: ${causes}`;
   return { name, isGenerated: Boolean(isGenerated), pod, refusal: message };
+}
+
+/** Adds the labels and the finalizer that a controller gives its pods, and that only a policy reads. */
+function withControllerMetadata(pod: Pod): Pod {
+  const { labels, finalizers = [], ownerReferences = [] } = pod.metadata ?? {};
+  const { kind, name = "", uid = "" } = ownerReferences[0] ?? {};
+  if (kind === "DaemonSet") {
+    const added = { "pod-template-generation": "1", [revisionLabel]: podTemplateHash(pod) };
+    return { ...pod, metadata: { ...pod.metadata, labels: { ...labels, ...added } } };
+  }
+  if (kind !== "Job") return pod;
+  const added = {
+    "job-name": name,
+    "batch.kubernetes.io/job-name": name,
+    "controller-uid": uid,
+    "batch.kubernetes.io/controller-uid": uid,
+  };
+  const tracked = [...new Set([...finalizers, trackingFinalizer])];
+  return { ...pod, metadata: { ...pod.metadata, labels: { ...labels, ...added }, finalizers: tracked } };
+}
+
+/** The default tolerations only delay an eviction, so they must not open a failed node to the model's pods. */
+function withoutDefaultTolerations(stored: Pod, given: Readonly<Pod>): Pod {
+  if (stored.spec === undefined) return stored;
+  const isDefault = ({ key = "", tolerationSeconds }: Toleration) =>
+    /^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(key) && tolerationSeconds !== undefined &&
+    !given.spec?.tolerations?.some((own) => own.key === key && own.effect === "NoExecute");
+  const { tolerations = [], ...spec } = stored.spec;
+  const kept = tolerations.filter((each) => !isDefault(each));
+  return { ...stored, spec: { ...spec, ...kept.length > 0 && { tolerations: kept } } };
 }
 
 function admittedLike(sample: Sample, given: Readonly<Pod>): AdmittedPod {

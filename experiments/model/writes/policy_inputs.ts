@@ -1,0 +1,80 @@
+/** Finds what a policy reads that the in-memory apiserver cannot show it as the cluster would. */
+import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "../../../api/gen/types.ts";
+import { getPath, items } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { ofKind, podPartOf } from "../../objects/objects.ts";
+
+export interface UnknownInput {
+  /** It is undefined if the input is unknown in every request. */
+  readonly resource?: string;
+  /** It matches an expression that may read the input. */
+  readonly pattern: RegExp;
+}
+
+const alwaysUnknown: readonly UnknownInput[] = [
+  // These say who sends the request and how, or a dump may have lost them.
+  { pattern: /userInfo|authorizer|dryRun|request\.options|namespaceObject|managedFields|last-applied-configuration/ },
+  // The model makes up these values.
+  {
+    pattern: /creationTimestamp|(?<=[.?])uid\b|controller-uid|pod-template-(hash|generation)|controller-revision-hash/,
+  },
+  { resource: "services", pattern: /\b(clusterIPs?|ipFamilies|nodePort|healthCheckNodePort)\b/ },
+];
+
+/** @param given the manifests */
+export function unknownInputsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): UnknownInput[] {
+  const hasAccounts = ofKind(cluster, "ServiceAccount").length > 0;
+  const all = [
+    ...alwaysUnknown,
+    // A pod gets those of its account.
+    ...hasAccounts ? [] : [{ resource: "pods", pattern: /imagePullSecrets/ }],
+    ...given.flatMap((each) => [...unknownInputsOfWorkload(each)]),
+  ];
+  return [...new Map(all.map((each) => [`${each.resource} ${each.pattern}`, each])).values()];
+}
+
+/** Only one pod and one claim of a template are sent, without what a controller gives to each of them alone. */
+function* unknownInputsOfWorkload(workload: KubeObject): Generator<UnknownInput> {
+  const spec = podPartOf(workload)?.pod.spec;
+  if (spec === undefined) return;
+  const job = workload.kind === "CronJob" ? getPath(workload, "spec", "jobTemplate") : workload;
+  if (getPath(job, "spec", "completionMode") === "Indexed") {
+    const pattern = /\b(labels|annotations|env|hostname|generateName|(metadata|request)\.name)\b/;
+    yield { resource: "pods", pattern };
+  }
+  if (getPath(job, "spec", "manualSelector") === true) yield { resource: "pods", pattern: /\blabels\b/ };
+  if (workload.kind === "DaemonSet") yield { resource: "pods", pattern: /matchFields/ };
+  if (workload.kind === "StatefulSet") yield { resource: "pods", pattern: /pod-(index|name)/ };
+  const resource = "persistentvolumeclaims";
+  if (items(getPath(workload, "spec", "volumeClaimTemplates")).length > 0) {
+    yield { resource, pattern: /ownerReferences|finalizers/ };
+  }
+  if (spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined)) {
+    yield { resource, pattern: /\b(ownerReferences|labels|annotations|(metadata|request)\.name)\b/ };
+  }
+}
+
+/** Returns the first of the inputs that the policy mentions. An `objectSelector` counts as a mention of `labels`. */
+export function firstInputRead(
+  inputs: readonly UnknownInput[],
+  policy: ValidatingAdmissionPolicy,
+  binding: ValidatingAdmissionPolicyBinding,
+): string | undefined {
+  const { matchConstraints, matchConditions = [], variables = [], validations = [], auditAnnotations = [] } =
+    policy.spec ?? {};
+  const selectsLabels = [matchConstraints, binding.spec?.matchResources].some((each) => {
+    const { matchLabels = {}, matchExpressions = [] } = each?.objectSelector ?? {};
+    return Object.keys(matchLabels).length + matchExpressions.length > 0;
+  });
+  const text = [
+    ...[...matchConditions, ...variables, ...validations].map(({ expression }) => expression),
+    ...auditAnnotations.map(({ valueExpression }) => valueExpression),
+    ...selectsLabels ? ["labels"] : [],
+  ].join("\n");
+  const resources = (matchConstraints?.resourceRules ?? []).flatMap(({ resources = [] }) => resources)
+    .map((each) => each.split("/")[0]);
+  return inputs.values()
+    .filter(({ resource }) => resource === undefined || resources.includes(resource) || resources.includes("*"))
+    .map(({ pattern }) => pattern.exec(text)?.[0])
+    .find((each) => each !== undefined);
+}
