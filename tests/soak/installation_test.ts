@@ -14,6 +14,7 @@ import { batchesOf, numberVariable, seedRange } from "../kit/seeds.ts";
 import {
   defaultPriorityClass,
   firstAdmissionSeed,
+  firstImplicitSeed,
   firstUnevaluatedSeed,
   randomAdmission,
 } from "../long/capacity/random_admission.ts";
@@ -38,8 +39,9 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * user may not list. Some seeds instead remove nodes under the earlier version, whose pods must then get nodes again.
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
- * rules one by one, those from 15,001 on policies that `bench` does not evaluate, and those from 20,001 on finished pods
- * and terminating claims. Without `INSTALLATION_SEED`, a half, a fifth and a tenth as many of these follow the others.
+ * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
+ * fields, scaling and Helm's deletions, and those from 20,001 on finished pods and terminating claims. Without
+ * `INSTALLATION_SEED`, a half, a fifth, a tenth and a tenth as many of these follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -141,6 +143,9 @@ class Batch {
       .catch(nullIfNotFound);
     const wanted = getPath(workload, "spec", "replicas") ?? getPath(workload, "spec", "parallelism") ??
       workload?.status?.desiredNumberScheduled ?? 1;
+    const autoscaler = application.find(({ kind }) => kind === "HorizontalPodAutoscaler");
+    const minimum = Number(getPath(autoscaler, "spec", "minReplicas") ?? 0);
+    if (wanted !== 0 && Number(wanted) < minimum) return `the autoscaler has not raised the replicas to ${minimum}`;
     const running = pods.filter(({ metadata, spec }) =>
       metadata?.namespace === namespace && metadata.annotations?.[newVersion] && spec?.nodeName
     );
@@ -286,6 +291,7 @@ testWith(
     const furtherRanges = Deno.env.get("INSTALLATION_SEED") ? [] : [
       seedRange(firstAdmissionSeed, Math.floor(seeds / 2)),
       seedRange(firstUnevaluatedSeed, Math.floor(seeds / 5)),
+      seedRange(firstImplicitSeed, Math.floor(seeds / 10)),
       seedRange(firstLeftoverSeed, Math.floor(seeds / 10)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));

@@ -9,11 +9,15 @@ import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
+import { releaseOf } from "./random_release.ts";
+import { asHook, ReleaseDraft } from "./release_draft.ts";
 
 /** The seeds from this one on draw these cases, so that the lower ones keep theirs. */
 export const firstAdmissionSeed = 10_001;
 /** The seeds from this one on draw a policy that `bench` does not evaluate. */
 export const firstUnevaluatedSeed = 15_001;
+/** The seeds from this one on draw a policy on what the manifests do not show: added fields, scaling and deletions. */
+export const firstImplicitSeed = 17_001;
 
 /** All cases of a cluster share its default class. */
 export const defaultPriorityClass = {
@@ -233,6 +237,74 @@ function unevaluatedPolicy(draft: AdmissionDraft, seed: number): void {
   draft.mayBeUnknown = mismatch === undefined;
 }
 
+/** Gives the cluster a policy that denies the requests in the draft's namespace for which the expression is false. */
+function deny(draft: Draft, operation: string, resource: string, expression: string): void {
+  const { namespace: name } = draft;
+  const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: [operation], resources: [resource] }];
+  const partOf = (kind: string, spec: object) => (
+    { apiVersion: "admissionregistration.k8s.io/v1", kind, metadata: { name }, spec }
+  );
+  draft.rules.push(
+    partOf("ValidatingAdmissionPolicy", { matchConstraints: { resourceRules }, validations: [{ expression }] }),
+    partOf("ValidatingAdmissionPolicyBinding", {
+      policyName: name,
+      validationActions: ["Deny"],
+      matchResources: { namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": name } } },
+    }),
+  );
+}
+
+/** Each expression holds for the pods of its kind, so its negation denies them. */
+function policyOnAddedField(seed: number): Installation {
+  const draft = new Draft(seed);
+  const { random, kind } = draft;
+  draft.shape = { ...draft.shape, cpu: "100m" };
+  const ofController: Readonly<Record<string, string>> = {
+    Deployment: "object.metadata.labels.size() == 2 && object.metadata.ownerReferences[0].kind == 'ReplicaSet'",
+    StatefulSet: "object.metadata.labels.size() == 4 && object.spec.hostname == object.metadata.name",
+    DaemonSet: "object.metadata.labels.size() == 3 && object.spec.tolerations.size() == 6",
+    Job: "object.metadata.labels.size() == 5 && object.metadata.finalizers.size() == 1",
+  };
+  const tolerates = "object.spec.tolerations.exists(t, t.key == 'node.kubernetes.io/unreachable')";
+  const isManaged = "object.metadata.managedFields.size() > 0";
+  const mountsToken = "object.spec.volumes.exists(v, has(v.projected))";
+  const own = ofController[kind] ?? "!has(object.metadata.ownerReferences)";
+  const expression = pick(random, [own, own, own, tolerates, tolerates, mountsToken, isManaged]);
+  deny(draft, "CREATE", "pods", random.int(2) === 0 ? expression : `!(${expression})`);
+  draft.mayBeUnknown = expression === isManaged;
+  return installationOf(draft);
+}
+
+function policyOnScale(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  const { random, kind, name } = draft;
+  draft.shape = { ...draft.shape, cpu: "100m", replicas: 2 };
+  const minReplicas = pick(random, [2, 3, 3]);
+  const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, minReplicas, maxReplicas: 9 };
+  draft.others.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", name, { spec }));
+  deny(draft, "UPDATE", "deployments/scale", `object.spec.replicas <= ${pick(random, [2, 2, 3])}`);
+  draft.mayBeUnknown = minReplicas > 2;
+  return installationOf(draft);
+}
+
+function policyOnDeletion(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "Deployment");
+  const { random } = draft;
+  draft.shape = { ...draft.shape, cpu: "100m" };
+  const account = draft.needed("ServiceAccount", "passing");
+  if (random.int(2) === 0) draft.hooks.push(asHook(account, "pre-install", 0, "hook-succeeded"));
+  else {
+    draft.earlierShape = draft.shape;
+    draft.dropped.push(account);
+  }
+  const resource = pick(random, ["serviceaccounts", "serviceaccounts", "services"]);
+  deny(draft, "DELETE", resource, "false");
+  draft.mayBeUnknown = resource === "serviceaccounts";
+  return releaseOf(draft);
+}
+
+const implicitCases = [policyOnAddedField, policyOnScale, policyOnAddedField, policyOnDeletion];
+
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
 function labelKeys(draft: AdmissionDraft): void {
   if (draft.kind !== "StatefulSet" && draft.kind !== "Deployment") return;
@@ -273,6 +345,7 @@ const features = [
 
 /** Consecutive seeds take the features in turn, since a second refusal would hide that the first was missed. */
 export function randomAdmission(seed: number): Installation {
+  if (seed >= firstImplicitSeed) return must(implicitCases[seed % implicitCases.length], "the index is in range")(seed);
   const isUnevaluated = seed >= firstUnevaluatedSeed;
   const draft = new AdmissionDraft(seed, undefined, isUnevaluated && seed % 4 === 3 ? "Deployment" : undefined);
   draft.shape = { ...draft.shape, cpu: "100m" };
