@@ -209,7 +209,7 @@ Deno.test("a listing has the admission policies whatever the question is, and it
   try {
     await Deno.writeTextFile(file, dumpText(objects, completeness));
     const read = await readCluster({ file });
-    assert.partialDeepStrictEqual(read.objects.map(({ object }) => object.spec), Object.values(specs));
+    assert.partialDeepStrictEqual(read.objects, Object.values(specs).map((spec) => ({ object: { spec } })));
     assert.equal(read.arePoliciesListed, true);
   } finally {
     await Deno.remove(file);

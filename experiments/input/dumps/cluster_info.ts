@@ -30,7 +30,7 @@ export function readDumpText(file: string, whole: string): SourceObjects {
   const logs = withoutLogs(whole);
   const lists: string[] = [];
   const sections: Section[] = [];
-  const stated: Required<Completeness>[] = [];
+  const stated: Completeness[] = [];
   // An older kubectl ends its output with this sentence.
   const text = logs.text.replace(/^Cluster info dumped to standard output\s*$(?![^])/m, "");
   const read = objectsWithCharts(file, text, (kind, list) => {
@@ -70,7 +70,7 @@ export function readDumpText(file: string, whole: string): SourceObjects {
 
   const finish = () => ({
     assumptions: [],
-    gaps: [...gaps(), ...stated.flatMap((each) => each.gaps)],
+    gaps: [...gaps(), ...stated.flatMap((each) => each.gaps ?? [])],
     isListed: stated.some(({ isListed }) => isListed),
     arePoliciesListed: stated.some(({ arePoliciesListed }) => arePoliciesListed),
   });
