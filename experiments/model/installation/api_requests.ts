@@ -45,7 +45,7 @@ export interface InstalledObjects {
   readonly updated: ReadonlySet<KubeObject>;
   /** The hooks that Helm deletes, and the objects that an upgrade drops. */
   readonly deleted: readonly KubeObject[];
-  /** An upgrade may drop further objects of these resources, which the input could not list, in the release's namespace. */
+  /** An upgrade may drop further objects of these resources, which the input lacks, in the release's namespace. */
   readonly unlisted: readonly ResourceInfo[];
   /** The Secret in which Helm stores a revision, and which it updates when that is deployed. Only a release has it in `given`. */
   readonly revision: KubeObject;

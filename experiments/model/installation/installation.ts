@@ -3,7 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodTerminal } from "../../../api/pods.ts";
-import { resources } from "../../../api/resources.ts";
+import { type ResourceInfo, resources } from "../../../api/resources.ts";
 import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
@@ -178,6 +178,8 @@ export async function installApplication(
   const deletedHooks = [...pre, ...post].filter((hook) =>
     isDeletedOnSuccess(hook) || isDeletedBeforeCreation(hook) && (isUpdate || presentNames.has(nameOf(hook)))
   );
+  const isUnlisted = ({ kind, resource }: ResourceInfo) =>
+    !contents.listedKinds.has(kind) || cluster.gaps?.some((gap) => gap.resource === resource);
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -224,9 +226,7 @@ export async function installApplication(
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
         deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
-        unlisted: resources.filter(({ resource }) =>
-          release.isUpgrade && cluster.gaps?.some((gap) => gap.resource === resource)
-        ),
+        unlisted: release.isUpgrade && release.objects.size > 0 ? resources.filter(isUnlisted) : [],
         revision: secret.object,
         sentFormOf: sentFormsOf(release),
       }, api),

@@ -202,7 +202,7 @@ Deno.test("a binding may deny the deletion of a hook, or of an object that an up
   assert.match(await addFromHelm([...keeping, dropped], [managed]), /^unknown.*that Helm deletes/);
 });
 
-Deno.test("a binding may deny the deletion of an object whose kind the user may not list", async () => {
+Deno.test("a binding may deny the deletion of an object whose kind the input lacks", async () => {
   const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
   const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
   const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
@@ -214,6 +214,9 @@ Deno.test("a binding may deny the deletion of an object whose kind the user may 
   };
   const outcome = await benchOn([], (at) => ({ input: `${at}/partial.yaml`, add: [`${at}/app.yaml`] }), files);
   assert.match(answerIn(outcome).summary, /not evaluated: b \(.*that Helm deletes/);
+  assert.match(await addFromHelm(cluster.slice(1), [managed]), /^unknown.*not evaluated: b \(.*that Helm deletes/);
+  const account = objectOf("v1", "ServiceAccount", "default");
+  assert.doesNotMatch(await addFromHelm([...cluster.slice(1), account], [managed]), /that Helm deletes/);
 });
 
 Deno.test("a binding may deny the update of Helm's Secret, unless it has accepted its creation", async () => {
