@@ -49,7 +49,7 @@ const cpuBound: readonly string[] = [
   "scheduler/",
   "tests/long/bad_objects_test.ts",
   "tests/soak/lasting_faults_test.ts",
-  "tests/long/recorded_test.ts",
+  "tests/soak/recorded_test.ts",
   "tests/long/released_test.ts",
   "tests/long/sim/",
   "tests/long/store_seeds_test.ts",
