@@ -16,6 +16,7 @@ import {
 } from "../model/answer_types.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
+  evictionPolicyRemarks,
   replacementPolicyRemarks,
   uncheckedAdmissionCodes,
   withoutDeniers,
@@ -92,6 +93,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(contents.objects, replacements),
+    evictionPolicyRemarks(contents.objects, pods.filter(({ isEvicted }) => isEvicted).map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(
       "unknown",

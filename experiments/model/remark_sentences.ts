@@ -57,7 +57,16 @@ export const plainSentences = {
   ),
   "policies-may-deny": withAdvice(
     unchecked(`${bindingsLead} deny the added objects, and are not evaluated`),
-    "Ask the cluster with kubectl apply --dry-run=server, for the manifests and for a pod of each workload.",
+    "Ask the cluster with kubectl apply --dry-run=server, for the manifests and for a pod of each workload. " +
+      "That tests no deletion, scaling or rollout.",
+  ),
+  "policies-may-deny-evictions": withAdvice(
+    unchecked(`${bindingsLead} deny the evictions of a drain, and are not evaluated`),
+    "Ask the cluster with kubectl drain --dry-run=server.",
+  ),
+  "policy-updates-assumed": listing(
+    "Bindings of admission policies that accept the new objects, and are taken to let controllers update them",
+    itemAlone,
   ),
   "policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the added objects, and are not evaluated`,

@@ -303,3 +303,25 @@ Deno.test("a binding that may deny any other request for the application's objec
     assert.doesNotMatch(await add(policyOn(rules), application), /not evaluated/);
   }
 });
+
+Deno.test("a policy that has accepted a creation is named for the updates that it is taken to accept too", async () => {
+  assert.match(await add(policyOn(rulesFor("pods")), [web]), /^fits.*taken to let controllers update them: b\./);
+  assert.doesNotMatch(await add(policyOn(rulesFor("pods", ["CREATE"])), [web]), /policies/);
+});
+
+Deno.test("a policy that tells an update from a creation may deny a rollout", async () => {
+  const running = podsOf("Deployment", "web", ["n0"], requesting(2));
+  const judging = (expression: string) => [...policyOn(rulesFor("replicasets"), { expression }), ...running];
+  assert.match(await add(judging("true"), [web]), /^fits/);
+  for (const expression of ["oldObject == null", "request.operation == 'CREATE'"]) {
+    assert.match(await add(judging(expression), [web]), /^unknown.*not evaluated: b \(/);
+  }
+});
+
+Deno.test("the loss of a node names the bindings that may deny its drain", async () => {
+  const running = [node("n0"), node("n1"), web, ...podsOf("Deployment", "web", ["n0", "n1"], requesting(1))];
+  const cluster = [...running, ...policyOn(rulesFor("pods/eviction", ["CREATE"]))];
+  const { verdict, uncheckedAdmission } = answerIn(await benchOn(cluster, () => ({ withoutNodes: ["n0"] })));
+  assert.equal(verdict, "fits");
+  assert.match(`${uncheckedAdmission}`, /may deny the evictions of a drain, and are not evaluated: b\./);
+});

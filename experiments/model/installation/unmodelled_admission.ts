@@ -31,6 +31,8 @@ export const uncheckedAdmissionCodes: ReadonlySet<Remark["code"]> = new Set([
   "policies-not-evaluated",
   "policies-may-deny-replacements",
   "replacement-policies-not-evaluated",
+  "policies-may-deny-evictions",
+  "policy-updates-assumed",
 ]);
 
 const unsentReasons = {
@@ -77,7 +79,8 @@ export function admissionRemarks(
     }
     // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out,
     // and one that has accepted Helm's Secret to let Helm update it.
-    const judged = new Set(matched.filter(({ unsent }) => unsent === undefined).map(({ info }) => info));
+    const created = tellsOperationsApart(policy) ? [] : matched.filter(({ unsent }) => unsent === undefined);
+    const judged = new Set(created.map(({ info }) => info));
     const isCovered = ({ unsent, info, subresource }: ApiRequest) =>
       unsent === undefined ||
       (unsent === "controller" || unsent === "revision") && subresource === "" && judged.has(info);
@@ -96,11 +99,13 @@ export function admissionRemarks(
   const absent: Mention[] = [];
   const denying: Mention[] = [];
   const others: Mention[] = [];
+  const assumed: Mention[] = [];
   for (const binding of bindingsIn(all, cluster, matcher)) {
     const reason = gapOf(binding);
     const mention = mentionOf(binding.object);
     if (reason === undefined || !binding.canDeny) {
       if (reason !== undefined || mayMatchLater(binding)) others.push(mention);
+      else if (binding.canDeny && later.some(binding.mayMatch)) assumed.push(mention);
     } else if (binding.policy === undefined) absent.push(mention);
     else denying.push({ ...mention, reason });
   }
@@ -122,6 +127,7 @@ export function admissionRemarks(
     ...remarkOn("unknown", "policies-may-deny", denying),
     ...remarkOn("fits", "webhooks-not-run", webhooks.map(mentionOf)),
     ...remarkOn("fits", "policies-not-evaluated", others),
+    ...remarkOn("fits", "policy-updates-assumed", assumed),
     ...remarkOn(
       "fits",
       "namespace-selector-assumed",
@@ -148,6 +154,16 @@ export function replacementPolicyRemarks(all: readonly KubeObject[], evicted: re
     ),
     ...remarkOn("fits", "replacement-policies-not-evaluated", bindings.filter(isMutating).map(mentionOf)),
   ];
+}
+
+/** The verdict is about the nodes' absence, so a binding that may block their drain leaves it as it is. */
+export function evictionPolicyRemarks(all: readonly KubeObject[], evicted: readonly Pod[]): Remark[] {
+  if (evicted.length === 0) return [];
+  const names = new Set([...bindingsOnEvictions(all, evicted.map(namespaceOf)).values()].flat());
+  const mentions = [...names].map((name) =>
+    mentionOf({ kind: "ValidatingAdmissionPolicyBinding", metadata: { name } })
+  );
+  return remarkOn("fits", "policies-may-deny-evictions", mentions);
 }
 
 /** Takes a binding off the lists of unevaluated ones if it has denied a request. @param refusals the API's messages */
@@ -177,6 +193,10 @@ function bindingsIn(all: readonly KubeObject[], cluster: readonly KubeObject[], 
       return { object, policy, canDeny: validationActions.includes("Deny"), mayMatch };
     });
   });
+}
+
+function tellsOperationsApart(policy: ValidatingAdmissionPolicy | undefined): boolean {
+  return /oldObject|request\.operation/.test(JSON.stringify(policy?.spec ?? {}));
 }
 
 function isMutating({ kind }: KubeObject): boolean {
