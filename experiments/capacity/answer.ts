@@ -87,13 +87,15 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     nodes,
   };
   const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound").map(({ pod }) => pod);
+  // A preempted pod is deleted, and not evicted.
+  const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
   const allRemarks = [
     controlPlaneRemarks(scenario),
     scenario.remarks,
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(contents.objects, replacements),
-    evictionPolicyRemarks(contents.objects, pods.filter(({ isEvicted }) => isEvicted).map(({ pod }) => pod)),
+    evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(
       "unknown",

@@ -1,5 +1,5 @@
 /** Lists the requests that an installation causes, as far as admission needs them to decide what it looks at. */
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Pod, ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
@@ -12,9 +12,10 @@ import {
   pods,
   replicaSets,
   type ResourceInfo,
+  resources,
 } from "../../../api/resources.ts";
 import { isAdmissionConfigResource } from "../../../apiserver/admission/webhooks/match.ts";
-import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf } from "../../objects/objects.ts";
+import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { controllerObjectOf } from "../writes/controller_objects.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
@@ -113,6 +114,20 @@ function* controllerRequestsFor(workload: KubeObject, pod: Pod, before: KubeObje
   const forms = [pod, getPath(before, "spec", "template") ?? pod];
   if (kind === "Deployment") yield unsent(requestOf("UPDATE", replicaSets, namespace, forms));
   yield unsent(requestOf("DELETE", pods, namespace, forms));
+}
+
+/** Returns a resource for each that these objects' policies name and that is not built in, since its CRD may be absent. */
+export function customResourcesInPolicies(all: readonly KubeObject[]): ResourceInfo[] {
+  const isKnown = (group: string, resource: string) =>
+    resources.some((info) => [info.group, "*"].includes(group) && [info.resource, "*"].includes(resource));
+  return ofKind<ValidatingAdmissionPolicy>(all, "ValidatingAdmissionPolicy")
+    .flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? [])
+    .flatMap(({ apiGroups = [], resources: paths = [] }) =>
+      apiGroups.flatMap((group) => paths.map((path) => [group, path.split("/")[0] ?? ""] as const))
+    )
+    .filter(([group, resource]) => !isKnown(group, resource))
+    .map(([group, resource]) => defineResource(group, "v1", resource, resource))
+    .flatMap((info) => [info, { ...info, namespaced: false }]);
 }
 
 export function podCreationOf(pod: Readonly<Pod>): ApiRequest {

@@ -29,6 +29,7 @@ import { keptReplicasRemarks } from "../writes/kept_fields.ts";
 import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
 import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
+import { customResourcesInPolicies } from "./api_requests.ts";
 import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
@@ -175,8 +176,10 @@ export async function installApplication(
     !(release.isRendered && release.isUpgrade && release.skippedIfPresent.has(each))
   );
   const { pre, post } = stepsOf(given, release.isUpgrade);
+  const mayBePresent = (hook: KubeObject) =>
+    isUpdate || presentNames.has(nameOf(hook)) || pre.includes(hook) && post.includes(hook);
   const deletedHooks = [...pre, ...post].filter((hook) =>
-    isDeletedOnSuccess(hook) || isDeletedBeforeCreation(hook) && (isUpdate || presentNames.has(nameOf(hook)))
+    isDeletedOnSuccess(hook) || isDeletedBeforeCreation(hook) && mayBePresent(hook)
   );
   const isUnlisted = ({ kind, resource }: ResourceInfo) =>
     !contents.listedKinds.has(kind) || cluster.gaps?.some((gap) => gap.resource === resource);
@@ -226,7 +229,9 @@ export async function installApplication(
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
         deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
-        unlisted: release.isUpgrade && release.objects.size > 0 ? resources.filter(isUnlisted) : [],
+        unlisted: release.isUpgrade && release.objects.size > 0
+          ? [...resources.filter(isUnlisted), ...customResourcesInPolicies(present)]
+          : [],
         revision: secret.object,
         sentFormOf: sentFormsOf(release),
       }, api),

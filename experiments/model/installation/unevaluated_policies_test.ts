@@ -4,6 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { dumpText } from "../../input/mod.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
   const files = { "app.yaml": application };
@@ -324,4 +325,43 @@ Deno.test("the loss of a node names the bindings that may deny its drain", async
   const { verdict, uncheckedAdmission } = answerIn(await benchOn(cluster, () => ({ withoutNodes: ["n0"] })));
   assert.equal(verdict, "fits");
   assert.match(`${uncheckedAdmission}`, /may deny the evictions of a drain, and are not evaluated: b\./);
+});
+
+Deno.test("an upgrade may drop a custom resource that the input lacks, and a hook of both phases is deleted", async () => {
+  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
+  const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
+  for (const rules of [rulesFor("widgets", ["DELETE"]), rulesFor("*", ["DELETE"], { apiGroups: ["example.com"] })]) {
+    assert.match(await addFromHelm([managed, ...policyOn(rules)], [managed]), /^unknown.*b \(.*that Helm deletes/);
+    assert.match(await addFromHelm(policyOn(rules), [web]), /^fits/);
+  }
+  const metadata = { annotations: { "helm.sh/hook": "pre-install,post-install" } };
+  const application = [web, objectOf("v1", "ConfigMap", "a", { metadata })];
+  assert.match(await addFromHelm(policyOn(rulesFor("configmaps", ["DELETE"])), application), /^unknown.*Helm deletes/);
+});
+
+Deno.test("a policy that tells the pods of a StatefulSet apart is not judged by one of them", async () => {
+  const db = workload("StatefulSet", "db", 2, requesting(1));
+  const objectSelector = { matchLabels: { "apps.kubernetes.io/pod-index": "0" } };
+  for (
+    const settings of [
+      { expression: "false", binding: { matchResources: { objectSelector } } },
+      { expression: "!object.metadata.name.endsWith('-0')" },
+    ]
+  ) assert.match(await add(policyOn(rulesFor("pods"), settings), [db]), /^unknown.*not evaluated: b \(/);
+});
+
+Deno.test("a preemption is no drain", async () => {
+  const urgent = objectOf("scheduling.k8s.io/v1", "PriorityClass", "urgent", { value: 10 });
+  const low = [workload("Deployment", "low", 1, requesting(7)), ...podsOf("Deployment", "low", ["n0"], requesting(7))];
+  const answer = await add([node("n1"), urgent, ...low, ...policyOn(rulesFor("pods/eviction", ["CREATE"]))], [
+    workload(
+      "Deployment",
+      "web",
+      1,
+      requesting(7, { priorityClassName: "urgent", nodeSelector: { [hostLabel]: "n0" } }),
+    ),
+  ]);
+  assert.match(answer, /1 pod is preempted/);
+  assert.doesNotMatch(answer, /drain/);
 });

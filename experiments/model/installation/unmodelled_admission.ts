@@ -105,7 +105,7 @@ export function admissionRemarks(
     const mention = mentionOf(binding.object);
     if (reason === undefined || !binding.canDeny) {
       if (reason !== undefined || mayMatchLater(binding)) others.push(mention);
-      else if (binding.canDeny && later.some(binding.mayMatch)) assumed.push(mention);
+      else if (binding.canDeny && possible.some(binding.mayMatch)) assumed.push(mention);
     } else if (binding.policy === undefined) absent.push(mention);
     else denying.push({ ...mention, reason });
   }

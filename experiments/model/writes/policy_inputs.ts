@@ -44,7 +44,9 @@ function* unknownInputsOfWorkload(workload: KubeObject): Generator<UnknownInput>
   }
   if (getPath(job, "spec", "manualSelector") === true) yield { resource: "pods", pattern: /\blabels\b/ };
   if (workload.kind === "DaemonSet") yield { resource: "pods", pattern: /matchFields/ };
-  if (workload.kind === "StatefulSet") yield { resource: "pods", pattern: /pod-(index|name)/ };
+  if (workload.kind === "StatefulSet") {
+    yield { resource: "pods", pattern: /pod-(index|name)|\b(spec\.hostname|(metadata|request)\.name)\b/ };
+  }
   const resource = "persistentvolumeclaims";
   if (items(getPath(workload, "spec", "volumeClaimTemplates")).length > 0) {
     yield { resource, pattern: /ownerReferences|finalizers/ };
@@ -54,7 +56,7 @@ function* unknownInputsOfWorkload(workload: KubeObject): Generator<UnknownInput>
   }
 }
 
-/** Returns the first of the inputs that the policy mentions. An `objectSelector` counts as a mention of `labels`. */
+/** Returns the first of the inputs that the policy mentions. An `objectSelector` mentions `labels` and its keys. */
 export function firstInputRead(
   inputs: readonly UnknownInput[],
   policy: ValidatingAdmissionPolicy,
@@ -62,14 +64,14 @@ export function firstInputRead(
 ): string | undefined {
   const { matchConstraints, matchConditions = [], variables = [], validations = [], auditAnnotations = [] } =
     policy.spec ?? {};
-  const selectsLabels = [matchConstraints, binding.spec?.matchResources].some((each) => {
+  const selectedKeys = [matchConstraints, binding.spec?.matchResources].flatMap((each) => {
     const { matchLabels = {}, matchExpressions = [] } = each?.objectSelector ?? {};
-    return Object.keys(matchLabels).length + matchExpressions.length > 0;
+    return [...Object.keys(matchLabels), ...matchExpressions.map(({ key }) => key)];
   });
   const text = [
     ...[...matchConditions, ...variables, ...validations].map(({ expression }) => expression),
     ...auditAnnotations.map(({ valueExpression }) => valueExpression),
-    ...selectsLabels ? ["labels"] : [],
+    ...selectedKeys.map((key) => `labels ${key}`),
   ].join("\n");
   const resources = (matchConstraints?.resourceRules ?? []).flatMap(({ resources = [] }) => resources)
     .map((each) => each.split("/")[0]);

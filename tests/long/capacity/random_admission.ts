@@ -261,7 +261,7 @@ function policyOnAddedField(seed: number): Installation {
   draft.shape = { ...draft.shape, cpu: "100m" };
   const ofController: Readonly<Record<string, string>> = {
     Deployment: "object.metadata.labels.size() == 2 && object.metadata.ownerReferences[0].kind == 'ReplicaSet'",
-    StatefulSet: "object.metadata.labels.size() == 4 && object.spec.hostname == object.metadata.name",
+    StatefulSet: "object.metadata.labels.size() == 4 && object.metadata.ownerReferences[0].kind == 'StatefulSet'",
     DaemonSet: "object.metadata.labels.size() == 3 && object.spec.tolerations.size() == 6",
     Job: "object.metadata.labels.size() == 5 && object.metadata.finalizers.size() == 1",
   };

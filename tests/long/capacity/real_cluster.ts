@@ -19,7 +19,7 @@ import { until } from "../../../platform/deno/test_wait.ts";
 import { startUpstream, type Upstream } from "../upstream.ts";
 import { RealStorage } from "./real_storage.ts";
 
-/** These are the kinds that the manual tells users to dump. */
+/** These are the kinds that the manual tells users to dump, without the admission policies, which a test adds. */
 const dumpedKinds =
   "nodes,ns,pods,deploy,rs,sts,ds,jobs,hpa,svc,sa,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
 
