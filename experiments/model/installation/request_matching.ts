@@ -13,8 +13,8 @@ const nameLabel = "kubernetes.io/metadata.name";
 /** Controllers add these labels, with values that the model lacks or makes up. */
 const generatedLabels =
   /(pod-template-(hash|generation)|controller-(revision-hash|uid)|job-(name|completion-index)|pod-(name|index))$/;
-const any = ["*"];
-const everything = { operations: any, apiGroups: any, apiVersions: any, resources: ["*/*"] };
+const wildcard = ["*"];
+const everything = { operations: wildcard, apiGroups: wildcard, apiVersions: wildcard, resources: ["*/*"] };
 
 export class RequestMatcher {
   /** A namespace may have the cluster's labels, its manifest's, or both, since an update keeps those of others. */
@@ -32,7 +32,7 @@ export class RequestMatcher {
 
   matchesWebhook(webhook: ValidatingWebhook, request: ApiRequest): boolean {
     const { matchPolicy, rules = [] } = webhook;
-    const converted = matchPolicy === "Exact" ? rules : rules.map((rule) => ({ ...rule, apiVersions: any }));
+    const converted = matchPolicy === "Exact" ? rules : rules.map((rule) => ({ ...rule, apiVersions: wildcard }));
     return this.#matches({ ...webhook, rules: converted }, request);
   }
 
@@ -48,7 +48,7 @@ export class RequestMatcher {
     );
     const isKnownLabel = (key: string) => forms.length > 0 && (name !== undefined || !generatedLabels.test(key));
     return !this.#matches({ rules: exclusions }, request) && this.#matches({
-      rules: resourceRules.length === 0 ? [everything] : named.map((rule) => ({ ...rule, apiVersions: any })),
+      rules: resourceRules.length === 0 ? [everything] : named.map((rule) => ({ ...rule, apiVersions: wildcard })),
       namespaceSelector: restrictedTo(namespaceSelector, (key) => this.#knowsNamespaces || key === nameLabel),
       objectSelector: restrictedTo(objectSelector, isKnownLabel),
     }, request);
