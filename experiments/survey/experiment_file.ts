@@ -1,5 +1,6 @@
 /** Writes the experiment that repeats a finding. */
 import { stringify } from "yaml";
+import { claimRejections, rejections } from "../../scheduler/core/reasons.ts";
 import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { isCommonPath } from "../input/placeholders.ts";
 import { nameOf } from "../objects/objects.ts";
@@ -8,6 +9,7 @@ import type { Fields, Workload } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { isBarePod } from "./input/workloads.ts";
 import { followsRecovery, installation, isOutage, lossSteps, nodeTarget, targetOf } from "./losses.ts";
+import { withoutNames } from "./obstacles.ts";
 import { movingSteps } from "./runs/installation.ts";
 
 export interface ExperimentFile {
@@ -21,9 +23,10 @@ export interface ExperimentFile {
 
 /** The messages of the obstacles that a cluster loses when an experiment restores it from a dump. */
 const unrestoredObstacles = [
-  [/serviceaccount "[^"]*" not found/, "a run creates the missing ServiceAccount"],
-  [/persistentvolumeclaim "[^"]*" (not found|is being deleted)/, "a run creates the deleted claim again"],
-  [/exceed max volume count/, "the nodes of a run take any number of volumes"],
+  ['serviceaccount "" not found', "a run creates the missing ServiceAccount"],
+  [claimRejections.missing(""), "a run creates the deleted claim again"],
+  [claimRejections.deleted(""), "a run creates the deleted claim again"],
+  [rejections.volumeCount, "the nodes of a run take any number of volumes"],
 ] as const;
 
 /** Returns the name of a finding's files, and adds it to those that are taken. */
@@ -93,7 +96,8 @@ export function experimentFileOf(found: Case, input: SurveyInput, seed: number):
 function whyUnrestored({ weakness: { damage } }: Case, { hasRealNodes }: SurveyInput): string | undefined {
   const isAwaited = damage?.kind === "not evicted" && damage.refusal.reason === "awaits replacement";
   const obstacle = damage?.kind === "short" ? damage.obstacle : isAwaited ? damage.evidence.obstacle : null;
-  return hasRealNodes ? unrestoredObstacles.find(([message]) => message.test(obstacle?.text ?? ""))?.[1] : undefined;
+  const text = withoutNames(obstacle?.text ?? "");
+  return hasRealNodes ? unrestoredObstacles.find(([phrase]) => text.includes(phrase))?.[1] : undefined;
 }
 
 /** A live cluster places its pods anew, so the target follows the workload. */

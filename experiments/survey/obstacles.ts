@@ -1,21 +1,70 @@
 /** Classifies what keeps a pod from starting. */
+import { noNodesMessage, reasonsOfFitError } from "../../scheduler/core/diagnosis.ts";
+import { claimRejections, rejections } from "../../scheduler/core/reasons.ts";
 
-/** These match the words of Kubernetes's API, kubelet and scheduler. The first that matches decides. */
-const patterns = [
-  ["quota", /exceeded quota/],
-  ["claim", /persistentvolumeclaim "[^"]*" (not found|is being deleted)/],
-  ["webhook", /failed calling webhook/],
-  ["attachment", /Multi-Attach|ReadWriteOncePod access mode/],
+/** If a message has several reasons, the first of these kinds decides. */
+const messageKinds = [
+  "quota",
+  "claim",
+  "webhook",
+  "attachment",
   // A node that has no room would otherwise have taken the pod, whatever excludes it from the others.
-  ["room", /\d Insufficient |Too many pods|exceed max volume count/],
-  ["volume", /volume node affinity|Volume's node affinity|no available volume zone|available persistent volumes/],
-  ["spread", /pod topology spread/],
-  ["exclusion", /affinity rules|free ports/],
-  ["no node", /nodes (are )?available/],
+  "room",
+  "volume",
+  "spread",
+  "exclusion",
+  // An unknown reason must not get the excuse for a lack of stand-in nodes.
+  "other",
+  "no node",
 ] as const;
+type MessageKind = typeof messageKinds[number];
+
+const rejectionKinds: Record<keyof typeof rejections, MessageKind> = {
+  claimInUse: "attachment",
+  claimInUseOnNode: "attachment",
+  tooManyPods: "room",
+  insufficient: "room",
+  volumeCount: "room",
+  volumeZone: "volume",
+  volumeAffinity: "volume",
+  noVolume: "volume",
+  spread: "spread",
+  ports: "exclusion",
+  podAffinity: "exclusion",
+  podAntiAffinity: "exclusion",
+  existingAntiAffinity: "exclusion",
+  nodeName: "no node",
+  unschedulable: "no node",
+  taint: "no node",
+  nodeAffinity: "no node",
+  enforcedNodeAffinity: "no node",
+  nodeAffinityConflict: "no node",
+  preFilter: "no node",
+  storageCapacity: "no node",
+  diskConflict: "no node",
+  unboundClaims: "no node",
+  ephemeralClaimAwaited: "no node",
+  ephemeralClaimOfOther: "no node",
+  devices: "no node",
+};
+
+/** A running cluster reports its reasons only as text. These phrases have empty quotes in place of names. */
+const phraseKinds: readonly (readonly [phrase: string, kind: MessageKind])[] = [
+  // The cast is safe, because the record has exactly these keys.
+  ...Object.entries(rejectionKinds).map(([key, kind]) => [rejections[key as keyof typeof rejections], kind] as const),
+  [noNodesMessage, "no node"],
+  [claimRejections.missing(""), "claim"],
+  [claimRejections.deleted(""), "claim"],
+  [claimRejections.lost(""), "no node"],
+  // These are the words of Kubernetes's apiserver and kubelet.
+  ["exceeded quota", "quota"],
+  ["failed calling webhook", "webhook"],
+  ["Multi-Attach", "attachment"],
+  ["ReadWriteOncePod access mode", "attachment"],
+];
 
 export type ObstacleKind =
-  | typeof patterns[number][0]
+  | MessageKind
   /** The pod belongs to its lost node, stays Terminating on it, or tolerates it. */
   | "own node"
   | "terminating"
@@ -27,8 +76,7 @@ export type ObstacleKind =
   | "job"
   | "ordinal"
   /** The replacement comes from a new template that does not become ready. */
-  | "revision"
-  | "other";
+  | "revision";
 
 export interface Obstacle {
   readonly kind: ObstacleKind;
@@ -41,8 +89,25 @@ export interface Obstacle {
 export function obstacleOfMessage(message: string, otherwise: ObstacleKind = "other"): Obstacle {
   const text = message.replace(/^pod\/[^ ]*: /, "").replace(/ ?(no new claims|preemption:).*/s, "")
     .replace(/^pods? "[^"]*" is forbidden: /, "its pods are forbidden: ");
-  const [kind = otherwise] = patterns.find(([, pattern]) => pattern.test(text)) ?? [];
+  const known = kindOfText(text);
+  const kind = known === "other" ? otherwise : known;
   return kind === "attachment" ? attachedElsewhere : { kind, text: text.replace(/\.?\s*$/, ".") };
+}
+
+function kindOfText(text: string): MessageKind {
+  const reasons = reasonsOfFitError(text);
+  // A webhook or a policy may refuse a pod with any words, and this one alone is no phrase of the scheduler.
+  const phrases = phraseKinds.filter(([phrase]) => reasons !== null || phrase !== rejections.insufficient);
+  const kinds = (reasons ?? [text]).map(withoutNames).flatMap((reason) => {
+    const found = phrases.filter(([phrase]) => reason.includes(phrase)).map(([, kind]) => kind);
+    return found.length > 0 ? found : ["other"];
+  });
+  return messageKinds.find((kind) => kinds.includes(kind)) ?? "other";
+}
+
+/** Empties the quotes of a message, so that it can be compared with a phrase. */
+export function withoutNames(text: string): string {
+  return text.replaceAll(/"[^"]*"/g, '""');
 }
 
 export const attachedElsewhere: Obstacle = { kind: "attachment", text: "its volume is attached to another node." };

@@ -18,6 +18,12 @@ export function formatFitError(total: number, counts: ReadonlyMap<string, number
   return `0/${total} nodes are available: ${[...counts].map(([text, count]) => `${count} ${text}`).sort().join(", ")}.`;
 }
 
+/** Returns the reasons of a text that contains a `0/N nodes are available` message, without their counts, or null. */
+export function reasonsOfFitError(text: string): string[] | null {
+  const list = /\b0\/\d+ nodes are available: (.*?)\.?\s*$/s.exec(text)?.[1];
+  return list?.split(/, (?=\d+ )/).map((entry) => entry.replace(/^\d+ /, "")) ?? null;
+}
+
 /** Explains why a pod fits on no node, as upstream's FitError does. @param evaluation with `feasible` 0 */
 export function diagnose(filterRunner: FilterRunner, evaluation: Evaluation): Diagnosis {
   const { profile, pod, preselected, snapshot: { nodes } } = filterRunner;

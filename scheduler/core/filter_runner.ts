@@ -1,6 +1,7 @@
 import type { NodeInfo, PodInfo } from "./node_info.ts";
 import type { NodeCheck } from "./plugin.ts";
 import { type MergedPreFilterResult, preFilterExcludedCode, type Profile, type ProfileFilter } from "./profile.ts";
+import { rejections } from "./reasons.ts";
 import type { Snapshot } from "./snapshot.ts";
 
 export interface FilterFailure {
@@ -46,7 +47,7 @@ export class FilterRunner {
   /** The messages for a node's status code. */
   texts(code: number, node: NodeInfo): readonly string[] {
     const { reason, plugins } = this.preselected;
-    if (code === preFilterExcludedCode) return [reason ?? `node(s) didn't satisfy plugin(s) [${plugins.join(" ")}]`];
+    if (code === preFilterExcludedCode) return [reason ?? `${rejections.preFilter} [${plugins.join(" ")}]`];
     return this.profile.words(code, this.pod) ?? this.#reasons(this.profile.filterOf(code), node);
   }
 

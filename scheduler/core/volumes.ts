@@ -25,6 +25,7 @@ import {
 } from "../../api/volume_binding.ts";
 import { labelOf, type PodInfo } from "./node_info.ts";
 import { emptyLister, type Lister } from "./lister.ts";
+import { claimRejections, rejections } from "./reasons.ts";
 import type { UnboundClaim, VolumeNeeds } from "./volume_needs.ts";
 
 export interface VolumeSources {
@@ -73,19 +74,20 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
     const claim = claims.get(key);
     const isEphemeral = pod.pod.spec?.volumes?.some((each) => `${pod.name}-${each.name}` === name && each.ephemeral);
     if (claim === undefined) {
-      const reason = isEphemeral
-        ? `waiting for ephemeral volume controller to create the persistentvolumeclaim "${name}"`
-        : `persistentvolumeclaim "${name}" not found`;
+      const reason = isEphemeral ? `${rejections.ephemeralClaimAwaited} "${name}"` : claimRejections.missing(name);
       return { ...noNeeds, reason };
     }
     if (claim.metadata?.deletionTimestamp !== undefined) {
-      return { ...noNeeds, reason: `persistentvolumeclaim "${name}" is being deleted` };
+      return { ...noNeeds, reason: claimRejections.deleted(name) };
     }
     if (claim.status?.phase === "Lost") {
-      return { ...noNeeds, reason: `persistentvolumeclaim "${name}" bound to non-existent persistentvolume` };
+      return { ...noNeeds, reason: claimRejections.lost(name) };
     }
     if (isEphemeral && controllerOf(claim.metadata)?.uid !== pod.uid) {
-      return { ...noNeeds, reason: `PVC ${key} was not created for pod ${pod.key} (pod is not owner)` };
+      return {
+        ...noNeeds,
+        reason: `PVC ${key} was not created for pod ${pod.key} ${rejections.ephemeralClaimOfOther}`,
+      };
     }
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     // Require the Bound phase, since the kubelet does not mount a claim before that.
@@ -99,7 +101,7 @@ export function volumeNeeds(pod: PodInfo, sources: VolumeSources): VolumeNeeds {
       hasImmediate = true;
     } else unbound.push(unboundClaim(key, claim, storageClass, sources));
   }
-  if (hasImmediate) return { ...noNeeds, reason: "pod has unbound immediate PersistentVolumeClaims" };
+  if (hasImmediate) return { ...noNeeds, reason: rejections.unboundClaims };
   unbound.sort((a, b) => Number(requestedSize(a.claim) - requestedSize(b.claim)));
   const exclusive = pod.claims.filter((key) => claims.get(key)?.spec?.accessModes?.includes("ReadWriteOncePod"));
   return { reason: null, bound, unbound, exclusive };
@@ -165,19 +167,19 @@ export function volumeConflicts(needs: VolumeNeeds, node: Readonly<Node>): strin
   const conflicts = unboundConflicts(needs, node);
   return needs.bound.every((volume) => isAccessibleFromNode(volume, node))
     ? conflicts
-    : ["node(s) didn't match PersistentVolume's node affinity", ...conflicts];
+    : [rejections.volumeAffinity, ...conflicts];
 }
 
 function unboundConflicts(needs: VolumeNeeds, node: Readonly<Node>): string[] {
   const { name, labels } = node.metadata ?? {};
   for (const [{ storageClass, selected = name, capacities }, volume] of matchVolumes(needs, node)) {
     if (selected !== name || (volume === undefined && !canProvisionOn(storageClass, node))) {
-      return ["node(s) didn't find available persistent volumes to bind"];
+      return [rejections.noVolume];
     }
     const hasCapacity = capacities?.some(({ nodeTopology }) =>
       nodeTopology !== undefined && matchesLabelSelector(nodeTopology, labels)
     );
-    if (volume === undefined && hasCapacity === false) return ["node(s) did not have enough free storage"];
+    if (volume === undefined && hasCapacity === false) return [rejections.storageCapacity];
   }
   return [];
 }

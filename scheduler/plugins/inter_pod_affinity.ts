@@ -1,4 +1,5 @@
 import { matchesSelector } from "../../api/labels.ts";
+import { rejections } from "../core/reasons.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
 import type { NodeInfo, PodInfo } from "../core/node_info.ts";
@@ -15,9 +16,9 @@ import { termTag } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { type AffinityTerm, termMatchesPod } from "../core/terms.ts";
 
-const affinityMismatch = ["node(s) didn't match pod affinity rules"];
-const antiAffinityMismatch = ["node(s) didn't match pod anti-affinity rules"];
-const existingAntiAffinityConflict = ["node(s) didn't satisfy existing pods anti-affinity rules"];
+const affinityMismatch = [rejections.podAffinity];
+const antiAffinityMismatch = [rejections.podAntiAffinity];
+const existingAntiAffinityConflict = [rejections.existingAntiAffinity];
 
 export interface InterPodAffinityArgs {
   /** The score weight of an existing pod's required affinity term that matches the incoming pod. */

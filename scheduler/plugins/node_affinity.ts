@@ -1,20 +1,19 @@
 import type { NodeAffinity } from "../../api/gen/types.ts";
 import { compileAffinity, matchesRequiredAffinity, preferredWeight } from "../../api/node_selector.ts";
 import type { Plugin } from "../core/plugin.ts";
+import { rejections } from "../core/reasons.ts";
 
-const reason = "node(s) didn't match Pod's node affinity/selector";
 /** Reported when no node name satisfies any term's `matchFields`, so the pod can run nowhere. */
-const conflictReason = "pod affinity terms conflict";
 
 /** Filters by `spec.nodeSelector` and required node affinity, and scores by the weights of matching preferred terms. */
 export const nodeAffinity = {
   name: "NodeAffinity",
   preFilter({ affinity: { nodeNames } }) {
     if (nodeNames === null) return null;
-    return nodeNames.size === 0 ? { reason: conflictReason } : { nodes: nodeNames };
+    return nodeNames.size === 0 ? { reason: rejections.nodeAffinityConflict } : { nodes: nodeNames };
   },
   filter: {
-    reject: (pod, node) => matchesRequiredAffinity(pod.affinity, node.node) ? [] : [reason],
+    reject: (pod, node) => matchesRequiredAffinity(pod.affinity, node.node) ? [] : [rejections.nodeAffinity],
     sameWords: true,
     compiles: "signature",
   },
@@ -45,9 +44,7 @@ export function withAddedAffinity(terms: NodeAffinity): Plugin {
     ...nodeAffinity,
     filter: {
       reject: (pod, node) =>
-        matchesRequiredAffinity(added, node.node)
-          ? filter.reject(pod, node)
-          : ["node(s) didn't match scheduler-enforced node affinity"],
+        matchesRequiredAffinity(added, node.node) ? filter.reject(pod, node) : [rejections.enforcedNodeAffinity],
       compiles: "signature",
     },
     score: {

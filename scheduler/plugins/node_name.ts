@@ -1,6 +1,5 @@
 import type { Plugin } from "../core/plugin.ts";
-
-const reason = "node(s) didn't match the requested node name";
+import { rejections } from "../core/reasons.ts";
 
 /** Rejects all nodes other than `spec.nodeName`, if that is set. */
 export const nodeName = {
@@ -8,7 +7,7 @@ export const nodeName = {
   filter: {
     reject(pod, node) {
       const requestedNode = pod.pod.spec?.nodeName ?? "";
-      return requestedNode === "" || requestedNode === node.name ? [] : [reason];
+      return requestedNode === "" || requestedNode === node.name ? [] : [rejections.nodeName];
     },
     sameWords: true,
     compiles: "signature",

@@ -1,7 +1,6 @@
 import { portsConflict } from "../core/host_ports.ts";
 import type { Plugin } from "../core/plugin.ts";
-
-const reason = "node(s) didn't have free ports for the requested pod ports";
+import { rejections } from "../core/reasons.ts";
 
 /** Rejects nodes where one of the pod's host ports is in use. 0.0.0.0 conflicts with every address. */
 export const nodePorts = {
@@ -10,7 +9,7 @@ export const nodePorts = {
     applies: (pod) => pod.ports.length > 0,
     reject(pod, node) {
       for (const other of node.pods.values()) {
-        if (other.ports.length > 0 && portsConflict(pod.ports, other.ports)) return [reason];
+        if (other.ports.length > 0 && portsConflict(pod.ports, other.ports)) return [rejections.ports];
       }
       return [];
     },

@@ -1,8 +1,7 @@
 import { tolerates } from "../../api/pods.ts";
 import type { Taint } from "../../api/gen/types.ts";
 import type { Plugin } from "../core/plugin.ts";
-
-const reason = "node(s) were unschedulable";
+import { rejections } from "../core/reasons.ts";
 
 /** `spec.unschedulable` is treated as this taint, so that pods can tolerate it. */
 const cordon: Taint = { key: "node.kubernetes.io/unschedulable", effect: "NoSchedule" };
@@ -14,7 +13,7 @@ export const nodeUnschedulable = {
     reject(pod, node) {
       if (node.node.spec?.unschedulable !== true) return [];
       const tolerated = (pod.pod.spec?.tolerations ?? []).some((toleration) => tolerates(toleration, cordon));
-      return tolerated ? [] : [reason];
+      return tolerated ? [] : [rejections.unschedulable];
     },
     sameWords: true,
     compiles: "signature",

@@ -1,9 +1,10 @@
 import type { PersistentVolume } from "../../api/gen/types.ts";
 import { storageClassNameOf } from "../../api/volume_binding.ts";
 import { noReasons, type Plugin } from "../core/plugin.ts";
+import { rejections } from "../core/reasons.ts";
 import type { VolumeSources } from "../core/volumes.ts";
 
-const limitReason = ["node(s) exceed max volume count"];
+const limitReason = [rejections.volumeCount];
 
 interface Attachable {
   readonly driver: string;

@@ -1,6 +1,7 @@
 import type { TopologySpreadConstraint } from "../../api/gen/types.ts";
 import { formatSelector, matchesSelector, type Selector } from "../../api/labels.ts";
 import { matchesRequiredAffinity } from "../../api/node_selector.ts";
+import { rejections } from "../core/reasons.ts";
 import { countDomainsOf } from "../core/topology.ts";
 import type { DomainCounts } from "../core/topology_counts.ts";
 import type { ClusterEvent } from "../core/events.ts";
@@ -18,7 +19,7 @@ import { conditionOf, matchesNoPod } from "../core/pod_tags.ts";
 import type { Snapshot } from "../core/snapshot.ts";
 import { hasUntoleratedTaint } from "./taint_toleration.ts";
 
-const skewReason = ["node(s) didn't match pod topology spread constraints"];
+const skewReason = [rejections.spread];
 const missingLabelReason = [`${skewReason[0]} (missing required label)`];
 const hostname = "kubernetes.io/hostname";
 

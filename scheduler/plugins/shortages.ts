@@ -1,10 +1,9 @@
 import { headroomFields, type ReadHeadroom } from "../core/headroom.ts";
 import type { NodeInfo, PodInfo, Resources } from "../core/node_info.ts";
-
-const tooManyPods = "Too many pods";
+import { rejections } from "../core/reasons.ts";
 
 function insufficient(resource: string): string {
-  return `Insufficient ${resource}`;
+  return `${rejections.insufficient} ${resource}`;
 }
 
 /** Returns a message for each insufficient resource, in upstream's wording and order; empty if the pod fits. */
@@ -16,7 +15,7 @@ export function insufficientResources(
 ): string[] {
   const { request } = pod;
   const short: string[] = [];
-  if (podCount + 1 > allocatable.pods) short.push(tooManyPods);
+  if (podCount + 1 > allocatable.pods) short.push(rejections.tooManyPods);
   if (!request.any) return short;
   if (request.cpu > 0 && request.cpu > allocatable.cpu - used.cpu) short.push(insufficient("cpu"));
   if (request.memory > 0 && request.memory > allocatable.memory - used.memory) short.push(insufficient("memory"));
@@ -83,7 +82,7 @@ function extendedShortageBits(pod: PodInfo, { allocatable, used }: NodeInfo): nu
 export function shortageReasons(bits: number, pod: PodInfo): readonly string[] | null {
   if (pod.request.extended.length > extendedBitsMax) return null;
   const short: string[] = [];
-  if ((bits & shortageFlags.pods) !== 0) short.push(tooManyPods);
+  if ((bits & shortageFlags.pods) !== 0) short.push(rejections.tooManyPods);
   if ((bits & shortageFlags.cpu) !== 0) short.push(insufficient("cpu"));
   if ((bits & shortageFlags.memory) !== 0) short.push(insufficient("memory"));
   if ((bits & shortageFlags.ephemeral) !== 0) short.push(insufficient("ephemeral-storage"));

@@ -2,8 +2,9 @@ import { findUntoleratedTaint, tolerates } from "../../api/pods.ts";
 import type { Node } from "../../api/gen/types.ts";
 import type { PodInfo } from "../core/node_info.ts";
 import type { Plugin } from "../core/plugin.ts";
+import { rejections } from "../core/reasons.ts";
 
-const reason = "node(s) had untolerated taint(s)";
+const reason = `${rejections.taint}(s)`;
 
 const hardEffects = ["NoSchedule", "NoExecute"];
 
@@ -59,7 +60,7 @@ export const taintNamingToleration: Plugin = {
   filter: {
     reject({ pod }, { node }) {
       const taint = findUntoleratedTaint(node.spec?.taints ?? [], pod.spec?.tolerations, hardEffects);
-      return taint === undefined ? [] : [`node(s) had untolerated taint {${taint.key}: ${taint.value ?? ""}}`];
+      return taint === undefined ? [] : [`${rejections.taint} {${taint.key}: ${taint.value ?? ""}}`];
     },
     compiles: "signature",
   },

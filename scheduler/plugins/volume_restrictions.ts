@@ -1,10 +1,11 @@
 import type { PodInfo } from "../core/node_info.ts";
 import { type ClusterFilter, noReasons, type Plugin } from "../core/plugin.ts";
+import { rejections } from "../core/reasons.ts";
 import { inlineDisksOf } from "../core/volumes.ts";
 
-const diskConflictReason = ["node(s) had no available disk"];
+const diskConflictReason = [rejections.diskConflict];
 const claimInUseReason = [
-  "node(s) unavailable due to PersistentVolumeClaim with ReadWriteOncePod access mode already in-use by another pod",
+  rejections.claimInUse,
 ];
 
 function disks({ pod }: PodInfo) {
@@ -48,5 +49,5 @@ export const volumeRestrictions = {
 /** VolumeRestrictions with the message of earlier releases. */
 export const earlierVolumeRestrictions: Plugin = {
   ...volumeRestrictions,
-  filter: filterWith(["node has pod using PersistentVolumeClaim with the same name and ReadWriteOncePod access mode"]),
+  filter: filterWith([rejections.claimInUseOnNode]),
 };

@@ -1,7 +1,8 @@
 import { labelOf } from "../core/node_info.ts";
 import { noReasons, type Plugin } from "../core/plugin.ts";
+import { rejections } from "../core/reasons.ts";
 
-const zoneConflictReason = ["node(s) had no available volume zone"];
+const zoneConflictReason = [rejections.volumeZone];
 
 /** The volume topology labels, each with the current (non-beta) name that a node may use instead. */
 const labels = ["zone", "region"].flatMap((level) => {

@@ -2,6 +2,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { tolerates } from "../../../api/pods.ts";
 import * as limits from "../../limits.ts";
+import { rejections } from "../reasons.ts";
 import { type Amounts, consumption, countersSuffice, hasCapacityFor, lookUpQualified } from "./amounts.ts";
 import { type AvailableDevice, isAvailableOnNode, type Pool } from "./inventory.ts";
 import { appliesToSubrequest, type DeviceSources, type Subrequest } from "./requests.ts";
@@ -43,7 +44,7 @@ export class DeviceSearch {
     );
     if (this.#failureReason !== null) return this.#failureReason;
     if (this.#allocateRequest(0)) return this.#chosen;
-    return this.#stepsLeft < 0 ? "timed out trying to allocate devices" : "cannot allocate all claims";
+    return this.#stepsLeft < 0 ? "timed out trying to allocate devices" : rejections.devices;
   }
 
   #candidatesOf(subrequest: Subrequest, pools: readonly Pool[], node: Readonly<Node>): DeviceChoice[] {
