@@ -68,7 +68,7 @@ export function oneOf<const T extends string>(choices: readonly T[]): Shape<T> {
   );
 }
 
-export function orNull<T>(shape: Shape<T>): Shape<T | null> {
+export function nullable<T>(shape: Shape<T>): Shape<T | null> {
   return (tree, reader) => tree.typed?.value === null ? null : shape(tree, reader);
 }
 

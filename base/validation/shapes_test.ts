@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { DocumentNode } from "./document.ts";
 import { ConfigReader } from "./reader.ts";
-import { between, boolean, list, object, oneOf, orNull, problemOf, tagged, text } from "./shapes.ts";
+import { between, boolean, list, nullable, object, oneOf, problemOf, tagged, text } from "./shapes.ts";
 
 const server = object({ host: text }, { ports: list(between(1, 65_535)), tls: boolean, mode: oneOf(["fast", "safe"]) });
 
@@ -40,7 +40,7 @@ Deno.test("the same shape converts nothing in a typed value, and names the path 
   ] as const;
   for (const [value, problem] of cases) assert.equal(problemOf(server, value), problem);
   assert.equal(problemOf(server, { host: "a", prots: [] }, { acceptsUnknown: true }), null);
-  assert.equal(problemOf(orNull(server), null), null);
+  assert.equal(problemOf(nullable(server), null), null);
 });
 
 Deno.test("tagged() checks the other fields by the shape that the tag selects", () => {

@@ -55,7 +55,7 @@ const fileShape = shape.object({
   period: duration,
   startTimeout: duration,
   stallTimeout: duration,
-  variables: shape.map(shape.orNull(scalar)),
+  variables: shape.map(shape.nullable(scalar)),
   ports: shape.list(shape.text),
   files: shape.map(shape.satisfying("a text or a document", (value) => value !== null)),
   install: shape.list(
