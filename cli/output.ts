@@ -9,7 +9,6 @@ import { escapeForTerminal } from "../base/printable.ts";
  */
 
 const encoder = new TextEncoder();
-const command = cliInvocation();
 
 /** Suppresses all stderr output. `kind --quiet` sets it, and its subprocesses inherit it. */
 export const quietEnvVar = "SAUROPOD_QUIET";
@@ -25,7 +24,7 @@ function writeText(stream: { writeSync(bytes: Uint8Array): number }, text: strin
 }
 
 function sanitize(text: string): string {
-  return withOwnCommand(text, command).split("\n").map(escapeForTerminal).join("\n");
+  return withOwnCommand(text, cliInvocation()).split("\n").map(escapeForTerminal).join("\n");
 }
 
 /** Prints to stdout. Pass untrusted values through `printable` first, so that their line feeds cannot forge lines. */

@@ -15,8 +15,6 @@ const masks: readonly (readonly [RegExp, string])[] = [
   // The version ends in a checksum of all sources.
   [/\b\d+\.\d+\.\d+\+[0-9a-f]{8}\b/g, "VERSION"],
   [/(?<=at\sload\s|"loadAverage": ?)[\d.]+/g, "0"],
-  // The cases' imports load the CLI's output before the variable is set, so its hints show how Deno was started.
-  [/npx -y deno@[\d.]+ task cluster/g, "deno task cluster"],
   // The checkers of a history measure their own wall time.
   [/(?<="checkMs": ?)[\d.e-]+/g, "0"],
   // A survey prints its progress every ten seconds of wall time.
