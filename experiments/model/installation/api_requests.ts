@@ -1,5 +1,5 @@
 /** Lists the requests that an installation causes, as far as admission needs them to decide what it looks at. */
-import type { Pod, ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
+import type { CustomResourceDefinition, Pod, ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
@@ -16,6 +16,7 @@ import {
 } from "../../../api/resources.ts";
 import { isAdmissionConfigResource } from "../../../apiserver/admission/webhooks/match.ts";
 import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { byKey } from "../volumes.ts";
 import { controllerObjectOf } from "../writes/controller_objects.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
@@ -31,7 +32,7 @@ export interface ApiRequest {
   /** These objects have the labels that the request may show. There are none if those are unknown. */
   readonly forms: readonly KubeObject[];
   /** Says why no policy sees the request, unless the model sends it. */
-  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "revision" | "scale";
+  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "unlisted" | "revision" | "scale";
 }
 
 export interface InstalledObjects {
@@ -88,10 +89,11 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     const earlier = before ?? (updated.has(object) ? object : undefined);
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier);
   }
-  const unseen = unlisted.map((info) => requestOf("DELETE", info, namespaceOf(revision)));
-  const deletions = [...deleted.flatMap(creationsOf), ...unseen]
+  const deletions = deleted.flatMap(creationsOf)
     .map((each): ApiRequest => ({ ...each, operation: "DELETE", unsent: "deletion" }));
-  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions]
+  const unseen = unlisted
+    .map((info): ApiRequest => ({ ...requestOf("DELETE", info, namespaceOf(revision)), unsent: "unlisted" }));
+  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen]
     .filter(({ info }) => !isAdmissionConfigResource(info));
 }
 
@@ -116,8 +118,9 @@ function* controllerRequestsFor(workload: KubeObject, pod: Pod, before: KubeObje
   yield unsent(requestOf("DELETE", pods, namespace, forms));
 }
 
-/** Returns a resource for each that these objects' policies name and that is not built in, since its CRD may be absent. */
+/** Returns the resources that these objects' policies name and that are not built in. Without a CRD, one has both scopes. */
 export function customResourcesInPolicies(all: readonly KubeObject[]): ResourceInfo[] {
+  const definitions = byKey(ofKind<CustomResourceDefinition>(all, "CustomResourceDefinition"));
   const isKnown = (group: string, resource: string) =>
     resources.some((info) => [info.group, "*"].includes(group) && [info.resource, "*"].includes(resource));
   return ofKind<ValidatingAdmissionPolicy>(all, "ValidatingAdmissionPolicy")
@@ -127,7 +130,13 @@ export function customResourcesInPolicies(all: readonly KubeObject[]): ResourceI
     )
     .filter(([group, resource]) => !isKnown(group, resource))
     .map(([group, resource]) => defineResource(group, "v1", resource, resource))
-    .flatMap((info) => [info, { ...info, namespaced: false }]);
+    .flatMap((info) => {
+      const scope = definitions.get(`${info.resource}.${info.group}`)?.spec.scope;
+      return (scope === undefined ? [true, false] : [scope !== "Cluster"]).map((namespaced) => ({
+        ...info,
+        namespaced,
+      }));
+    });
 }
 
 export function podCreationOf(pod: Readonly<Pod>): ApiRequest {

@@ -425,7 +425,7 @@ Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that the
 
 Deno.test("policies see a chart's objects and the release's Secret as Helm sends them", async () => {
   const policyOn = (resource: string, expression: string) => {
-    const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["*"], resources: [resource] }];
+    const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["CREATE"], resources: [resource] }];
     const common = { apiVersion: "admissionregistration.k8s.io/v1", metadata: { name: "p" } };
     return [
       {
@@ -452,4 +452,28 @@ Deno.test("policies see a chart's objects and the release's Secret as Helm sends
   }
   const hook = hookOf(jobOf("m"), "pre-install");
   assert.match(await add(policyOn("jobs", isOwned), { templates: [hook] }), /^does not fit/);
+});
+
+Deno.test("a binding may deny what Helm deletes of a release that has no trace in the input", async () => {
+  const partOf = (kind: string, spec: object) => (
+    { apiVersion: "admissionregistration.k8s.io/v1", kind, metadata: { name: "keep" }, spec }
+  );
+  const resourceRules = [{ apiGroups: [""], apiVersions: ["v1"], operations: ["DELETE"], resources: ["configmaps"] }];
+  const policy = [
+    partOf("ValidatingAdmissionPolicy", {
+      matchConstraints: { resourceRules },
+      validations: [{ expression: "false" }],
+    }),
+    partOf("ValidatingAdmissionPolicyBinding", { policyName: "keep", validationActions: ["Deny"] }),
+  ];
+  const named = (kind: string, name: string) => ({ apiVersion: "v1", kind, metadata: { name } });
+  const chart = { templates: [workload("Deployment", "web", 1, requesting(1))] };
+  const mayDeny = /^unknown.*keep \(.*that Helm deletes/;
+  assert.match(await add(policy, chart), mayDeny);
+  assert.match(await add([...policy, named("Namespace", "default")], chart), mayDeny);
+  assert.match(await add([...policy, named("ConfigMap", "other")], chart), /^fits/);
+  const namespaces = ["default", "kube-system", "kube-public", "kube-node-lease"].map((name) =>
+    named("Namespace", name)
+  );
+  assert.match(await add([...policy, ...namespaces], chart, { namespace: "new" }), /^fits/);
 });

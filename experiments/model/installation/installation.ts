@@ -183,6 +183,9 @@ export async function installApplication(
   );
   const isUnlisted = ({ kind, resource }: ResourceInfo) =>
     !contents.listedKinds.has(kind) || cluster.gaps?.some((gap) => gap.resource === resource);
+  // A release without a workload may have left no trace in the input, unless its namespace is known to be absent.
+  const mayBeInstalled = release.isUpgrade || !contents.listedKinds.has("Namespace") ||
+    presentNames.has(objectText("namespace", { name: release.namespace }));
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -229,7 +232,7 @@ export async function installApplication(
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
         deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
-        unlisted: release.isUpgrade && release.objects.size > 0
+        unlisted: mayBeInstalled && release.objects.size > 0
           ? [...resources.filter(isUnlisted), ...customResourcesInPolicies(present)]
           : [],
         revision: secret.object,

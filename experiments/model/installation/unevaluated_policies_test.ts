@@ -185,7 +185,10 @@ async function addFromHelm(cluster: readonly object[], application: readonly obj
 }
 
 Deno.test("a binding may deny the deletion of a hook, or of an object that an upgrade drops", async () => {
-  const keeping = policyOn(rulesFor("configmaps", ["DELETE"]), { expression: "false" });
+  const keeping = [
+    ...policyOn(rulesFor("configmaps", ["DELETE"]), { expression: "false" }),
+    objectOf("v1", "ConfigMap", "other"),
+  ];
   const hookWith = (policy: string) =>
     objectOf("v1", "ConfigMap", "a", {
       metadata: { annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy } },
@@ -271,7 +274,8 @@ Deno.test("a policy is not evaluated if it reads a field that the model lacks or
   const cases = [
     [web, "deployments", "object.metadata.managedFields.size() > 0", "managedFields"],
     [indexed, "pods", "has(object.spec.hostname)", "hostname"],
-    [withClaim, "persistentvolumeclaims", "has(object.metadata.ownerReferences)", "ownerReferences"],
+    [withClaim, "persistentvolumeclaims", "has(object.metadata.ownerReferences)", "metadata"],
+    [indexed, "pods", "object.metadata['name'].size() < 12", "metadata"],
   ] as const;
   for (const [application, resource, expression, field] of cases) {
     const answer = await add(policyOn(rulesFor(resource), { expression }), [application]);
@@ -333,22 +337,73 @@ Deno.test("an upgrade may drop a custom resource that the input lacks, and a hoo
   const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
   for (const rules of [rulesFor("widgets", ["DELETE"]), rulesFor("*", ["DELETE"], { apiGroups: ["example.com"] })]) {
     assert.match(await addFromHelm([managed, ...policyOn(rules)], [managed]), /^unknown.*b \(.*that Helm deletes/);
-    assert.match(await addFromHelm(policyOn(rules), [web]), /^fits/);
+    assert.match(await add(policyOn(rules), [web]), /^fits/);
   }
   const metadata = { annotations: { "helm.sh/hook": "pre-install,post-install" } };
   const application = [web, objectOf("v1", "ConfigMap", "a", { metadata })];
-  assert.match(await addFromHelm(policyOn(rulesFor("configmaps", ["DELETE"])), application), /^unknown.*Helm deletes/);
+  const cluster = [...policyOn(rulesFor("configmaps", ["DELETE"])), objectOf("v1", "ConfigMap", "other")];
+  assert.match(await addFromHelm(cluster, application), /^unknown.*Helm deletes/);
 });
 
-Deno.test("a policy that tells the pods of a StatefulSet apart is not judged by one of them", async () => {
-  const db = workload("StatefulSet", "db", 2, requesting(1));
-  const objectSelector = { matchLabels: { "apps.kubernetes.io/pod-index": "0" } };
-  for (
-    const settings of [
-      { expression: "false", binding: { matchResources: { objectSelector } } },
-      { expression: "!object.metadata.name.endsWith('-0')" },
-    ]
-  ) assert.match(await add(policyOn(rulesFor("pods"), settings), [db]), /^unknown.*not evaluated: b \(/);
+Deno.test("a policy sees every pod and claim of a StatefulSet, and a refusal names the right one", async () => {
+  const set: KubeObject & { spec?: object } = workload("StatefulSet", "db", 3, requesting(1));
+  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: "a" };
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "a", {
+    provisioner: "rancher.io/local-path",
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  const volumeClaimTemplates = [{ metadata: { name: "d" }, spec: claim }];
+  const db = { ...set, spec: { ...set.spec, podManagementPolicy: "Parallel", volumeClaimTemplates } };
+  const naming = (resource: string, name: string) => rulesFor(resource, ["CREATE"], { resourceNames: [name] });
+  const policiesAgainst = (ordinal: number) => {
+    const objectSelector = { matchLabels: { "apps.kubernetes.io/pod-index": `${ordinal}` } };
+    const claimName = "object.spec.volumes[0].persistentVolumeClaim.claimName";
+    return [
+      policyOn(rulesFor("pods"), { expression: "false", binding: { matchResources: { objectSelector } } }),
+      policyOn(rulesFor("pods"), { expression: `object.spec.hostname != 'db-${ordinal}'` }),
+      policyOn(rulesFor("pods"), { expression: `${claimName} != 'd-db-${ordinal}'` }),
+      policyOn(naming("pods", `db-${ordinal}`), { expression: "false" }),
+      policyOn(rulesFor("persistentvolumeclaims"), { expression: `object.metadata.name != 'd-db-${ordinal}'` }),
+      policyOn(naming("persistentvolumeclaims", `d-db-${ordinal}`), { expression: "false" }),
+    ];
+  };
+  for (const ordinal of [0, 2]) {
+    for (const policy of policiesAgainst(ordinal)) {
+      const expected = new RegExp(`^does not fit: 1 pod does not fit.*db-${ordinal}" is forbidden`);
+      assert.match(await add([storageClass, ...policy], [db]), expected, JSON.stringify(policy));
+    }
+  }
+  for (const policy of policiesAgainst(3)) {
+    assert.match(await add([storageClass, ...policy], [db]), /^fits/, JSON.stringify(policy));
+  }
+});
+
+Deno.test("a policy that accepts the new pods may still deny the deletion of the old ones", async () => {
+  const policy = policyOn(rulesFor("pods", ["*"]), { expression: "object.spec.containers.size() > 0" });
+  const running = podsOf("Deployment", "web", ["n0"], requesting(2));
+  assert.match(await add([...policy, ...running], [web]), /^unknown.*not evaluated: b \(/);
+});
+
+Deno.test("the CRD of a custom resource that an upgrade may drop says whether a namespace's binding matches it", async () => {
+  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
+  const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
+  const answerFor = (scope: string, name: string) => {
+    const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": name } };
+    const policy = policyOn(rulesFor("widgets", ["DELETE"], { apiGroups: ["example.com"] }), {
+      binding: { matchResources: { namespaceSelector } },
+    });
+    const definition = {
+      apiVersion: "apiextensions.k8s.io/v1",
+      kind: "CustomResourceDefinition",
+      metadata: { name: "widgets.example.com" },
+      spec: { group: "example.com", scope, names: { kind: "Widget", plural: "widgets" }, versions: [] },
+    };
+    return addFromHelm([managed, definition, ...policy], [managed]);
+  };
+  assert.match(await answerFor("Namespaced", "default"), /^unknown/);
+  assert.match(await answerFor("Namespaced", "other"), /^fits/);
+  assert.match(await answerFor("Cluster", "other"), /^unknown/);
 });
 
 Deno.test("a preemption is no drain", async () => {

@@ -13,6 +13,7 @@ import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
 import type { ClusterApi } from "../writes/cluster_api.ts";
 import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
+import { firstInputRead, type UnknownInput } from "../writes/policy_inputs.ts";
 import {
   type ApiRequest,
   type InstalledObjects,
@@ -40,12 +41,15 @@ const unsentReasons = {
   controller: "no policy is asked about that request of a controller or the scheduler",
   definition: "the input lacks the CRD of a custom resource",
   deletion: "no policy is asked about an object that Helm deletes",
+  unlisted: "the release may have an object that the input lacks, and that Helm deletes",
   revision: "no policy is asked about Helm's update of its Secret",
   scale: "no policy is asked about the request of an autoscaler",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
 
 /** A policy for pods lists these subresources to apply the same rules to a change of a pod's spec. */
 const specSubresources: readonly string[] = ["", "ephemeralcontainers", "resize"];
+
+const operationInputs: UnknownInput = { pattern: /\b(oldObject|operation)\b/ };
 
 interface Binding {
   readonly object: ValidatingAdmissionPolicyBinding;
@@ -77,13 +81,16 @@ export function admissionRemarks(
     ) {
       return "the input lacks the namespaces, whose labels it selects";
     }
-    // Most policies for pods cover every operation. One that has accepted the new pods is taken to let them roll out,
-    // and one that has accepted Helm's Secret to let Helm update it.
-    const created = tellsOperationsApart(policy) ? [] : matched.filter(({ unsent }) => unsent === undefined);
+    // A policy that has accepted a new ReplicaSet or Helm's Secret is taken to accept its update. That does not hold
+    // for a deletion, in which the expressions see no object.
+    const tellsOperationsApart = policy !== undefined &&
+      firstInputRead([operationInputs], policy, object) !== undefined;
+    const created = tellsOperationsApart ? [] : matched.filter(({ unsent }) => unsent === undefined);
     const judged = new Set(created.map(({ info }) => info));
-    const isCovered = ({ unsent, info, subresource }: ApiRequest) =>
+    const isCovered = ({ unsent, info, operation, subresource }: ApiRequest) =>
       unsent === undefined ||
-      (unsent === "controller" || unsent === "revision") && subresource === "" && judged.has(info);
+      (unsent === "controller" || unsent === "revision") && operation === "UPDATE" && subresource === "" &&
+        judged.has(info);
     const unsent = matched.find((request) => !isCovered(request))?.unsent;
     return unsent && unsentReasons[unsent];
   }
@@ -193,10 +200,6 @@ function bindingsIn(all: readonly KubeObject[], cluster: readonly KubeObject[], 
       return { object, policy, canDeny: validationActions.includes("Deny"), mayMatch };
     });
   });
-}
-
-function tellsOperationsApart(policy: ValidatingAdmissionPolicy | undefined): boolean {
-  return /oldObject|request\.operation/.test(JSON.stringify(policy?.spec ?? {}));
 }
 
 function isMutating({ kind }: KubeObject): boolean {

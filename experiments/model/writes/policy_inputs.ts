@@ -16,7 +16,7 @@ const alwaysUnknown: readonly UnknownInput[] = [
   { pattern: /userInfo|authorizer|dryRun|request\.options|namespaceObject|managedFields|last-applied-configuration/ },
   // The model makes up these values.
   {
-    pattern: /creationTimestamp|(?<=[.?])uid\b|controller-uid|pod-template-(hash|generation)|controller-revision-hash/,
+    pattern: /creationTimestamp|\buid\b|controller-uid|pod-template-(hash|generation)|controller-revision-hash/,
   },
   { resource: "services", pattern: /\b(clusterIPs?|ipFamilies|nodePort|healthCheckNodePort)\b/ },
 ];
@@ -33,26 +33,25 @@ export function unknownInputsOf(given: readonly KubeObject[], cluster: readonly 
   return [...new Map(all.map((each) => [`${each.resource} ${each.pattern}`, each])).values()];
 }
 
-/** Only one pod and one claim of a template are sent, without what a controller gives to each of them alone. */
+/**
+ * Yields what a controller gives to each pod or claim alone, as far as the model lacks it or makes it up. An expression
+ * can reach a name in many ways, so any mention of the metadata or the request counts.
+ */
 function* unknownInputsOfWorkload(workload: KubeObject): Generator<UnknownInput> {
   const spec = podPartOf(workload)?.pod.spec;
   if (spec === undefined) return;
   const job = workload.kind === "CronJob" ? getPath(workload, "spec", "jobTemplate") : workload;
   if (getPath(job, "spec", "completionMode") === "Indexed") {
-    const pattern = /\b(labels|annotations|env|hostname|generateName|(metadata|request)\.name)\b/;
-    yield { resource: "pods", pattern };
+    yield { resource: "pods", pattern: /\b(labels|metadata|request|env|hostname)\b/ };
   }
   if (getPath(job, "spec", "manualSelector") === true) yield { resource: "pods", pattern: /\blabels\b/ };
   if (workload.kind === "DaemonSet") yield { resource: "pods", pattern: /matchFields/ };
-  if (workload.kind === "StatefulSet") {
-    yield { resource: "pods", pattern: /pod-(index|name)|\b(spec\.hostname|(metadata|request)\.name)\b/ };
-  }
   const resource = "persistentvolumeclaims";
   if (items(getPath(workload, "spec", "volumeClaimTemplates")).length > 0) {
     yield { resource, pattern: /ownerReferences|finalizers/ };
   }
   if (spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined)) {
-    yield { resource, pattern: /\b(ownerReferences|labels|annotations|(metadata|request)\.name)\b/ };
+    yield { resource, pattern: /\b(labels|metadata|request)\b/ };
   }
 }
 

@@ -1,4 +1,7 @@
-/** Asks the apiserver about one pod and one claim of each template, and gives its answer to all the others. */
+/**
+ * Asks the apiserver about one pod and one claim of each template, and gives its answer to all the others. A policy
+ * can tell the ordinals of a StatefulSet apart, so a cluster with policies is asked about each such pod and each claim.
+ */
 import type { PersistentVolumeClaim, Pod, PodSpec, Toleration } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -11,6 +14,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { revisionLabel } from "../../../controllers/core/daemon_pods.ts";
 import { trackingFinalizer } from "../../../controllers/core/job_observation.ts";
 import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import type { PodOwner } from "../../objects/owners.ts";
 import type { Admission, AdmittedPod } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import { controllerObjectOf, standInUid } from "./controller_objects.ts";
@@ -42,24 +46,30 @@ export async function admissionOfTemplates(
   present: readonly KubeObject[],
   refused: ReadonlyMap<string, string>,
 ): Promise<Admission> {
-  const samples = new Map<object, Sample>();
+  const hasPolicies = bindings.size > 0;
+  const samples = new Map<PodOwner | Pod, Sample>();
   for (const { owner, changed, missing, renewed } of changes) {
+    if (hasPolicies && owner.kind === "StatefulSet") {
+      for (const each of [...missing, ...renewed.values()]) samples.set(each, await sampleOf(server, each));
+      continue;
+    }
     // The last pod of a StatefulSet has the longest name.
     const pod = missing.at(-1) ?? [...renewed.values()].at(-1);
     if (pod === undefined) continue;
     // Only a policy can tell such an object from its workload.
-    const controller = changed && bindings.size > 0 ? controllerObjectOf(server.sentFormOf(changed)) : undefined;
+    const controller = changed && hasPolicies ? controllerObjectOf(server.sentFormOf(changed)) : undefined;
     const refusal = controller && (await server.create(controller)).refusal?.message;
     samples.set(owner, { ...await sampleOf(server, pod, controller), ...refusal !== undefined && { refusal } });
   }
   const refusals = new Map([
-    ...await newClaimRefusalsOf(server, changes, present),
+    ...await newClaimRefusalsOf(server, changes, present, hasPolicies),
     ...await bindingRefusalsOf(server, changes, present),
     ...refused,
   ]);
   return {
     refusalOf: (object) => refusals.get(nameOf(object)),
-    prepare: (pod, owner) => admittedLike(must(samples.get(owner), "a pod of each template was sent"), pod),
+    prepare: (pod, owner) =>
+      admittedLike(must(samples.get(pod) ?? samples.get(owner), "a pod of each template was sent"), pod),
   };
 }
 
@@ -152,12 +162,13 @@ async function newClaimRefusalsOf(
   server: InMemoryApiServer,
   changes: readonly WorkloadChange[],
   present: readonly KubeObject[],
+  hasPolicies: boolean,
 ): Promise<[name: string, refusal: string][]> {
   const existing = new Set(ofKind(present, "PersistentVolumeClaim").map(keyOf));
   const refusals: [string, string][] = [];
   for (const { dependents } of changes) {
     const claims = ofKind<PersistentVolumeClaim>(dependents, "PersistentVolumeClaim");
-    for (const alike of Map.groupBy(claims, ({ spec }) => JSON.stringify(spec)).values()) {
+    for (const alike of Map.groupBy(claims, (each) => hasPolicies ? each : JSON.stringify(each.spec)).values()) {
       // The claim of a StatefulSet outlives its pod, whereas an ephemeral one of the same name is made anew.
       const sent = must(alike.findLast((each) => !existing.has(keyOf(each))) ?? alike[0], "a group is not empty");
       const { name = "", labels = {}, annotations = {} } = sent.metadata ?? {};

@@ -16,7 +16,7 @@ import { asHook, ReleaseDraft } from "./release_draft.ts";
 export const firstAdmissionSeed = 10_001;
 /** The seeds from this one on draw a policy that `bench` does not evaluate. */
 export const firstUnevaluatedSeed = 15_001;
-/** The seeds from this one on draw a policy on what the manifests do not show: added fields, scaling and deletions. */
+/** The seeds from this one on draw a policy on what the manifests do not show: added fields, ordinals, scaling and deletions. */
 export const firstImplicitSeed = 17_001;
 
 /** All cases of a cluster share its default class. */
@@ -238,9 +238,11 @@ function unevaluatedPolicy(draft: AdmissionDraft, seed: number): void {
 }
 
 /** Gives the cluster a policy that denies the requests in the draft's namespace for which the expression is false. */
-function deny(draft: Draft, operation: string, resource: string, expression: string): void {
+function deny(draft: Draft, operation: string, resource: string, expression: string, more: object = {}): void {
   const { namespace: name } = draft;
-  const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: [operation], resources: [resource] }];
+  const resourceRules = [
+    { apiGroups: ["*"], apiVersions: ["*"], operations: [operation], resources: [resource], ...more },
+  ];
   const partOf = (kind: string, spec: object) => (
     { apiVersion: "admissionregistration.k8s.io/v1", kind, metadata: { name }, spec }
   );
@@ -303,7 +305,55 @@ function policyOnDeletion(seed: number): Installation {
   return releaseOf(draft);
 }
 
-const implicitCases = [policyOnAddedField, policyOnScale, policyOnAddedField, policyOnDeletion];
+/** The earlier version has no workload, so the dump has no trace of the release. */
+function policyOnUnseenRelease(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "Deployment");
+  draft.shape = { ...draft.shape, cpu: "100m" };
+  draft.dropped.push(draft.needed("ConfigMap", "passing"));
+  const resource = pick(draft.random, ["configmaps", "configmaps", "services"]);
+  deny(draft, "DELETE", resource, "false");
+  draft.mayBeUnknown = resource === "configmaps";
+  return releaseOf(draft);
+}
+
+/** The policy denies one pod or claim of a StatefulSet. The set has no such pod if the ordinal is 3. */
+function policyOnOrdinal(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "StatefulSet");
+  draft.shape = { ...draft.shape, cpu: "100m", replicas: 3 };
+  draft.claim = "template";
+  const pod = `${draft.name}-${draft.random.int(4)}`;
+  const claim = `data-${pod}`;
+  const [resource, expression, more] = pick<[string, string, object?]>(draft.random, [
+    ["pods", `object.metadata.labels.all(k, object.metadata.labels[k] != '${pod}')`],
+    ["pods", `object.spec.volumes[0].persistentVolumeClaim.claimName != '${claim}'`],
+    ["pods", `object.spec.hostname != '${pod}'`],
+    ["pods", "false", { resourceNames: [pod] }],
+    ["persistentvolumeclaims", `object.metadata.name != '${claim}'`],
+    ["persistentvolumeclaims", "false", { resourceNames: [claim] }],
+  ]);
+  deny(draft, "CREATE", resource, expression, more);
+  return installationOf(draft);
+}
+
+/** A deletion has no `object`, so an expression that accepts every new pod may still fail for it and block a rollout. */
+function policyOnEveryOperation(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  draft.earlierShape = draft.shape = { ...draft.shape, cpu: "100m" };
+  deny(draft, "*", "pods", pick(draft.random, ["object.spec.containers.size() > 0", "true"]));
+  draft.mayBeUnknown = true;
+  return installationOf(draft);
+}
+
+const implicitCases = [
+  policyOnAddedField,
+  policyOnScale,
+  policyOnOrdinal,
+  policyOnDeletion,
+  policyOnAddedField,
+  policyOnUnseenRelease,
+  policyOnOrdinal,
+  policyOnEveryOperation,
+];
 
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
 function labelKeys(draft: AdmissionDraft): void {
