@@ -55,3 +55,40 @@ Deno.test("compileTemplate() agrees with integer arithmetic on random expression
   });
   fc.assert(property, { seed: 1, numRuns: 200 });
 });
+
+Deno.test("compileTemplate() compares numbers as Go does, also equal ones", () => {
+  const orders = { lt: "100", le: "110", gt: "001", ge: "011", eq: "010", ne: "101" };
+  for (const [name, expected] of Object.entries(orders)) {
+    assert.equal([6, 7, 8].map((n) => render(`{{if ${name} ${n} .Index}}1{{else}}0{{end}}`)).join(""), expected, name);
+  }
+});
+
+Deno.test("compileTemplate() gives `and` and `or` the deciding value, and reads each kind of literal", () => {
+  const cases = {
+    "{{and 1 0 2}} {{and 1 2}} {{or 0 3 4}} {{or false 0}}": "0 2 3 0",
+    '{{true}} {{false}} {{"a\\tb\\nc\\\\"}} {{`\\n`}}': "true false a\tb\nc\\ \\n",
+    "{{$a := 1}}{{if true}}{{$a := 2}}{{$a}}{{end}}{{$a}}": "21",
+    " a {{- 1}} b {{2 -}} c ": " a1 b 2c ",
+    "{{- 1}}": "1",
+    [`${"{{if 1}}".repeat(32)}a${"{{end}}".repeat(32)}`]: "a",
+    [`{{AddInt${" 1".repeat(999)}}}`]: "999",
+  };
+  for (const [source, expected] of Object.entries(cases)) assert.equal(render(source), expected);
+});
+
+Deno.test("compileTemplate() refuses wrong arguments, and the first step beyond each limit", () => {
+  const cases = {
+    "{{AddInt true}}": /true is not a number/,
+    '{{AddInt ""}}': /"" is not a number/,
+    "{{lt 1}}": /1 arguments instead of 2/,
+    "{{1 2}}": /unexpected 2/,
+    "{{1 | 2}}": /2 is not a known function/,
+    "{{(1}}": /parenthesis is not closed/,
+    "{{.Index := 1}}": /unexpected :=/,
+    "{{if 1}}{{else}}{{else}}": /if has no end/,
+    ["{{if 1}}".repeat(33)]: /too deeply/,
+    [`{{if 1}}${"{{else if 1}}".repeat(32)}{{end}}`]: /too deeply/,
+    [`{{AddInt${" 1".repeat(1_000)}}}`]: /malformed/,
+  };
+  for (const [source, expected] of Object.entries(cases)) assert.throws(() => render(source), expected);
+});

@@ -22,3 +22,24 @@ Deno.test("following the only namespace of a chart is listed as an assumption", 
   const { assumptions } = withNamespaces({ objects, assumptions: [], isFromHelm: true }, undefined, defaultRules());
   assert.match(assumptions[0]?.assumed ?? "", /goes to shop.*--namespace/);
 });
+
+Deno.test("Helm's output follows a namespace only if it has one chart that names one, and otherwise warns", () => {
+  /** Each word is `CHART:NAMESPACE`, where either part may be empty. */
+  function placed(words: string, namespace?: string): string {
+    const objects = words.split(" ").map((word) => word.split(":")).map(([chart, own]) => ({
+      object: objectOf("v1", "Service", "s", { metadata: own ? { namespace: own } : {} }),
+      file: "a.yaml",
+      ...chart && { chart },
+    }));
+    const read = withNamespaces({ objects, assumptions: [], isFromHelm: true }, namespace, defaultRules());
+    const warning = read.assumptions.some(({ assumed }) => assumed.includes("go to default")) ? " warned" : "";
+    return [...read.objects].map(({ object }) => object.metadata?.namespace ?? "-").join(" ") + warning;
+  }
+  assert.equal(placed("a: a:x :"), "x x -");
+  assert.equal(placed("a: a:default"), "- default");
+  assert.equal(placed("a: :x"), "- x warned");
+  assert.equal(placed("a: a:x a:y"), "- x y warned");
+  assert.equal(placed("a: b:x"), "- x warned");
+  assert.equal(placed("a:x b:y"), "x y");
+  assert.equal(placed("a: b:x :", "z"), "z x z");
+});

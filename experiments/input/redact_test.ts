@@ -1,4 +1,7 @@
 import assert from "node:assert/strict";
+import { getPath } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { localProvisioner } from "../../api/volume_binding.ts";
 import { objectOf } from "../../tests/kit/objects.ts";
 import { Redactor } from "./redact.ts";
 
@@ -58,4 +61,52 @@ Deno.test("only a template that loses annotations gets a mark in their place", (
     spec: { template: { metadata }, volumeClaimTemplates: [{ metadata }, { metadata: {} }] },
   });
   assert.equal(JSON.stringify(new Redactor().published(set)).match(/sauropod.dev\/redacted/g)?.length, 2);
+});
+
+function redacted(kind: string, fields: object, apiVersion = "v1"): KubeObject {
+  const object = objectOf(apiVersion, kind, "a", structuredClone(fields));
+  new Redactor().redact(object);
+  return object;
+}
+
+Deno.test("redact() gives equal values equal placeholders, and keeps empty values and the length of a sleep", () => {
+  const env = ["x", "y", "x", ""].map((value) => ({ name: "A", value }));
+  const container = { env, args: ["sleep", "5", "sleep 30 && login x", "1234"] };
+  assert.deepEqual(getPath(redacted("Pod", { spec: { containers: [container] } }), "spec", "containers"), [{
+    env: ["redacted-1", "redacted-2", "redacted-1", ""].map((value) => ({ name: "A", value })),
+    args: ["sleep", "5", "sleep 30 # redacted-3", "redacted-4"],
+  }]);
+});
+
+Deno.test("redact() removes headers, drivers' options, containers' messages and copies of the object", () => {
+  const secret = { a: "hunter2" };
+  const message = { message: "hunter2" };
+  const pod = redacted("Pod", {
+    metadata: { annotations: { "kubernetes.io/change-cause": "hunter2", "copy": '{"env": "hunter2"}', "a": "public" } },
+    spec: {
+      containers: [{ livenessProbe: { httpGet: { httpHeaders: [{ name: "A", value: "hunter2" }] } } }],
+      volumes: [{ csi: { volumeAttributes: secret } }, { flexVolume: { options: { ...secret } } }],
+    },
+    status: { containerStatuses: [{ state: { waiting: message }, lastState: { terminated: { ...message } } }] },
+  });
+  assert.deepEqual(pod.metadata?.annotations, { a: "public" });
+  assert.doesNotMatch(JSON.stringify(pod), /hunter2/);
+});
+
+Deno.test("redact() keeps the parameters of our own provisioner, and the schema of a CRD", () => {
+  const parameters = { zonal: "true" };
+  const own = redacted("StorageClass", { provisioner: localProvisioner, parameters }, "storage.k8s.io/v1");
+  assert.deepEqual(getPath(own, "parameters"), parameters);
+  const spec = { properties: { options: { type: "object" } } };
+  assert.deepEqual(getPath(redacted("CustomResourceDefinition", { spec }, "apiextensions.k8s.io/v1"), "spec"), spec);
+});
+
+Deno.test("redact() keeps the tasks only of a Volcano Job's manifest", () => {
+  const spec = { tasks: [{ replicas: 2 }] };
+  const specOf = (apiVersion: string, kind: string, metadata = {}) =>
+    getPath(redacted(kind, { metadata, spec }, apiVersion), "spec");
+  assert.deepEqual(specOf("batch.volcano.sh/v1alpha1", "Job"), spec);
+  assert.equal(specOf("batch.volcano.sh/v1alpha1", "Job", { uid: "1" }), undefined);
+  assert.equal(specOf("batch.volcano.sh/v1alpha1", "CronJob"), undefined);
+  assert.equal(specOf("a.example/v1", "Job"), undefined);
 });

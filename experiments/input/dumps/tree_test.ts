@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { getPath } from "../../../api/json_value.ts";
 import { utf8 } from "../../../base/bytes.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
@@ -16,7 +17,11 @@ interface Reading {
 }
 
 /** Reads a complete support bundle without objects, to which these files of `cluster-resources/` are added. */
-async function read(added: Record<string, unknown>, isForInstallation = false, links: string[] = []): Promise<Reading> {
+async function treeOf(
+  added: Record<string, unknown>,
+  isForInstallation = false,
+  links: string[] = [],
+): ReturnType<typeof readTree> {
   const all = {
     "namespaces.json": { apiVersion: "v1", kind: "NamespaceList", items: [] },
     "pods/default.json": [],
@@ -27,7 +32,11 @@ async function read(added: Record<string, unknown>, isForInstallation = false, l
     read: async () => utf8(typeof value === "string" ? value : JSON.stringify(value)),
   }));
   const listing = { name: "dump", files, unreadable: [], links };
-  const tree = await readTree(listing, await findDump(listing) ?? assert.fail(), { isForInstallation });
+  return await readTree(listing, await findDump(listing) ?? assert.fail(), { isForInstallation });
+}
+
+async function read(...args: Parameters<typeof treeOf>): Promise<Reading> {
+  const tree = await treeOf(...args);
   const names = [...tree.objects].map(({ object }) => nameOf(object));
   const { gaps = [], assumptions = [] } = tree.finish?.() ?? {};
   return {
@@ -112,4 +121,28 @@ Deno.test("a file that cannot be read is skipped only if its kind is optional", 
   assert.deepEqual([...(await readFailing("clusterroles", usageError("denied"))).objects], []);
   await assert.rejects(readFailing("nodes", usageError("denied")), /denied/);
   await assert.rejects(readFailing("clusterroles", new TypeError()), TypeError);
+});
+
+Deno.test("a namespace whose pods a bundle lacks is a gap, whichever built-in object shows that namespace", async () => {
+  const inShop = { metadata: { namespace: "shop" } };
+  const namespaces = { "namespaces.json": [objectOf("v1", "Namespace", "shop")] };
+  const pods = { "pods/default.json": [objectOf("v1", "Pod", "a", inShop)] };
+  const lacksShop = async (files: Record<string, unknown>) =>
+    /no list of the pods in shop/.test((await read(files)).gaps);
+  assert.equal(await lacksShop(namespaces), true);
+  assert.equal(await lacksShop({ "services/default.json": [objectOf("v1", "Service", "a", inShop)] }), true);
+  assert.equal(await lacksShop({ "custom-resources/a.json": [objectOf("a.example/v1", "Disk", "a", inShop)] }), false);
+  assert.equal(await lacksShop({ ...namespaces, "pods/shop.json": [] }), false);
+  assert.equal(await lacksShop({ ...namespaces, ...pods }), false);
+});
+
+Deno.test("only a node may not have a redacted name, and only its numeric IDs become text", async () => {
+  const name = "ip-***HIDDEN***";
+  await assert.rejects(read({ "nodes.json": [objectOf("v1", "Node", name)] }), /names are redacted/);
+  assert.deepEqual((await read({ "pods/default.json": [objectOf("v1", "Pod", name)] })).names, [`pod/${name}`]);
+  const status = { nodeInfo: { machineID: 0, swap: { capacity: 1 } } };
+  const { objects } = await treeOf({ "nodes.json": [objectOf("v1", "Node", "n", { status })] });
+  assert.deepEqual([...objects].map(({ object }) => getPath(object, "status", "nodeInfo")), [
+    { machineID: "0", swap: { capacity: 1 } },
+  ]);
 });

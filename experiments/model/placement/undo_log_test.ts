@@ -1,9 +1,11 @@
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { apart, objectOf, zonedNodes } from "../../../tests/kit/objects.ts";
+import type { PodSpec } from "../../../api/gen/types.ts";
+import { apart, objectOf, requesting, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { app, budget, disk, fixture, lossOf, withDisk } from "../../survey/testing.ts";
 import { Simulation } from "./simulation.ts";
+import { UndoLog } from "./undo_log.ts";
 
 const hosts = ["n0", "n1", "n2", "n3"];
 const shapes = fc.record({
@@ -50,4 +52,31 @@ Deno.test("Simulation.trial() leaves no trace: the answer for a node is the same
     },
   );
   await fc.assert(property, { seed: 1, numRuns: 60 });
+});
+
+/** @param feasible for each attempt, the number of nodes that could take the pod */
+function logOf(feasible: readonly number[], rule: Partial<PodSpec> = {}): UndoLog<never> {
+  const log = new UndoLog<never>(0);
+  for (const count of feasible) log.noteAttempt({ spec: requesting(1, rule) }, count);
+  return log;
+}
+
+Deno.test("an UndoLog is contended if one of several pods had no more nodes than there were pods, and at most 8", () => {
+  const many = Array(20).fill(50);
+  const contended = [[2, 50], [50, 3, 50], [8, ...many]];
+  const calm = [[], [0], [3, 50], [9, ...many]];
+  for (const each of [...contended, ...calm]) {
+    assert.equal(logOf(each).isContended, contended.includes(each), `${each}`);
+  }
+});
+
+Deno.test("an UndoLog is scarce with at most 16 nodes, or with a rule by which one pod closes many nodes", () => {
+  assert.deepEqual([[], [16, 50], [17]].map((each) => logOf(each).isScarce), [false, true, false]);
+  const required = (...keys: string[]) => ({
+    requiredDuringSchedulingIgnoredDuringExecution: keys.map((topologyKey) => ({ topologyKey })),
+  });
+  const isScarce = (affinity: object) => logOf([50], { affinity }).isScarce;
+  assert.equal(isScarce({ podAntiAffinity: required(hostLabel) }), false);
+  assert.equal(isScarce({ podAntiAffinity: required(hostLabel, zoneLabel) }), true);
+  assert.equal(isScarce({ podAffinity: required(hostLabel) }), true);
 });

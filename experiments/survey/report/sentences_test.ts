@@ -87,3 +87,27 @@ Deno.test("the caveats list the accepted findings, and explain estimates only if
     /1 workload and requests to 0 Services, through these kinds of losses: node\..*with ~/,
   );
 });
+
+Deno.test("downTimeText() times only an outage that left no pod", () => {
+  const endless = { after: 0, obstacle: "no room." };
+  const cases: [Partial<Finding>, string][] = [
+    [{ impact: impact({ downMs: 2_000 }) }, "It would be down for 2.0 s."],
+    [{ impact: impact({ downMs: 2_000, after: 0, isEstimate: true }) }, "It would be down for over ~2.0 s."],
+    [{ impact: impact(endless) }, "It would stay down."],
+    [
+      { impact: impact({ ...endless, ifTerminated: { after: 1, downMs: 5 } }) },
+      "It would stay down if its machine hangs.",
+    ],
+    [{ impact: impact({ downMs: 0 }) }, ""],
+    [{ impact: impact({ lowest: 1 }) }, ""],
+    [{ impact: null }, ""],
+    [{ damage: "short" }, ""],
+  ];
+  for (const [fields, text] of cases) assert.equal(words.downTimeText(finding(fields)), text);
+});
+
+Deno.test("repeatText() gives a command that a shell and the CLI read as one path", () => {
+  const live = finding({ experiment: { name: "web.yaml", text: "", isVirtual: false } });
+  assert.match(words.repeatText(live, "-out"), /^To repeat it live: .* run \.\/-out\/web\.yaml$/);
+  assert.match(words.repeatText(finding(), "a b"), /^To repeat it: .* run 'a b\/web\.yaml' --virtual$/);
+});
