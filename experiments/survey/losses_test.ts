@@ -1,12 +1,16 @@
 import assert from "node:assert/strict";
 import {
+  followsRecovery,
   losesControlPlane,
+  type Loss,
+  lossKinds,
   lossSteps,
   lostControlPlanesOf,
   movingRolloutsOf,
   replacementSecondsOf,
   scalingsOf,
   singleLossesOf,
+  targetOf,
 } from "./losses.ts";
 import { app, autoscaler, disk, fixture, lossOf, manifestInputOf, type Objects, withDisk } from "./testing.ts";
 
@@ -52,5 +56,38 @@ Deno.test("a zone takes its stand-in control plane, and half of those are too ma
   assert.deepEqual([input, { ...input, cluster }].map((each) => losesControlPlane(lossOf("control-plane"), each)), [
     false,
     true,
+  ]);
+});
+
+Deno.test("a step's timeout is at least 90 s, and at most half an hour for a rollout or an hour for a drain", async () => {
+  const { workload } = await fixture();
+  const timeoutsOf = (terminationGracePeriodSeconds: number, replicas: number) => {
+    const template = { spec: { containers: [], terminationGracePeriodSeconds } };
+    return (["rollout", "drain"] as const).map((kind) =>
+      lossSteps(lossOf(kind), "n0", [{ ...workload, template, replicas }]).at(-1)?.["timeout"]
+    );
+  };
+  assert.deepEqual(timeoutsOf(1, 5), ["90s", "90s"]);
+  // A drain allows time for two pods, however many the workload has.
+  assert.deepEqual(timeoutsOf(100, 5), ["600s", "300s"]);
+  assert.deepEqual(timeoutsOf(2_000, 5), ["1800s", "3600s"]);
+});
+
+Deno.test("followsRecovery() holds for the losses of places, unless they come in a rollout or a worst placement", () => {
+  const followedWith = (more: Partial<Loss>) => lossKinds.filter((kind) => followsRecovery(lossOf(kind, more)));
+  assert.deepEqual(followedWith({}), ["node", "zone", "drain", "upgrade"]);
+  assert.deepEqual([followedWith({ isInRollout: true }), followedWith({ isWorstPlacement: true })], [[], []]);
+});
+
+Deno.test("targetOf() names a real node so that no step takes it for a component", () => {
+  const places = [["zone", "a"], ["control-plane", "control-plane-0"], ["node", "worker-1"], [
+    "drain",
+    "store-0",
+  ]] as const;
+  assert.deepEqual(places.map(([kind, place]) => targetOf({ kind, place })), [
+    "zone=a",
+    "control-plane-0",
+    "worker-1",
+    "node/store-0",
   ]);
 });

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { mirrorAnnotation } from "../../../api/pods.ts";
 import { deployment, objectOf } from "../../../tests/kit/objects.ts";
 import type { Assumption } from "../../objects/assumption.ts";
-import { assumedIn, fieldOf, uncheckedInput } from "../testing.ts";
+import { assumedIn, fieldOf, namesIn, uncheckedInput } from "../testing.ts";
 import type { Input } from "../types.ts";
 import { clearAdmittedFields, restoredOwnerOf, restorePods, revisionLabel } from "./restored_pods.ts";
 
@@ -90,4 +90,31 @@ Deno.test("a restored pod loses its devices, and the expressions that the API ma
   const result = restored(podOf("Job", {}, { topologySpreadConstraints: [rule], resourceClaims: [{ name: "gpu" }] }));
   assert.deepEqual(rule.labelSelector.matchExpressions, [{ key: "app" }]);
   assert.deepEqual(assumedIn(result), ["job/web-1", "pod/a resourceClaims"]);
+});
+
+Deno.test("only a built-in owner adopts its pods, and a pod without an owner needs no assumption", () => {
+  const ownerOf = (apiVersion: string, kind: string) => ({
+    ownerReferences: [{ apiVersion, kind, name: "web-1", uid: "1", controller: true }],
+  });
+  const foreign = restored(podOf("", ownerOf("a.example/v1", "ReplicaSet")));
+  assert.deepEqual(namesIn(foreign), ["pod/a"]);
+  assert.match(foreign.assumptions[0]?.assumed ?? "", /nothing replaces/);
+  assert.deepEqual(assumedIn(restored(podOf("", { ownerReferences: [] }))), []);
+});
+
+Deno.test("a DaemonSet's pods get one revision, which is stated only if they had several", () => {
+  const assumedFor = (...revisions: string[]) =>
+    assumedIn(restored(
+      objectOf("apps/v1", "DaemonSet", "web-1"),
+      ...revisions.map((each) => podOf("DaemonSet", { labels: { [revisionLabel]: each } })),
+    ));
+  assert.deepEqual([assumedFor("a", "a"), assumedFor("a", "b")], [[], ["daemonset/web-1 status"]]);
+});
+
+Deno.test("a pod for Windows loses its system, and alone gets the settings that Pod Security then requires", () => {
+  for (const name of ["windows", "linux"]) {
+    const result = restored(podOf("Job", {}, { os: { name }, containers: [{ name: "c" }] }));
+    assert.equal(fieldOf(result, "pod/a", "spec.os"), undefined);
+    assert.equal(JSON.stringify(result.objects).includes("RuntimeDefault"), name === "windows");
+  }
 });

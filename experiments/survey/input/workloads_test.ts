@@ -1,6 +1,15 @@
 import assert from "node:assert/strict";
 import { app, type AppShape, budget, fixture, quorum, threeNodes } from "../testing.ts";
-import { isJob, isPlaceholder, servingContainer, whyQuorum } from "./workloads.ts";
+import {
+  cutContainerOf,
+  hasProbe,
+  isJob,
+  isPlaceholder,
+  keptBy,
+  majorityOf,
+  servingContainer,
+  whyQuorum,
+} from "./workloads.ts";
 
 Deno.test("a quorum is declared, or is a StatefulSet of an odd size whose budget keeps a majority", async () => {
   const cases: [AppShape, maxUnavailable: number, boolean][] = [
@@ -44,4 +53,33 @@ Deno.test("requests reach the container of the Service's targetPort", async () =
   }));
   const { workload } = await fixture([app({ pod: { containers } })]);
   assert.equal(servingContainer(workload, { port: 80, targetPort: 8080 })?.name, "c8080");
+});
+
+Deno.test("keptBy() rounds percentages up, and keeps no fewer than none", async () => {
+  const { budgets: [given = assert.fail()] } = (await fixture([app(), budget()])).workload;
+  const specs = [{ minAvailable: "50%" }, { maxUnavailable: "50%" }, { maxUnavailable: 9 }, {}];
+  assert.deepEqual(specs.map((spec) => keptBy({ ...given, object: { spec } }, 5)), [3, 2, 0, 0]);
+  assert.deepEqual([2, 3, 4, 5].map(majorityOf), [2, 2, 3, 3]);
+});
+
+Deno.test("cutContainerOf() lets a container use up its grace period, which is at least a second", async () => {
+  const { workload } = await fixture();
+  function isCut(terminationGracePeriodSeconds: number, stopTime: string): boolean {
+    const metadata = { annotations: { "sauropod.dev/stop-time": stopTime } };
+    const spec = { containers: [{ name: "c" }], terminationGracePeriodSeconds };
+    return cutContainerOf({ ...workload, template: { metadata, spec } }) !== undefined;
+  }
+  assert.deepEqual([isCut(5, "5s"), isCut(5, "5001ms"), isCut(0, "1s"), isCut(0, "1001ms")], [
+    false,
+    true,
+    false,
+    true,
+  ]);
+});
+
+Deno.test("hasProbe() accepts a readiness or startup probe of any container", async () => {
+  const { workload } = await fixture();
+  const has = (field: string) =>
+    hasProbe({ ...workload, template: { spec: { containers: [{ name: "a" }, { name: "b", [field]: {} }] } } });
+  assert.deepEqual(["readinessProbe", "startupProbe", "livenessProbe"].map(has), [true, true, false]);
 });
