@@ -91,7 +91,7 @@ export class ContainerFiles {
   }
 
   locate(path: string, followsLast = true, linksLeft = maxLinks): Location {
-    if (linksLeft === 0) throw new FileError("ELOOP");
+    if (linksLeft < 0) throw new FileError("ELOOP");
     const names = namesOf(path);
     let mount = this.#root;
     let parent = mount.inode;
