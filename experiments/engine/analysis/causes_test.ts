@@ -70,3 +70,95 @@ Deno.test("a pod's readiness and deletion are put down to its probe, node or kub
   assert.deepEqual([true, false].map((isLost) => causes.ofUnreadiness(pod, pod, isLost)), ["its node is NotReady", ""]);
   assert.equal(causes.ofDeletion(pod, false), "before its containers were reported to have stopped");
 });
+
+/** Asserts that a cause matches for the waits from `fromMs` to `toMs`, and not a millisecond outside them. */
+function assertCited(causeOf: (waitedMs: number) => string, cause: RegExp, fromMs: number, toMs: number): void {
+  const waits = [fromMs - 1, fromMs, toMs, toMs + 1];
+  assert.deepEqual(waits.map((ms) => cause.test(causeOf(ms))), [false, true, true, false], `${cause}`);
+}
+
+const lostKey = "node.kubernetes.io/not-ready";
+
+Deno.test("a timer explains the waits that it allows, with a second to spare on each side", () => {
+  const notReady = (silenceMs: number, sinceElectionMs?: number) =>
+    causes.ofNotReady(timers, { silenceMs, sinceElectionMs });
+  assertCited(notReady, /^nodeMonitorGrace[^;]*$/, 49_000, 61_000);
+  assertCited((ms) => notReady(70_000, ms), /election/, 49_000, 69_999);
+  const taint = (waitedMs: number, sinceOtherMs?: number) =>
+    causes.ofTaint(lostKey, timers, { waitedMs, sinceOtherMs });
+  assertCited(taint, /nodeMonitorPeriod/, 4_000, 6_000);
+  assertCited((ms) => taint(9_000, ms), /nodeEvictionInterval/, 9_000, 16_000);
+  assertCited((ms) => taint(ms, 10_000), /nodeEvictionInterval/, 1_001, 3_999);
+  assert.equal(causes.ofTaint("other", timers, { waitedMs: 5_000, sinceOtherMs: undefined }), "other");
+  assertCited((ms) => causes.ofOrphanDeletion(timers, ms), /^its Node was missing for 40s[^;]*$/, 39_000, 81_000);
+  assertCited(causes.ofVolumeWait, /detached by force 360s/, 359_000, 375_000);
+  const lease = { holder: "b", object: "lease/kube-system/kube-scheduler", before: { holderIdentity: "a" } };
+  assertCited(
+    (waitedMs) => causes.ofLeaseElection(timers, { ...lease, waitedMs }),
+    /leaseDuration[^;]*$/,
+    14_000,
+    24_800,
+  );
+  assertCited(
+    (waitedMs) => causes.ofStoreElection(timers, { waitedMs, closesConnections: true }),
+    /storeElection/,
+    500,
+    10_000,
+  );
+  const afterHealing = (sinceHealMs: number) =>
+    causes.ofStoreElection(timers, { waitedMs: 60_000, closesConnections: false, sinceHealMs });
+  assert.deepEqual([10_000, 10_001].map((ms) => /healed/.test(afterHealing(ms))), [true, false]);
+  assert.deepEqual([0, 999, 1_000].map(causes.timerText), ["0s", "999ms", "1s"]);
+});
+
+Deno.test("an eviction is put down to the toleration of the taint that expired first", () => {
+  const condition = { type: "DisruptionTarget", status: "True", reason: "DeletionByTaintManager", message: "seen" };
+  function causeOf(seconds: Record<string, number | undefined>, agesMs: Record<string, number | undefined>): string {
+    const tolerations = Object.entries(seconds).map(([key, tolerationSeconds]) => ({
+      key,
+      operator: "Exists",
+      ...tolerationSeconds !== undefined && { tolerationSeconds },
+    }));
+    const taints = Object.entries(agesMs).map(([key, ageMs]) => ({ taint: { key, effect: "NoExecute" }, ageMs }));
+    return causes.ofEviction({ spec: { containers: [], tolerations } }, condition, taints, timers);
+  }
+  assert.equal(causeOf({}, { a: 0 }), "it does not tolerate a");
+  assert.equal(causeOf({ a: undefined }, { a: 9e6 }), "seen");
+  assert.match(causeOf({ [lostKey]: 300 }, { [lostKey]: undefined }), /^podEviction/);
+  assert.match(causeOf({ [lostKey]: 299 }, { [lostKey]: undefined }), /^its tolerationSeconds 299/);
+  assertCited((a) => causeOf({ a: 300 }, { a }), /^its tolerationSeconds 300 after the taint$/, 299_000, 301_000);
+  assert.match(causeOf({ a: 10, b: 20 }, { a: 10_100, b: 20_500 }), /Seconds 20/);
+  assert.match(causeOf({ a: 20, b: 10 }, { a: undefined, b: undefined }), /Seconds 10/);
+});
+
+Deno.test("readiness is put down to the probes that a container had still to pass, or to a closed gate", () => {
+  const containers = [{ name: "app", startupProbe: { initialDelaySeconds: 3 } }];
+  const of = (fields: Partial<ContainerStatus>, gate = "True"): Pod => ({
+    spec: { containers, readinessGates: [{ conditionType: "gate" }] },
+    status: {
+      containerStatuses: [{ ...running, started: true, ...fields }],
+      conditions: [{ type: "gate", status: gate }],
+    },
+  });
+  const startup = "startupProbe after initialDelaySeconds 3, every 10s";
+  const olds = [of({ containerID: "0" }), of({ ready: false, started: false }), of({ ready: false }), of({}, "False")];
+  assert.deepEqual(olds.map((old) => causes.ofReadiness(old, of({}))), [
+    startup,
+    startup,
+    "it runs, and has no readinessProbe",
+    "its readiness gate gate",
+  ]);
+  const stopped = of({ ready: false, state: {} });
+  assert.deepEqual(
+    [of({}, "False"), of({ ready: false }), stopped].map((pod) => causes.ofUnreadiness(of({}), pod, true)),
+    [
+      "its readiness gate gate",
+      "its container app is not ready",
+      "its container app does not run",
+    ],
+  );
+  assert.deepEqual([undefined, running].map((before) => causes.ofStart(running, before, undefined)), [
+    "container app",
+    "container app, restart 0",
+  ]);
+});

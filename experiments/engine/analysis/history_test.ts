@@ -52,3 +52,15 @@ Deno.test("failoverOf() does not take an operation that the fault held up for th
   const fault = { target: "store-0", at: 100, newLeader: null, notes: [], hasSettled: true };
   assert.equal(failoverOf({ ...history, operations }, [fault]).faults[0]?.firstTroubleMs, 10);
 });
+
+Deno.test("a linearizable history is red if a write is lost, or a watch misses or repeats an event", () => {
+  const history = recorded("a");
+  const [event] = history.watches.flatMap(({ events }) => events);
+  const watching = (count: number) => ({ watches: [{ events: Array(count).fill(event), resumes: 0, relists: 0 }] });
+  for (const fields of [{ replayed: [] }, watching(0), watching(2)]) {
+    assert.equal(checkHistory({ ...history, ...fields }).conclusion, "red");
+  }
+  const unknown = { ...record(30, { kind: "put", value: "b" }, { kind: "unknown" }, null), error: "timeout" };
+  const verdict = checkHistory({ ...history, replayed: null, operations: [...history.operations, unknown, unknown] });
+  assert.deepEqual([verdict.conclusion, verdict.errors, verdict.unknownOutcomes], ["green", { timeout: 2 }, 2]);
+});

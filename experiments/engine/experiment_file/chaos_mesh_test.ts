@@ -85,3 +85,39 @@ Deno.test("the advice for Chaos Mesh names what its step does differently, or th
   for (const [kind, fields, expected] of cases) assert.match(await adviceFor(kind, fields), expected);
   assert.doesNotMatch(await adviceFor("PodChaos", { action: "pod-kill" }), /, but /);
 });
+
+Deno.test("the advice for Chaos Mesh names no difference that the object does not have", async () => {
+  const delay = { latency: "10ms" };
+  const one = { mode: "one", selector };
+  const partition = { action: "partition" };
+  const cases = [
+    ["NetworkChaos", { ...partition, target }, /probes|both sides|Service|outgoing/],
+    ["NetworkChaos", { ...partition, direction: "from", target }, /outgoing/],
+    ["NetworkChaos", { ...partition, mode: "one", target: one }, /, but /],
+    [
+      "NetworkChaos",
+      { ...partition, mode: "one", delay: { latency: "1s", jitter: "1s" }, rate: {} },
+      /among|jitter|rate|later/,
+    ],
+    [
+      "NetworkChaos",
+      { action: "delay", delay: { ...delay, correlation: "0", jitter: "10ms" } },
+      /Service|heal|its|average/,
+    ],
+    ["NetworkChaos", { action: "loss", delay, loss: { loss: "1" }, duration: "" }, /heal/],
+    ["PodChaos", { action: "pod-failure", selector: {} }, /later/],
+    ["IOChaos", { action: "latency", delay: "1s", percent: 100 }, /percent/],
+  ] as const;
+  for (const [kind, fields, absent] of cases) assert.doesNotMatch(await adviceFor(kind, fields), absent);
+  const present = [
+    ["NetworkChaos", { ...partition, target: one }, /both sides.*match later/],
+    ["NetworkChaos", { action: "loss", delay, loss: { loss: "1" } }, /, heal\]/],
+    ["PodChaos", { action: "pod-kill", mode: "fixed", value: "2" }, /stands for mode fixed/],
+    ["PodChaos", { action: "pod-kill", selector: { ...selector, namespaces: ["a", "b"] } }, /several namespaces/],
+    ["PodChaos", { action: "pod-kill", selector: {} }, /0s }, but no target stands for a selector without labels/],
+    ["IOChaos", { action: "latency", percent: 0 }, /by: TIME.*its percent/],
+    ["Schedule", {}, /repeat them with rounds/],
+    ["Workflow", {}, /repeat them with rounds/],
+  ] as const;
+  for (const [kind, fields, expected] of present) assert.match(await adviceFor(kind, fields), expected);
+});

@@ -1,8 +1,19 @@
 import type { Endpoint, Pod, ServiceSpec } from "../../../api/gen/types.ts";
 import { endpointSlices, pods, type ResourceInfo, services } from "../../../api/resources.ts";
+import { errorMessage } from "../../../base/errors.ts";
 import { createFakeApi, silentLog, testRandom, VirtualTime } from "../../../client/testing.ts";
+import { type Fault, noFaults } from "../../../cluster/host/faults/mod.ts";
 import { ClusterView } from "../observers/cluster_view.ts";
 import type { Subject } from "../subjects/subject.ts";
+
+export function faultWith(fields: Partial<Fault> = {}): Fault {
+  return { owner: "run", verb: "kill", targets: ["a"], lines: [], ...fields };
+}
+
+/** Returns the fields of a node or a pod that is ready, or is not. */
+export function readiness(isReady: boolean): { status: { conditions: { type: string; status: string }[] } } {
+  return { status: { conditions: [{ type: "Ready", status: isReady ? "True" : "False" }] } };
+}
 
 /** A cluster without controllers or kubelets, in which the test writes every object and moves the clock. */
 export class ScriptedCluster implements Disposable {
@@ -50,6 +61,21 @@ export class ScriptedCluster implements Disposable {
     const containerStatuses = [{ name: "main", containerID: name, state: { running: {} } }];
     await this.put(pods, name, { spec, status: { podIP: ip, containerStatuses } });
     return { addresses: [ip], nodeName, targetRef: { name } };
+  }
+
+  /** Replaces the view's faults by one that cuts the power of these nodes. Their containers' statuses stay. */
+  switchOff(...nodes: string[]): void {
+    const outages = nodes.map((name) => ({ scope: "node", name, state: "off" } as const));
+    this.view.faults = { ...noFaults, version: this.view.faults.version + 1, faults: [faultWith({ outages })] };
+  }
+
+  /** Advances the clock by `ms`. @returns when the work ended, and the message of its error if it has one */
+  async outcomeOf(work: Promise<unknown>, ms: number): Promise<string> {
+    const startMs = this.time.monotonic();
+    let outcome = "not ended";
+    void work.then(() => "ok", errorMessage).then((text) => outcome = `${this.time.monotonic() - startMs} ms: ${text}`);
+    await this.time.advance(ms);
+    return outcome;
   }
 
   [Symbol.dispose](): void {
