@@ -59,3 +59,47 @@ Deno.test("a scheduler that is 9 % too slow for random arrivals, and pauses earl
   assert.ok(slow.includes("warned") && slow.filter((each) => each === "silent").length <= 10, slow.join());
   assert.deepEqual(new Set(seeds.map((seed) => verdictOf(seed, 10))), new Set(["silent"]));
 });
+
+const anyRun = { run: 1, workload: "", scheduler: "", seed: 1 };
+
+/** Each pod arrives at 1 s, and is bound after so many milliseconds, or deleted, or left waiting. */
+function logOf(...fates: (number | "deleted" | "waiting")[]): PodLog {
+  const log = new PodLog({ name: "", operations: [] });
+  for (const fate of fates) {
+    const row = log.arrive("p", benchmarkPod(), 1_000, true);
+    if (typeof fate === "number") log.bind(row, "node", 1_000 + fate);
+    else log.explain(row, "why");
+    if (fate === "deleted") log.end(row, 1_000, false);
+  }
+  log.finish(9_000);
+  return log;
+}
+
+Deno.test("a run fails if it measured or bound nothing, or left a pod waiting that it may not leave", () => {
+  const problemsOf = (log: PodLog, mayLeavePods = false, problems: string[] = []) =>
+    finishedRun(anyRun, { log, problems }, { mayLeavePods }).result.problems.join("; ");
+  assert.equal(problemsOf(logOf()), "nothing was measured");
+  assert.equal(problemsOf(logOf(), false, ["it hung"]), "it hung");
+  assert.equal(problemsOf(logOf(1, "waiting"), false, ["it hung"]), "it hung; 1 of 2 pods never got a node: why");
+  assert.equal(problemsOf(logOf("waiting"), true), "1 of 1 pods never got a node: why");
+  assert.deepEqual([problemsOf(logOf(1, "waiting"), true), problemsOf(logOf(1, "deleted"))], ["", ""]);
+});
+
+Deno.test("a live run's throughput counts from the first arrival to the last binding, and is sampled by the second", () => {
+  const live = { schedulerCpuMs: null, clusterCpuMs: null, warmUp: { pods: 0, isLevel: true } };
+  const log = logOf(0, 100, 999, 2_000, "deleted");
+  Object.assign(log.stagesMs, { queue: [16], filter: [1], score: [2], bind: [4] });
+  const { result, dataItems } = finishedRun(anyRun, { log, problems: [], live }, {});
+  assert.deepEqual([result.podsPerSecond, result.waited, result.ended, result.keptUp], [2, 4, 1, null]);
+  assert.deepEqual(dataItems.map(({ data }) => [data["Perc50"], data["Perc99"]]), [[1, 3], [100, 2_000], [23, 23], [
+    7,
+    7,
+  ]]);
+  const empty = finishedRun(anyRun, { log: logOf(), problems: [], live }, { rate: 1 });
+  assert.deepEqual([empty.result.podsPerSecond, empty.result.latencyMs, empty.result.keptUp, empty.dataItems], [
+    null,
+    null,
+    false,
+    [],
+  ]);
+});

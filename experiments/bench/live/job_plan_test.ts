@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
-import type { BenchWorkload, WorkloadOperation } from "../input/workload.ts";
-import { planJobs, setUpOf } from "./job_plan.ts";
+import type { BenchWorkload, PodList, WorkloadOperation } from "../input/workload.ts";
+import { consistsOfJobs, planJobs, setUpOf } from "./job_plan.ts";
 
 function creating(kind: string, minCount: number): WorkloadOperation {
   const object = { kind, metadata: { name: "gang" }, spec: { schedulingPolicy: { gang: { minCount } } } };
@@ -26,4 +26,27 @@ Deno.test("the pods of a PodGroup are one job with its minimum, and every other 
 
 Deno.test("the set-up has no jobs, and PodGroups only if they are kept", () => {
   equal([setUpOf(workload, true).operations, setUpOf(workload, false).operations], [setUp, setUp.slice(1)]);
+});
+
+Deno.test("a run follows jobs if they end and are gangs or rows of a trace, or are endless gangs that may stay pending", () => {
+  const rowAt = () => ({ job: "", user: "", estimateMs: 0, recordedWaitMs: 0, columns: () => ({}) });
+  const ending = { lifetimeAt: () => 1 };
+  const cases: [Partial<PodList>, Partial<BenchWorkload>, boolean][] = [
+    [ending, {}, false],
+    [ending, { hasGangs: true }, true],
+    [{ ...ending, rowAt }, {}, true],
+    [{ rowAt }, { mayLeavePods: true }, false],
+    [{}, { hasGangs: true }, false],
+    [{}, { hasGangs: true, mayLeavePods: true }, true],
+  ];
+  for (const [list, fields, expected] of cases) {
+    const step = {
+      opcode: "createPods",
+      namespace: "a",
+      collectMetrics: true,
+      pods: { count: 1, podAt, ...list },
+    } as const;
+    equal(consistsOfJobs({ name: "w", operations: [step], ...fields }), expected);
+    equal(consistsOfJobs({ name: "w", operations: [{ ...step, steadyMs: 1 }], ...fields }), false);
+  }
 });
