@@ -41,3 +41,31 @@ Deno.test("nginx refuses duplicates, also from an included file, and a missing f
   assert.throws(() => readServer("root /a; include more;", { more: "root /b;" }), /"root" directive is duplicate/);
   assert.throws(() => readServer("include gone;"), /open\(\) "\/gone" failed/);
 });
+
+Deno.test("nginx refuses a directive with too few or too many arguments, or in the wrong form", () => {
+  const refusals = {
+    "root;": /invalid number of arguments/,
+    "root /a /b;": /invalid number of arguments/,
+    "try_files $uri;": /invalid number of arguments/,
+    "return 200 a b;": /invalid number of arguments/,
+    "location {}": /invalid number of arguments/,
+    "location /a;": /has no opening "{"/,
+    "root /a {}": /is not terminated by ";"/,
+    "listen 80 root /a;": /invalid parameter "root"/,
+    "events {}": /not allowed here/,
+    ";": /unexpected ";"/,
+    "root /a }": /unexpected "}"/,
+    "}": /unexpected "}"/,
+  };
+  for (const [body, message] of Object.entries(refusals)) assert.throws(() => readServer(body), message, body);
+  assert.equal(readServer("return 200 $host; add_header A b; index root index; types { a/b c; }")?.length, 4);
+  for (const body of ["return 200 $unknown;", "add_header A b always;", "location /a { location /a/b {} }"]) {
+    assert.throws(() => readServer(body), /the directive/, body);
+  }
+});
+
+Deno.test("an include with a pattern reads the files with its ending, but no hidden one", () => {
+  const others = { "a.conf": "root /a;", ".b.conf": "bad", "c.txt": "bad" };
+  assert.deepEqual(readServer("include *.conf; include absent/*.conf;", others), ["root"]);
+  assert.throws(() => readServer("include ?.conf;", others), /the pattern/);
+});
