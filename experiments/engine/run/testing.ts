@@ -1,4 +1,5 @@
 import type { Endpoint, Pod, ServiceSpec } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { endpointSlices, pods, type ResourceInfo, services } from "../../../api/resources.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { createFakeApi, silentLog, testRandom, VirtualTime } from "../../../client/testing.ts";
@@ -13,6 +14,11 @@ export function faultWith(fields: Partial<Fault> = {}): Fault {
 /** Returns the fields of a node or a pod that is ready, or is not. */
 export function readiness(isReady: boolean): { status: { conditions: { type: string; status: string }[] } } {
   return { status: { conditions: [{ type: "Ready", status: isReady ? "True" : "False" }] } };
+}
+
+/** Returns the metadata of an object that `owner` controls. */
+export function controlledBy({ apiVersion, kind, metadata }: KubeObject = {}): object {
+  return { ownerReferences: [{ apiVersion, kind, name: metadata?.name, uid: metadata?.uid, controller: true }] };
 }
 
 /** A cluster without controllers or kubelets, in which the test writes every object and moves the clock. */

@@ -1,5 +1,6 @@
 import assert from "node:assert/strict";
-import { requireKubernetesFault } from "./kubernetes.ts";
+import { defaultCluster } from "../experiment_file/read.ts";
+import { kubernetesProblems, requireKubernetesFault } from "./kubernetes.ts";
 
 Deno.test("Kubernetes takes kill, pause and the isolation of nodes or pods, and refuses other faults", () => {
   const check = (verb: "kill" | "pause" | "partition", targets: string[], options = {}) => () =>
@@ -15,4 +16,15 @@ Deno.test("Kubernetes takes kill, pause and the isolation of nodes or pods, and 
   }
   assert.throws(check("partition", ["worker-1", "worker-2"]), refusal);
   assert.throws(check("partition", ["worker-1"], { oneWay: true }), refusal);
+});
+
+Deno.test("Kubernetes refuses the fields of a cluster that it cannot follow, and nodes with options", async () => {
+  const cluster = await defaultCluster();
+  const problemsOf = (given: string[], ...nodes: object[]) =>
+    kubernetesProblems({ ...cluster, given, request: Object.assign({}, cluster.request, { nodes }) });
+  assert.deepEqual(problemsOf(["workers", "runtime"], { count: 1 }), []);
+  assert.deepEqual(problemsOf(["hollowNodes"]), ["--against kubernetes cannot follow hollowNodes"]);
+  for (const node of [{ isHollow: true }, { options: {} }]) {
+    assert.deepEqual(problemsOf([], { count: 1 }, node), ["its nodes take only count, labels and taints"]);
+  }
 });
