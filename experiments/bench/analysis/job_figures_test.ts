@@ -68,3 +68,16 @@ Deno.test("a plot of users' shares has the mean of the runs, and weighs a part o
   equal(large?.points.slice(20, 24), [[20, 0], [21, 80], [22, 20], [23, 0]]);
   equal(small?.points.slice(19, 23), [[19, 0], [20, 10], [21, 20], [22, 0]]);
 });
+
+Deno.test("a plot of shares needs two users, and gives the least of more than ten one band", () => {
+  const bandsOf = (count: number) => {
+    const jobs = Array.from(
+      { length: count },
+      (_, i): Parameters<typeof tableOf>[0] => [`u${i}`, 0.5, 20_000, 21_000 + i],
+    );
+    return sharePlots(new Map([["fifo", [tableOf(...jobs)]]]))[0]?.series;
+  };
+  equal([bandsOf(1), bandsOf(2)?.map(({ name }) => name), bandsOf(10)?.at(-1)?.name], [undefined, ["u1", "u0"], "u0"]);
+  const rest = bandsOf(11)?.slice(9).map(({ name, points }) => [name, points[20]]);
+  equal(rest, [["2 others", [20, 10]]]);
+});
