@@ -54,7 +54,7 @@ Deno.test("Quotas counts finished pods only in count/pods", () => {
   assert.deepEqual(rooms, [5, 3]);
 });
 
-Deno.test("Quotas.reserve() takes a number of objects up to the limit, and none also beyond it", () => {
+Deno.test("Quotas.reserve() takes a number of objects up to the limit, and always accepts a count of 0", () => {
   const quotas = quotasOf({ pods: "3" });
   assert.deepEqual([4, 3, 1].map((count) => quotas.reserve(pods, pod(1), count)), [false, true, false]);
   quotas.count(pod(1));

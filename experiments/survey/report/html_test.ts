@@ -10,10 +10,10 @@ Deno.test("the page unfolds a cause only if it is the only one, with at most two
 
 Deno.test("the page has a heading only for a severity that has findings", () => {
   const headingsOf = (findings: SurveyReport["findings"]) =>
-    file("report.html", { findings }).match(/(?<=<h2>)(Errors|Warnings|Workloads and losses)/g)?.[0];
-  assert.equal(headingsOf([finding()]), "Errors");
-  assert.equal(headingsOf([finding({ severity: "warning" })]), "Warnings");
-  assert.equal(headingsOf([]), undefined);
+    file("report.html", { findings }).match(/(?<=<h2>)(Errors|Warnings)/g) ?? [];
+  assert.deepEqual(headingsOf([finding()]), ["Errors"]);
+  assert.deepEqual(headingsOf([finding({ severity: "warning" })]), ["Warnings"]);
+  assert.deepEqual(headingsOf([]), []);
 });
 
 Deno.test("the page folds a table's rows after 12, and renders no table without rows", () => {
