@@ -12,6 +12,7 @@ export const rejections = {
   taint: "node(s) had untolerated taint",
   nodeAffinity: "node(s) didn't match Pod's node affinity/selector",
   enforcedNodeAffinity: "node(s) didn't match scheduler-enforced node affinity",
+  /** No node name satisfies any term's `matchFields`, so the pod can run nowhere. */
   nodeAffinityConflict: "pod affinity terms conflict",
   /** The names of the plugins follow. */
   preFilter: "node(s) didn't satisfy plugin(s)",

@@ -3,8 +3,6 @@ import { compileAffinity, matchesRequiredAffinity, preferredWeight } from "../..
 import type { Plugin } from "../core/plugin.ts";
 import { rejections } from "../core/reasons.ts";
 
-/** Reported when no node name satisfies any term's `matchFields`, so the pod can run nowhere. */
-
 /** Filters by `spec.nodeSelector` and required node affinity, and scores by the weights of matching preferred terms. */
 export const nodeAffinity = {
   name: "NodeAffinity",
