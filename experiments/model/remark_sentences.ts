@@ -64,8 +64,8 @@ export const plainSentences = {
     unchecked(`${bindingsLead} deny the evictions of a drain, and are not evaluated`),
     "Ask the cluster with kubectl drain --dry-run=server.",
   ),
-  "policy-updates-assumed": listing(
-    "Bindings of admission policies that accept the new objects, and are taken to let controllers update them",
+  "policies-may-deny-others": listing(
+    "Bindings of admission policies that deny none of the requests that were checked, but may deny others",
     itemAlone,
   ),
   "policies-not-evaluated": unchecked(

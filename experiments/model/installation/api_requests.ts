@@ -1,20 +1,30 @@
 /** Lists the requests that an installation causes, as far as admission needs them to decide what it looks at. */
-import type { CustomResourceDefinition, Pod, ValidatingAdmissionPolicy } from "../../../api/gen/types.ts";
+import type {
+  CustomResourceDefinition,
+  Pod,
+  ValidatingAdmissionPolicy,
+  ValidatingAdmissionPolicyBinding,
+} from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
+  configMaps,
   controllerRevisions,
   defineResource,
   endpoints,
   endpointSlices,
   jobs,
+  namespaces,
   persistentVolumeClaims,
+  persistentVolumes,
   pods,
   replicaSets,
   type ResourceInfo,
   resources,
+  serviceAccounts,
 } from "../../../api/resources.ts";
 import { isAdmissionConfigResource } from "../../../apiserver/admission/webhooks/match.ts";
+import { keyOf } from "../../../client/cache.ts";
 import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { byKey } from "../volumes.ts";
 import { controllerObjectOf } from "../writes/controller_objects.ts";
@@ -23,7 +33,7 @@ import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
 import { minimumsIn } from "../writes/kept_fields.ts";
 
 export interface ApiRequest {
-  readonly operation: "CREATE" | "UPDATE" | "DELETE" | "CONNECT";
+  readonly operation: "CREATE" | "UPDATE" | "DELETE";
   readonly info: ResourceInfo;
   readonly subresource: string;
   readonly namespace: string;
@@ -32,7 +42,15 @@ export interface ApiRequest {
   /** These objects have the labels that the request may show. There are none if those are unknown. */
   readonly forms: readonly KubeObject[];
   /** Says why no policy sees the request, unless the model sends it. */
-  readonly unsent?: "update" | "controller" | "definition" | "deletion" | "unlisted" | "revision" | "scale";
+  readonly unsent?:
+    | "update"
+    | "controller"
+    | "definition"
+    | "deletion"
+    | "unlisted"
+    | "namespace"
+    | "revision"
+    | "scale";
 }
 
 export interface InstalledObjects {
@@ -45,9 +63,13 @@ export interface InstalledObjects {
   readonly present: ReadonlyMap<string, KubeObject>;
   /** The manifests that the cluster has or may have. */
   readonly updated: ReadonlySet<KubeObject>;
+  /** The names of the workloads whose templates do not change. */
+  readonly unchanged: ReadonlySet<string>;
+  /** The application's namespaces that the cluster is known to lack. */
+  readonly newNamespaces: readonly string[];
   /** The hooks that Helm deletes, and the objects that an upgrade drops. */
   readonly deleted: readonly KubeObject[];
-  /** An upgrade may drop further objects of these resources, which the input lacks, in the release's namespace. */
+  /** An upgrade may drop further objects of these resources, which the input lacks, in the application's namespaces. */
   readonly unlisted: readonly ResourceInfo[];
   /** The Secret in which Helm stores a revision, and which it updates when that is deployed. Only a release has it in `given`. */
   readonly revision: KubeObject;
@@ -57,7 +79,7 @@ export interface InstalledObjects {
 
 /** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes. */
 export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
-  const { all, given, newPods, present, updated, deleted, unlisted, revision, sentFormOf } = installed;
+  const { all, given, newPods, present, updated, unchanged, deleted, unlisted, revision, sentFormOf } = installed;
   const definitions = definitionsIn(all);
   const minimums = minimumsIn(all);
   function creationsOf(object: KubeObject): ApiRequest[] {
@@ -87,24 +109,49 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     const pod = newPods.get(nameOf(object));
     // The input may lack a workload that the cluster has.
     const earlier = before ?? (updated.has(object) ? object : undefined);
-    if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier);
+    if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier, unchanged.has(nameOf(object)));
+    const hasNewClaims = object.kind === "PersistentVolumeClaim" ? before === undefined : pod !== undefined;
+    if (hasNewClaims && claimsOf(object).length > 0) yield* bindingRequestsIn(namespaceOf(object));
   }
   const deletions = deleted.flatMap(creationsOf)
     .map((each): ApiRequest => ({ ...each, operation: "DELETE", unsent: "deletion" }));
-  const unseen = unlisted
-    .map((info): ApiRequest => ({ ...requestOf("DELETE", info, namespaceOf(revision)), unsent: "unlisted" }));
-  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen]
+  const unseen = [...new Set([revision, ...given].map(namespaceOf))].flatMap((namespace) =>
+    unlisted.map((info): ApiRequest => ({ ...requestOf("DELETE", info, namespace), unsent: "unlisted" }))
+  );
+  const brought = new Set(ofKind(given, "Namespace").map(keyOf));
+  const forNamespaces = installed.newNamespaces.flatMap((name) => namespaceRequestsFor(name, brought.has(name)));
+  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen, ...forNamespaces]
     .filter(({ info }) => !isAdmissionConfigResource(info));
 }
 
+/** Pods need the account and the certificates that controllers create. @param isBrought whether a manifest creates it */
+function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
+  return [
+    ...isBrought ? [] : [{ ...requestOf("CREATE", namespaces, ""), name }],
+    { ...requestOf("CREATE", serviceAccounts, name), name: "default" },
+    { ...requestOf("CREATE", configMaps, name), name: "kube-root-ca.crt" },
+  ].map((request) => ({ ...request, unsent: "namespace" }));
+}
+
+/** Returns the requests by which a new claim gets its volume. */
+function bindingRequestsIn(namespace: string): ApiRequest[] {
+  return [requestOf("CREATE", persistentVolumes, ""), requestOf("UPDATE", persistentVolumeClaims, namespace)]
+    .map((request) => ({ ...request, unsent: "controller" }));
+}
+
 /** @param before the workload that the cluster has */
-function* controllerRequestsFor(workload: KubeObject, pod: Pod, before: KubeObject | undefined): Generator<ApiRequest> {
+function* controllerRequestsFor(
+  workload: KubeObject,
+  pod: Pod,
+  before: KubeObject | undefined,
+  keepsTemplate: boolean,
+): Generator<ApiRequest> {
   const { kind } = workload;
   const namespace = namespaceOf(pod);
   const unsent = (request: ApiRequest): ApiRequest => ({ ...request, unsent: "controller" });
   if (kind !== "Pod") yield podCreationOf(pod);
   if (!pod.spec?.nodeName) yield unsent({ ...requestOf("CREATE", pods, namespace), subresource: "binding" });
-  if (kind === "Deployment") yield requestOf("CREATE", replicaSets, namespace, [pod]);
+  if (kind === "Deployment" && !keepsTemplate) yield requestOf("CREATE", replicaSets, namespace, [pod]);
   // A Job without labels gets those of its pods.
   if (kind === "CronJob") yield requestOf("CREATE", jobs, namespace, [controllerObjectOf(workload) ?? pod, pod]);
   if (kind === "StatefulSet" || kind === "DaemonSet") {
@@ -115,16 +162,18 @@ function* controllerRequestsFor(workload: KubeObject, pod: Pod, before: KubeObje
   // A rollout scales the ReplicaSets and deletes the old pods.
   const forms = [pod, getPath(before, "spec", "template") ?? pod];
   if (kind === "Deployment") yield unsent(requestOf("UPDATE", replicaSets, namespace, forms));
-  yield unsent(requestOf("DELETE", pods, namespace, forms));
+  if (!keepsTemplate) yield unsent(requestOf("DELETE", pods, namespace, forms));
 }
 
-/** Returns the resources that these objects' policies name and that are not built in. Without a CRD, one has both scopes. */
+/** Returns the resources that these objects' policies and bindings name, and that are not built in. Without a CRD, one has both scopes. */
 export function customResourcesInPolicies(all: readonly KubeObject[]): ResourceInfo[] {
   const definitions = byKey(ofKind<CustomResourceDefinition>(all, "CustomResourceDefinition"));
   const isKnown = (group: string, resource: string) =>
     resources.some((info) => [info.group, "*"].includes(group) && [info.resource, "*"].includes(resource));
-  return ofKind<ValidatingAdmissionPolicy>(all, "ValidatingAdmissionPolicy")
-    .flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? [])
+  const policies = ofKind<ValidatingAdmissionPolicy>(all, "ValidatingAdmissionPolicy");
+  const bindings = ofKind<ValidatingAdmissionPolicyBinding>(all, "ValidatingAdmissionPolicyBinding");
+  return [...policies.map(({ spec }) => spec?.matchConstraints), ...bindings.map(({ spec }) => spec?.matchResources)]
+    .flatMap((match) => match?.resourceRules ?? [])
     .flatMap(({ apiGroups = [], resources: paths = [] }) =>
       apiGroups.flatMap((group) => paths.map((path) => [group, path.split("/")[0] ?? ""] as const))
     )
@@ -156,30 +205,6 @@ export function laterRequestsIn(namespace: string): ApiRequest[] {
     ...owned.map((info) => of("UPDATE", info, "status")),
     ...["binding", "eviction"].map((subresource) => of("CREATE", pods, subresource)),
   ];
-}
-
-/** The other subresources are updated, except `log`, which admission does not see. */
-const subresourceOperations: Readonly<Record<string, ApiRequest["operation"]>> = {
-  attach: "CONNECT",
-  exec: "CONNECT",
-  portforward: "CONNECT",
-  proxy: "CONNECT",
-  binding: "CREATE",
-  eviction: "CREATE",
-  token: "CREATE",
-};
-
-/** Returns the requests that anybody may send for the objects of these requests, once they exist. */
-export function otherRequestsFor(needed: readonly ApiRequest[]): ApiRequest[] {
-  return needed.filter(({ operation, subresource }) => operation !== "DELETE" && subresource === "").flatMap((
-    request,
-  ): ApiRequest[] => [
-    { ...request, operation: "UPDATE" },
-    { ...request, operation: "DELETE" },
-    ...request.info.subresources.filter((each) => each !== "log").map((subresource) => (
-      { ...request, operation: subresourceOperations[subresource] ?? "UPDATE", subresource, forms: [] }
-    )),
-  ]);
 }
 
 function requestOf(

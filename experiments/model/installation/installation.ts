@@ -183,9 +183,13 @@ export async function installApplication(
   );
   const isUnlisted = ({ kind, resource }: ResourceInfo) =>
     !contents.listedKinds.has(kind) || cluster.gaps?.some((gap) => gap.resource === resource);
-  // A release without a workload may have left no trace in the input, unless its namespace is known to be absent.
-  const mayBeInstalled = release.isUpgrade || !contents.listedKinds.has("Namespace") ||
-    presentNames.has(objectText("namespace", { name: release.namespace }));
+  const lacksNamespace = (name: string) =>
+    contents.listedKinds.has("Namespace") && !presentNames.has(objectText("namespace", { name }));
+  const namespaceNames = written.map((each) =>
+    each.kind === "Namespace" ? each.metadata?.name : each.metadata?.namespace
+  );
+  // A release without a workload may have left no trace in the input, unless its namespace is absent.
+  const mayBeInstalled = release.isUpgrade || !lacksNamespace(release.namespace);
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
   return {
     // The assumptions about the application come first, since the text shows only some.
@@ -231,6 +235,8 @@ export async function installApplication(
         newPods,
         present: new Map(present.map((each) => [nameOf(each), each])),
         updated: new Set(written.filter(isUpdated)),
+        unchanged,
+        newNamespaces: [...new Set(namespaceNames)].filter((name) => name !== undefined).filter(lacksNamespace),
         deleted: [...deletedHooks, ...present.filter((each) => release.deleted.has(nameOf(each)))],
         unlisted: mayBeInstalled && release.objects.size > 0
           ? [...resources.filter(isUnlisted), ...customResourcesInPolicies(present)]

@@ -42,6 +42,23 @@ const withParameters = { policy: { paramKind: { apiVersion: "v1", kind: "ConfigM
 const web = workload("Deployment", "web", 2, requesting(1));
 const namespace = { apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } };
 const matching = (matchResources: object) => ({ ...withParameters, binding: { matchResources } });
+const claimSpec = {
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: "1Gi" } },
+  storageClassName: "a",
+};
+const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "a", {
+  provisioner: "rancher.io/local-path",
+  volumeBindingMode: "WaitForFirstConsumer",
+});
+
+function withClaims(replicas: number): KubeObject {
+  const volumeClaimTemplates = [{ metadata: { name: "d" }, spec: claimSpec }];
+  return workload("StatefulSet", "db", replicas, requesting(1), {
+    podManagementPolicy: "Parallel",
+    volumeClaimTemplates,
+  });
+}
 
 Deno.test("the verdict is unknown, with every name, the reason and advice, if unevaluated bindings may deny", async () => {
   const names = ["a", "b", "c", "d", "e"];
@@ -294,24 +311,74 @@ Deno.test("a binding may deny the request by which an autoscaler raises the repl
     });
   assert.match(await add(cluster, [web, autoscaler(3)]), /^unknown.*b \(.*autoscaler/);
   assert.match(await add([...cluster, autoscaler(3)], [web]), /^unknown.*b \(.*autoscaler/);
-  assert.match(await add(cluster, [web, autoscaler(2)]), /^fits.*not evaluated: b\./);
+  assert.match(await add(cluster, [web, autoscaler(2)]), /^fits.*may deny others: b\./);
 });
 
-Deno.test("a binding that may deny any other request for the application's objects is named", async () => {
+Deno.test("every other binding that can deny is named, whatever it matches", async () => {
   const application = [web, objectOf("v1", "ConfigMap", "a")];
-  const named = [["configmaps", "DELETE"], ["configmaps", "UPDATE"], ["deployments/status", "*"], ["pods/exec", "*"]];
-  for (const [resource = "", operation = ""] of named) {
-    assert.match(await add(policyOn(rulesFor(resource, [operation])), application), /^fits.*evaluated: b\./, resource);
-  }
-  const ordinary = ["configmaps", "deployments", "pods", "pods/ephemeralcontainers"].flatMap((each) => rulesFor(each));
-  for (const rules of [ordinary, rulesFor("services", ["DELETE"])]) {
-    assert.doesNotMatch(await add(policyOn(rules), application), /not evaluated/);
+  const others = [["configmaps", "DELETE"], ["pods", "CREATE"], ["pods/exec", "*"], ["nodes", "UPDATE"]];
+  for (const [resource = "", operation = ""] of others) {
+    const rules = rulesFor(resource, [operation]);
+    assert.match(await add(policyOn(rules), application), /^fits.*may deny others: b\./, resource);
+    const warning = policyOn(rules, { binding: { validationActions: ["Warn"] } });
+    assert.doesNotMatch(await add(warning, application), /policies/, resource);
   }
 });
 
-Deno.test("a policy that has accepted a creation is named for the updates that it is taken to accept too", async () => {
-  assert.match(await add(policyOn(rulesFor("pods")), [web]), /^fits.*taken to let controllers update them: b\./);
-  assert.doesNotMatch(await add(policyOn(rulesFor("pods", ["CREATE"])), [web]), /policies/);
+Deno.test("a binding may deny what a new namespace or a new claim needs", async () => {
+  const namespaces = ["default", "kube-system"].map((name) => ({ ...namespace, metadata: { name } }));
+  const elsewhere = workload("Deployment", "shop/web", 1, requesting(1));
+  for (const resource of ["namespaces", "serviceaccounts", "configmaps"]) {
+    const cluster = [...namespaces, ...policyOn(rulesFor(resource, ["CREATE"]), { expression: "false" })];
+    assert.match(await add(cluster, [elsewhere]), /^unknown.*not evaluated: b \(.*new namespace/, resource);
+    assert.match(await add(cluster, [web]), /^fits/, resource);
+  }
+  for (const rules of [rulesFor("persistentvolumes", ["CREATE"]), rulesFor("persistentvolumeclaims", ["UPDATE"])]) {
+    const cluster = [storageClass, ...policyOn(rules, { expression: "false" })];
+    assert.match(await add(cluster, [withClaims(1)]), /^unknown.*not evaluated: b \(/);
+    assert.match(await add(cluster, [web]), /^fits/);
+  }
+});
+
+Deno.test("a policy on new claims judges an ephemeral claim that is made again, and no claim that stays", async () => {
+  const policy = policyOn(rulesFor("persistentvolumeclaims", ["CREATE"]), { expression: "false" });
+  const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];
+  const bound = objectOf("v1", "PersistentVolumeClaim", "db-0-v", { spec: { ...claimSpec, volumeName: "a" } });
+  const running = [bound, ...podsOf("StatefulSet", "db", ["n0"], requesting(1, { volumes }))];
+  const next = workload("StatefulSet", "db", 1, requesting(2, { volumes }));
+  assert.match(await add([storageClass, ...policy, ...running], [next]), /^does not fit.*"db-0-v" is forbidden/);
+  const waiting = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec: claimSpec });
+  assert.match(await add([storageClass, ...policy, waiting], [withClaims(1)]), /^fits/);
+});
+
+Deno.test("a binding may deny a ReplicaSet for the replicas that it has during a rollout", async () => {
+  const policy = policyOn(rulesFor("replicasets", ["CREATE"]), { expression: "object.spec.replicas >= 2" });
+  const earlier = workload("Deployment", "web", 2, requesting(2));
+  const running = [earlier, ...podsOf("Deployment", "web", ["n0", "n0"], requesting(2))];
+  assert.match(await add([...policy, ...running], [web]), /^unknown.*b \(its policy reads replicas\)/);
+  assert.match(await add(policy, [web]), /^fits/);
+});
+
+Deno.test("more replicas of the same template need no deletion, but an update of the ReplicaSet", async () => {
+  const running = [
+    { ...workload("Deployment", "web", 1, requesting(1)), status: { replicas: 1, updatedReplicas: 1 } },
+    ...podsOf("Deployment", "web", ["n0"], requesting(1)),
+  ];
+  assert.match(await add([...running, ...policyOn(rulesFor("pods", ["*"]))], [web]), /^fits/);
+  assert.match(await add([...running, ...policyOn(rulesFor("replicasets"))], [web]), /^unknown.*b \(.*controller/);
+});
+
+Deno.test("Helm may delete a resource that only a binding names, in any namespace of the application", async () => {
+  const matchResources = {
+    resourceRules: rulesFor("widgets", ["DELETE"], { scope: "Namespaced" }),
+    namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "shop" } },
+  };
+  const cluster = policyOn(rulesFor("*", ["DELETE"]), { binding: { matchResources } });
+  assert.match(
+    await addFromHelm(cluster, [web, objectOf("v1", "Secret", "a", { metadata: { namespace: "shop" } })]),
+    /^unknown.*that Helm deletes/,
+  );
+  assert.match(await addFromHelm(cluster, [web]), /^fits/);
 });
 
 Deno.test("a policy that tells an update from a creation may deny a rollout", async () => {
@@ -346,14 +413,7 @@ Deno.test("an upgrade may drop a custom resource that the input lacks, and a hoo
 });
 
 Deno.test("a policy sees every pod and claim of a StatefulSet, and a refusal names the right one", async () => {
-  const set: KubeObject & { spec?: object } = workload("StatefulSet", "db", 3, requesting(1));
-  const claim = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: "a" };
-  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "a", {
-    provisioner: "rancher.io/local-path",
-    volumeBindingMode: "WaitForFirstConsumer",
-  });
-  const volumeClaimTemplates = [{ metadata: { name: "d" }, spec: claim }];
-  const db = { ...set, spec: { ...set.spec, podManagementPolicy: "Parallel", volumeClaimTemplates } };
+  const db = withClaims(3);
   const naming = (resource: string, name: string) => rulesFor(resource, ["CREATE"], { resourceNames: [name] });
   const policiesAgainst = (ordinal: number) => {
     const objectSelector = { matchLabels: { "apps.kubernetes.io/pod-index": `${ordinal}` } };

@@ -19,7 +19,6 @@ import {
   type InstalledObjects,
   laterRequestsIn,
   neededRequestsOf,
-  otherRequestsFor,
   podCreationOf,
 } from "./api_requests.ts";
 import { RequestMatcher } from "./request_matching.ts";
@@ -33,7 +32,7 @@ export const uncheckedAdmissionCodes: ReadonlySet<Remark["code"]> = new Set([
   "policies-may-deny-replacements",
   "replacement-policies-not-evaluated",
   "policies-may-deny-evictions",
-  "policy-updates-assumed",
+  "policies-may-deny-others",
 ]);
 
 const unsentReasons = {
@@ -42,12 +41,10 @@ const unsentReasons = {
   definition: "the input lacks the CRD of a custom resource",
   deletion: "no policy is asked about an object that Helm deletes",
   unlisted: "the release may have an object that the input lacks, and that Helm deletes",
+  namespace: "no policy is asked about a new namespace, or about the objects that controllers create in it",
   revision: "no policy is asked about Helm's update of its Secret",
   scale: "no policy is asked about the request of an autoscaler",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
-
-/** A policy for pods lists these subresources to apply the same rules to a change of a pod's spec. */
-const specSubresources: readonly string[] = ["", "ephemeralcontainers", "resize"];
 
 const operationInputs: UnknownInput = { pattern: /\b(oldObject|operation)\b/ };
 
@@ -69,7 +66,6 @@ export function admissionRemarks(
   const needed = neededRequestsOf(installed);
   const withPods = [...newPods.values(), ...given.filter((each) => podPartOf(each) !== undefined)];
   const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
-  const possible = [...later, ...otherRequestsFor(needed)];
 
   /** Returns why the binding has not seen a request that it may match, if there is one. */
   function gapOf({ object, policy, mayMatch }: Binding): string | undefined {
@@ -81,7 +77,7 @@ export function admissionRemarks(
     ) {
       return "the input lacks the namespaces, whose labels it selects";
     }
-    // A policy that has accepted a new ReplicaSet or Helm's Secret is taken to accept its update. That does not hold
+    // A policy that has accepted a new ReplicaSet, claim or Helm's Secret is taken to accept its update. That does not hold
     // for a deletion, in which the expressions see no object.
     const tellsOperationsApart = policy !== undefined &&
       firstInputRead([operationInputs], policy, object) !== undefined;
@@ -95,24 +91,19 @@ export function admissionRemarks(
     return unsent && unsentReasons[unsent];
   }
 
-  /** An evaluated policy that covers both operations is taken to let controllers update what it lets them create. */
-  function mayMatchLater({ object, canDeny, mayMatch }: Binding): boolean {
-    const isCovered = (request: ApiRequest) =>
-      api.bindings.has(object) && request.operation === "UPDATE" && specSubresources.includes(request.subresource) &&
-      mayMatch({ ...request, operation: "CREATE", subresource: "" });
-    return (canDeny ? possible : later).some((request) => mayMatch(request) && !isCovered(request));
-  }
-
   const absent: Mention[] = [];
   const denying: Mention[] = [];
   const others: Mention[] = [];
-  const assumed: Mention[] = [];
+  const remaining: Mention[] = [];
   for (const binding of bindingsIn(all, cluster, matcher)) {
     const reason = gapOf(binding);
     const mention = mentionOf(binding.object);
-    if (reason === undefined || !binding.canDeny) {
-      if (reason !== undefined || mayMatchLater(binding)) others.push(mention);
-      else if (binding.canDeny && possible.some(binding.mayMatch)) assumed.push(mention);
+    if (!binding.canDeny) {
+      const mayMatchLater = !api.bindings.has(binding.object) && later.some(binding.mayMatch);
+      if (reason !== undefined || mayMatchLater) others.push(mention);
+    } else if (reason === undefined) {
+      // The list of a cluster's requests is never complete, so no binding that can deny goes without a mention.
+      remaining.push(mention);
     } else if (binding.policy === undefined) absent.push(mention);
     else denying.push({ ...mention, reason });
   }
@@ -134,7 +125,7 @@ export function admissionRemarks(
     ...remarkOn("unknown", "policies-may-deny", denying),
     ...remarkOn("fits", "webhooks-not-run", webhooks.map(mentionOf)),
     ...remarkOn("fits", "policies-not-evaluated", others),
-    ...remarkOn("fits", "policy-updates-assumed", assumed),
+    ...remarkOn("fits", "policies-may-deny-others", remaining),
     ...remarkOn(
       "fits",
       "namespace-selector-assumed",

@@ -205,7 +205,7 @@ Deno.test("a binding is named if it may refuse a request of a controller, schedu
     denying("pods/status", "UPDATE"),
   ];
   for (const cluster of unsent) {
-    assert.match(await add(cluster, [webWith()]), /^fits.*not evaluated: b\./, JSON.stringify(cluster[0]));
+    assert.match(await add(cluster, [webWith()]), /^fits.*may deny others: b\./, JSON.stringify(cluster[0]));
   }
   assert.doesNotMatch(await add(denying("pods", "CREATE", { objectSelector }), [webWith()]), /not evaluated/);
 });

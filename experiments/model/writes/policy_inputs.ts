@@ -2,7 +2,7 @@
 import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from "../../../api/gen/types.ts";
 import { getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { ofKind, podPartOf } from "../../objects/objects.ts";
+import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
 
 export interface UnknownInput {
   /** It is undefined if the input is unknown in every request. */
@@ -24,10 +24,15 @@ const alwaysUnknown: readonly UnknownInput[] = [
 /** @param given the manifests */
 export function unknownInputsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): UnknownInput[] {
   const hasAccounts = ofKind(cluster, "ServiceAccount").length > 0;
+  const deployments = new Set(ofKind(cluster, "Deployment").map(nameOf));
   const all = [
     ...alwaysUnknown,
     // A pod gets those of its account.
     ...hasAccounts ? [] : [{ resource: "pods", pattern: /imagePullSecrets/ }],
+    // A rollout creates its ReplicaSet with fewer replicas than the Deployment has.
+    ...given.some((each) => deployments.has(nameOf(each)))
+      ? [{ resource: "replicasets", pattern: /\breplicas\b/ }]
+      : [],
     ...given.flatMap((each) => [...unknownInputsOfWorkload(each)]),
   ];
   return [...new Map(all.map((each) => [`${each.resource} ${each.pattern}`, each])).values()];

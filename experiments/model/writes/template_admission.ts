@@ -1,6 +1,6 @@
 /**
  * Asks the apiserver about one pod and one claim of each template, and gives its answer to all the others. A policy
- * can tell the ordinals of a StatefulSet apart, so a cluster with policies is asked about each such pod and each claim.
+ * can tell the ordinals of a StatefulSet apart, so a cluster with policies is asked about each of its pods and claims.
  */
 import type { PersistentVolumeClaim, Pod, PodSpec, Toleration } from "../../../api/gen/types.ts";
 import { clone } from "../../../api/json_value.ts";
@@ -15,6 +15,7 @@ import { revisionLabel } from "../../../controllers/core/daemon_pods.ts";
 import { trackingFinalizer } from "../../../controllers/core/job_observation.ts";
 import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { PodOwner } from "../../objects/owners.ts";
+import { ephemeralClaimsOf } from "../new_pods.ts";
 import type { Admission, AdmittedPod } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import { controllerObjectOf, standInUid } from "./controller_objects.ts";
@@ -166,11 +167,14 @@ async function newClaimRefusalsOf(
 ): Promise<[name: string, refusal: string][]> {
   const existing = new Set(ofKind(present, "PersistentVolumeClaim").map(keyOf));
   const refusals: [string, string][] = [];
-  for (const { dependents } of changes) {
-    const claims = ofKind<PersistentVolumeClaim>(dependents, "PersistentVolumeClaim");
-    for (const alike of Map.groupBy(claims, (each) => hasPolicies ? each : JSON.stringify(each.spec)).values()) {
-      // The claim of a StatefulSet outlives its pod, whereas an ephemeral one of the same name is made anew.
-      const sent = must(alike.findLast((each) => !existing.has(keyOf(each))) ?? alike[0], "a group is not empty");
+  for (const { owner, dependents, missing, renewed } of changes) {
+    // The claim of a StatefulSet outlives its pod, whereas an ephemeral one of the same name is made anew.
+    const ephemeral = new Set([...missing, ...renewed.values()].flatMap(ephemeralClaimsOf).map(keyOf));
+    const claims = ofKind<PersistentVolumeClaim>(dependents, "PersistentVolumeClaim")
+      .filter((each) => !existing.has(keyOf(each)) || ephemeral.has(keyOf(each)));
+    const sendsEach = hasPolicies && owner.kind === "StatefulSet";
+    for (const alike of Map.groupBy(claims, (each) => sendsEach ? each : JSON.stringify(each.spec)).values()) {
+      const sent = must(alike.at(-1), "a group is not empty");
       const { name = "", labels = {}, annotations = {} } = sent.metadata ?? {};
       const metadata = { namespace: namespaceOf(sent), name, labels, annotations };
       const { message } = (await server.create({ ...sent, metadata })).refusal ?? {};

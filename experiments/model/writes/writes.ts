@@ -96,11 +96,14 @@ export class Writes {
     return pods.map((given) => {
       const claims = claimKeysOf(given).map((key) => objectText("persistentvolumeclaim", splitKey(key)))
         .flatMap((name) => byName.get(name) ?? this.#unboundClaim(name) ?? []);
+      // The ephemeral claim of an earlier pod with this name is deleted with that pod, and must be created again.
+      const renewalRefusal = ephemeralClaimsOf(given).filter((each) => this.#present.has(nameOf(each)))
+        .map((each) => this.#admission.refusalOf(this.#withClass(each))).find(Boolean);
       const prepared = this.#admission.prepare(given, owner);
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
       ).find(Boolean) ??
-        prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
+        renewalRefusal ?? prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
       if (isBrief && refusal === undefined) {
         this.#quotas.release(prepared.pod);
         if (!expires) this.#quotas.count(asFinished(prepared.pod));

@@ -344,6 +344,27 @@ function policyOnEveryOperation(seed: number): Installation {
   return installationOf(draft);
 }
 
+/** Kubernetes deletes the ephemeral claim of a StatefulSet's old pod, and creates one of the same name. */
+function policyOnRenewedClaim(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "StatefulSet");
+  draft.earlierShape = draft.shape = { ...draft.shape, cpu: "100m", replicas: 1 };
+  draft.claim = "ephemeral";
+  deny(draft, "CREATE", "persistentvolumeclaims", "false");
+  return installationOf(draft);
+}
+
+/** The application brings its namespace, in which controllers must then create the account `default`. */
+function policyOnNewNamespace(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  draft.shape = { ...draft.shape, cpu: "100m" };
+  const resource = pick(draft.random, ["serviceaccounts", "serviceaccounts", "services"]);
+  deny(draft, "CREATE", resource, "false");
+  draft.mayBeUnknown = resource === "serviceaccounts";
+  const installation = installationOf(draft);
+  const [namespace, ...present] = installation.present;
+  return { ...installation, present, application: [must(namespace, "it comes first"), ...installation.application] };
+}
+
 const implicitCases = [
   policyOnAddedField,
   policyOnScale,
@@ -353,6 +374,8 @@ const implicitCases = [
   policyOnUnseenRelease,
   policyOnOrdinal,
   policyOnEveryOperation,
+  policyOnRenewedClaim,
+  policyOnNewNamespace,
 ];
 
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
