@@ -1,6 +1,7 @@
 /** Divides each pod's latency into the five parts of its path, by the times that the apiservers have noted. */
 import type { TimedClient } from "../../../api/pod_timing.ts";
 import { mean, quantile } from "../../report/statistics.ts";
+import { counted } from "../../report/text.ts";
 import type { PodLog } from "../pod_log.ts";
 import {
   type DecideMeans,
@@ -85,13 +86,17 @@ export function addPaths(
   const untimed = log.isMeasured.filter((isMeasured, row) => isMeasured && log.pathMs.submit[row] === undefined).length;
   return [
     untimed > 0 &&
-    `The path leaves out ${untimed} pods, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them, as after a step of the clock.`,
+    `The path leaves out ${
+      counted(untimed, "pod")
+    }, so its parts may not add up to the latency. They belong to jobs that never started, or no apiserver reported a plausible time for them, as after a step of the clock.`,
     unseen.length > 0 &&
-    `It never read ${unseen.length} pods, such as ${
+    `It never read ${counted(unseen.length, "pod")}, such as ${
       unseen[0]
     }. Does it read that namespace? --namespace moves generated pods.`,
     undelivered > 0 &&
-    `No watch or list of the scheduler's user was seen to deliver ${undelivered} pods, so their deliver counts under decide.`,
+    `No watch or list of the scheduler's user was seen to deliver ${
+      counted(undelivered, "pod")
+    }, whose deliver therefore counts under decide.`,
   ].filter((warning) => typeof warning === "string");
 }
 

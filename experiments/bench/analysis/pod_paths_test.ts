@@ -41,7 +41,7 @@ Deno.test("the parts of a path add up to the latency, also if the clocks disagre
 Deno.test("a pod has no path if its time is implausible, or the binding that it needed was not seen", () => {
   for (const fields of [{ boundMs: 1_118 }, { boundMs: 1_097 }, { boundMs: 1_104, binding: undefined }]) {
     equal(pathOf(fields).parts, []);
-    match(pathOf(fields).warnings, /^The path leaves out 1 pods.*$/);
+    match(pathOf(fields).warnings, /^The path leaves out 1 pod,.*$/);
   }
 });
 
@@ -52,7 +52,7 @@ Deno.test("a pod is delivered when the binder first gets it, or else another pro
   equal(deliverOf(to(1_102, lister), to(1_103, standby), to(1_105), to(1_104)), 3);
   equal(deliverOf(to(1_102, lister), to(1_106, standby), to(1_107)), 5);
   equal(deliverOf(to(1_102, { user: "other" }), to(1_103, { userAgent: benchUserAgent }), to(1_104, lister)), 3);
-  match(pathOf({ sent: [], boundMs: 1_102 }).warnings, /^No watch or list .* 1 pods.*$/);
+  match(pathOf({ sent: [], boundMs: 1_102 }).warnings, /^No watch or list .* 1 pod,.*$/);
 });
 
 Deno.test("a pod without a node stays in the part that it has reached", () => {
@@ -61,7 +61,7 @@ Deno.test("a pod without a node stays in the part that it has reached", () => {
   equal(waiting("anybody"), { parts: [1, 2, 12, 0, 0], warnings: "" });
   const { parts, warnings } = waiting("system:kube-controller-manager");
   equal(parts, [1, 14, 0, 0, 0]);
-  match(warnings, /^It never read 1 pods, such as a\..*$/);
+  match(warnings, /^It never read 1 pod, such as a\..*$/);
 });
 
 Deno.test("the steps of decide are known only if every pod was bound and timed, and leave a rest", () => {

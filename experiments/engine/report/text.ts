@@ -1,5 +1,5 @@
 import { assumptionLines } from "../../report/assumptions.ts";
-import { oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
+import { counted, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import { probeNames } from "../clients/probe_paces.ts";
@@ -18,7 +18,7 @@ const outageRowsMax = 20;
 function shortTableText(table: Table, rowsMax: number, isRightAligned: (column: number) => boolean): string {
   const more = table.length - 1 - rowsMax;
   return tableText(table.slice(0, rowsMax + 1), isRightAligned) +
-    (more > 0 ? `\nand ${more} more rows, which --out writes` : "");
+    (more > 0 ? `\nand ${counted(more, "more row")}, which --out writes` : "");
 }
 
 /**
@@ -79,7 +79,7 @@ function figuresText(report: ExperimentReport): string[] {
     lostWrites === undefined ? "" : shortTableText(lostWrites, timelineRowsMax, () => false),
     ...timelines,
     worst.length > timelinesMax
-      ? `--out writes the timelines of the other ${worst.length - timelinesMax} variants.`
+      ? `--out writes the timelines of ${counted(worst.length - timelinesMax, "more variant")}.`
       : "",
     ...tables.worstRuns(report).slice(0, timelinesMax).flatMap(clientOutputs).map(({ title, lines }) =>
       [`${oneLine(title)}:`, ...lines.map((line) => `  ${line}`)].join("\n")

@@ -12,8 +12,8 @@ Deno.test("the text has no empty table, and shows three timelines of fifty rows 
     textOf({ runs: Array.from({ length: count }, (_, i) => runOf({ variant: `v${i}`, timeline: steps(rows) })) });
   doesNotMatch(of(3, 50), /--out|OUTAGE OF|failed with|the worst/);
   equal(of(4, 1).match(/^Timeline of/gm)?.length, 3);
-  match(of(4, 1), /the timelines of the other 1 variants/);
-  match(of(1, 51), /s49\nand 1 more rows/);
+  match(of(4, 1), /the timelines of 1 more variant\./);
+  match(of(1, 51), /s49\nand 1 more row,/);
   match(of(1, 2), /^ {2}AT {2}WAIT {2}EVENT {2}OBJECT {2}WHY\n0 ms {8}step {3}s0$/m);
 });
 
