@@ -58,7 +58,7 @@ Deno.test("pods are replaced one by one until the zones are level, or a replacem
     await cluster.put(nodes, "b", { spec: { taints: [{ key: "own" }] } });
     await time.advance(1_000);
     let replaced = 0;
-    while (livePods() === 3) {
+    while (livePods() === 3 && replaced <= replacements) {
       await putReadyPod(cluster, "default", `new-${replaced++}`, target);
       await time.advance(1_000);
     }
