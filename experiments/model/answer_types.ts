@@ -106,7 +106,7 @@ export interface CapacityAnswer {
   readonly summary: string;
   /** These say what the verdict covers, and begin with what decides it. */
   readonly sentences: readonly string[];
-  /** These of the `sentences` name webhooks and policies that were not run. It is absent if none does. */
+  /** These of the `sentences` name webhooks and policies that were not run for every request. It is absent if none does. */
   readonly uncheckedAdmission?: readonly string[];
   /** A sentence names only the first few objects of a remark, and this has them all. */
   readonly remarks: readonly {

@@ -64,10 +64,7 @@ export const plainSentences = {
     unchecked(`${bindingsLead} deny the evictions of a drain, and are not evaluated`),
     "Ask the cluster with kubectl drain --dry-run=server.",
   ),
-  "policies-may-deny-others": listing(
-    "Bindings of admission policies that deny none of the requests that were checked, but may deny others",
-    itemAlone,
-  ),
+  "policies-may-deny-others": unchecked(`${bindingsLead} deny requests that are not checked`),
   "policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the added objects, and are not evaluated`,
   ),

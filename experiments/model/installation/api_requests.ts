@@ -23,9 +23,20 @@ import {
   resources,
   serviceAccounts,
 } from "../../../api/resources.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { isAdmissionConfigResource } from "../../../apiserver/admission/webhooks/match.ts";
-import { keyOf } from "../../../client/cache.ts";
-import { claimsOf, groupOf, infoOfObject, isBuiltIn, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { keyOf, splitKey } from "../../../client/cache.ts";
+import {
+  claimsOf,
+  groupOf,
+  infoOfObject,
+  isBuiltIn,
+  nameOf,
+  namespaceOf,
+  objectText,
+  ofKind,
+} from "../../objects/objects.ts";
+import { ephemeralClaimsOf } from "../new_pods.ts";
 import { byKey } from "../volumes.ts";
 import { controllerObjectOf } from "../writes/controller_objects.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
@@ -57,8 +68,8 @@ export interface InstalledObjects {
   /** The objects of the cluster and the application. */
   readonly all: readonly KubeObject[];
   readonly given: readonly KubeObject[];
-  /** One new pod of each workload, by the workload's name. */
-  readonly newPods: ReadonlyMap<string, Pod>;
+  /** The new pods of each workload, by the workload's name. */
+  readonly newPods: ReadonlyMap<string, readonly Pod[]>;
   /** The cluster's objects by name. */
   readonly present: ReadonlyMap<string, KubeObject>;
   /** The manifests that the cluster has or may have. */
@@ -106,12 +117,13 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
       } else if (object === revision) yield { ...creation, operation: "UPDATE", unsent: "revision" };
       if (before === undefined || !updated.has(object)) yield creation;
     }
-    const pod = newPods.get(nameOf(object));
+    const ownPods = newPods.get(nameOf(object)) ?? [];
+    const pod = ownPods.at(-1);
     // The input may lack a workload that the cluster has.
     const earlier = before ?? (updated.has(object) ? object : undefined);
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier, unchanged.has(nameOf(object)));
-    const hasNewClaims = object.kind === "PersistentVolumeClaim" ? before === undefined : pod !== undefined;
-    if (hasNewClaims && claimsOf(object).length > 0) yield* bindingRequestsIn(namespaceOf(object));
+    const isNewClaim = object.kind === "PersistentVolumeClaim" && before === undefined;
+    yield* isNewClaim ? bindingRequestsIn(namespaceOf(object)) : claimRequestsFor(object, ownPods, present);
   }
   const deletions = deleted.flatMap(creationsOf)
     .map((each): ApiRequest => ({ ...each, operation: "DELETE", unsent: "deletion" }));
@@ -133,7 +145,23 @@ function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
   ].map((request) => ({ ...request, unsent: "namespace" }));
 }
 
-/** Returns the requests by which a new claim gets its volume. */
+/** Returns the requests that give a workload's new pods their claims and volumes. A bound claim that stays needs none. */
+function claimRequestsFor(
+  workload: KubeObject,
+  newPods: readonly Pod[],
+  present: ReadonlyMap<string, KubeObject>,
+): ApiRequest[] {
+  const namespace = namespaceOf(workload);
+  const claims = newPods.flatMap(claimKeysOf).map((key) =>
+    present.get(objectText("persistentvolumeclaim", splitKey(key)))
+  );
+  const createsClaims = newPods.some((pod) => ephemeralClaimsOf(pod).length > 0) ||
+    claimsOf(workload).length > 0 && claims.includes(undefined);
+  if (createsClaims) return [requestOf("CREATE", persistentVolumeClaims, namespace), ...bindingRequestsIn(namespace)];
+  return claims.some((each) => each && !getPath(each, "spec", "volumeName")) ? bindingRequestsIn(namespace) : [];
+}
+
+/** Returns the requests by which a claim gets its volume. */
 function bindingRequestsIn(namespace: string): ApiRequest[] {
   return [requestOf("CREATE", persistentVolumes, ""), requestOf("UPDATE", persistentVolumeClaims, namespace)]
     .map((request) => ({ ...request, unsent: "controller" }));
@@ -157,7 +185,6 @@ function* controllerRequestsFor(
   if (kind === "StatefulSet" || kind === "DaemonSet") {
     yield unsent(requestOf("CREATE", controllerRevisions, namespace, [pod]));
   }
-  if (claimsOf(workload).length > 0) yield requestOf("CREATE", persistentVolumeClaims, namespace);
   if (before === undefined || getPath(before, "spec", "selector") === undefined || kind === "Job") return;
   // A rollout scales the ReplicaSets and deletes the old pods.
   const forms = [pod, getPath(before, "spec", "template") ?? pod];

@@ -137,10 +137,9 @@ export async function installApplication(
   );
   const conflicts = conflictsOf({ given, updates: [...objectUpdates.values()], immutable }, cluster, rules, release);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
-  const newPods = new Map([
-    ...whole.successors.entries().map(([{ owner }, pod]) => [ownerText(owner), pod] as const),
-    ...added.map(({ owner, pod }) => [ownerText(owner), pod] as const),
-  ]);
+  const newPods = new Map<string, Pod[]>();
+  for (const [{ owner }, pod] of whole.successors) newPods.getOrInsert(ownerText(owner), []).push(pod);
+  for (const { owner, pod } of added) newPods.getOrInsert(ownerText(owner), []).push(pod);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
   const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {

@@ -311,7 +311,7 @@ Deno.test("a binding may deny the request by which an autoscaler raises the repl
     });
   assert.match(await add(cluster, [web, autoscaler(3)]), /^unknown.*b \(.*autoscaler/);
   assert.match(await add([...cluster, autoscaler(3)], [web]), /^unknown.*b \(.*autoscaler/);
-  assert.match(await add(cluster, [web, autoscaler(2)]), /^fits.*may deny others: b\./);
+  assert.match(await add(cluster, [web, autoscaler(2)]), /^fits.*requests that are not checked: b\./);
 });
 
 Deno.test("every other binding that can deny is named, whatever it matches", async () => {
@@ -319,10 +319,12 @@ Deno.test("every other binding that can deny is named, whatever it matches", asy
   const others = [["configmaps", "DELETE"], ["pods", "CREATE"], ["pods/exec", "*"], ["nodes", "UPDATE"]];
   for (const [resource = "", operation = ""] of others) {
     const rules = rulesFor(resource, [operation]);
-    assert.match(await add(policyOn(rules), application), /^fits.*may deny others: b\./, resource);
+    assert.match(await add(policyOn(rules), application), /^fits.*requests that are not checked: b\./, resource);
     const warning = policyOn(rules, { binding: { validationActions: ["Warn"] } });
     assert.doesNotMatch(await add(warning, application), /policies/, resource);
   }
+  const many = ["a", "b", "c", "d", "e"].flatMap((name) => policyOn(rulesFor("nodes"), { name }));
+  assert.match(await add(many, application), /^fits.*not checked: a, b, c, d, e\./);
 });
 
 Deno.test("a binding may deny what a new namespace or a new claim needs", async () => {
@@ -349,6 +351,17 @@ Deno.test("a policy on new claims judges an ephemeral claim that is made again, 
   assert.match(await add([storageClass, ...policy, ...running], [next]), /^does not fit.*"db-0-v" is forbidden/);
   const waiting = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec: claimSpec });
   assert.match(await add([storageClass, ...policy, waiting], [withClaims(1)]), /^fits/);
+});
+
+Deno.test("a binding may keep a claim that stays from its volume only if the claim is unbound", async () => {
+  const answerFor = (rules: readonly object[], spec: object) => {
+    const claim = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec });
+    return add([storageClass, ...policyOn(rules, { expression: "false" }), claim], [withClaims(1)]);
+  };
+  for (const rules of [rulesFor("persistentvolumeclaims"), rulesFor("persistentvolumes")]) {
+    assert.match(await answerFor(rules, claimSpec), /^unknown.*not evaluated: b \(/);
+    assert.match(await answerFor(rules, { ...claimSpec, volumeName: "a" }), /^fits/);
+  }
 });
 
 Deno.test("a binding may deny a ReplicaSet for the replicas that it has during a rollout", async () => {

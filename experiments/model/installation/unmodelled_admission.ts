@@ -60,11 +60,12 @@ export function admissionRemarks(
   installed: InstalledObjects,
   api: Pick<ClusterApi, "bindings" | "skippedBindings">,
 ): Remark[] {
-  const { all, given, newPods } = installed;
+  const { all, given } = installed;
+  const newPods = [...installed.newPods.values()].flat();
   const cluster = [...installed.present.values()];
   const matcher = new RequestMatcher([...cluster, ...all], ofKind(cluster, "Namespace").length > 0);
   const needed = neededRequestsOf(installed);
-  const withPods = [...newPods.values(), ...given.filter((each) => podPartOf(each) !== undefined)];
+  const withPods = [...newPods, ...given.filter((each) => podPartOf(each) !== undefined)];
   const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
 
   /** Returns why the binding has not seen a request that it may match, if there is one. */
@@ -118,7 +119,7 @@ export function admissionRemarks(
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => matcher.matchesWebhook(hook, it))));
   const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
-  const selecting = [...newPods.values()].map(namespaceOf)
+  const selecting = [...new Set(newPods.map(namespaceOf))]
     .filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   return [
     ...remarkOn("unknown", "policies-absent", absent),

@@ -205,9 +205,13 @@ Deno.test("a binding is named if it may refuse a request of a controller, schedu
     denying("pods/status", "UPDATE"),
   ];
   for (const cluster of unsent) {
-    assert.match(await add(cluster, [webWith()]), /^fits.*may deny others: b\./, JSON.stringify(cluster[0]));
+    assert.match(
+      await add(cluster, [webWith()]),
+      /^fits.*requests that are not checked: b\./,
+      JSON.stringify(cluster[0]),
+    );
   }
-  assert.doesNotMatch(await add(denying("pods", "CREATE", { objectSelector }), [webWith()]), /not evaluated/);
+  assert.match(await add(denying("pods", "CREATE", { objectSelector }), [webWith()]), /^fits/);
 });
 
 Deno.test("a policy's denial has the name of the pod that the policy saw", async () => {
