@@ -113,8 +113,9 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
   const takeRoom = (workloads: ReadonlySet<string>) =>
     pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
-  const doubts = remarks.filter(({ verdict, doubtsRefusal, mayShrink }) =>
-    doubtsRefusal && (isUnfit || verdict === "unknown") || isUnfit && !isRefused && mayShrink && takeRoom(mayShrink)
+  const doubts = remarks.filter(({ verdict, doubtsRefusal, mayOvercount, mayShrink }) =>
+    doubtsRefusal && (isUnfit || verdict === "unknown") ||
+    isUnfit && !isRefused && (mayOvercount || mayShrink && takeRoom(mayShrink))
   );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);

@@ -11,6 +11,8 @@ interface CommonFields {
   readonly about: readonly Mention[];
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
+  /** Whether the answer may count pods or claims that will not exist, so that a pod without a node proves nothing. */
+  readonly mayOvercount?: boolean;
   /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
   readonly mayShrink?: ReadonlySet<string>;
 }

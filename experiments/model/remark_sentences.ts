@@ -171,6 +171,9 @@ export const plainSentences = {
   "updated-by-hand": listing(
     "These workloads may be counted with their new pods, but keep their old ones until you delete those or resume the update",
   ),
+  "claim-quota-kept": listing(
+    "These StatefulSets delete claims when they shrink, but this answer still counts those claims against the quota",
+  ),
   "rollout-assumed": listing("Taken to roll out, because the dump is redacted and may hide that nothing changes"),
 
   // Helm

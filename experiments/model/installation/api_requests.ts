@@ -35,6 +35,7 @@ import {
   namespaceOf,
   objectText,
   ofKind,
+  podPartOf,
 } from "../../objects/objects.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import { byKey } from "../volumes.ts";
@@ -122,6 +123,9 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     // The input may lack a workload that the cluster has.
     const earlier = before ?? (updated.has(object) ? object : undefined);
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier, unchanged.has(nameOf(object)));
+    if (replicas < Number(getPath(before, "spec", "replicas") ?? 0) && podPartOf(object) !== undefined) {
+      yield* scaleDownRequestsFor(object);
+    }
     const isNewClaim = object.kind === "PersistentVolumeClaim" && before === undefined;
     yield* isNewClaim ? bindingRequestsIn(namespaceOf(object)) : claimRequestsFor(object, ownPods, present);
   }
@@ -143,6 +147,14 @@ function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
     { ...requestOf("CREATE", serviceAccounts, name), name: "default" },
     { ...requestOf("CREATE", configMaps, name), name: "kube-root-ca.crt" },
   ].map((request) => ({ ...request, unsent: "namespace" }));
+}
+
+function scaleDownRequestsFor(workload: KubeObject): ApiRequest[] {
+  const namespace = namespaceOf(workload);
+  return [
+    ...workload.kind === "Deployment" ? [requestOf("UPDATE", replicaSets, namespace)] : [],
+    requestOf("DELETE", pods, namespace),
+  ].map((request) => ({ ...request, unsent: "controller" }));
 }
 
 /** Returns the requests that give a workload's new pods their claims and volumes. A bound claim that stays needs none. */

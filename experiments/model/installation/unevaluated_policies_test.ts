@@ -381,6 +381,17 @@ Deno.test("more replicas of the same template need no deletion, but an update of
   assert.match(await add([...running, ...policyOn(rulesFor("replicasets"))], [web]), /^unknown.*b \(.*controller/);
 });
 
+Deno.test("a binding may deny the deletion of the pods that a scale-down removes", async () => {
+  const policy = policyOn(rulesFor("pods", ["DELETE"]), { expression: "false" });
+  const setOf = (replicas: number) => workload("StatefulSet", "db", replicas, requesting(1));
+  const running = [
+    { ...setOf(2), status: { replicas: 2, updatedReplicas: 2 } },
+    ...podsOf("StatefulSet", "db", ["n0", "n0"], requesting(1)),
+  ];
+  assert.match(await add([...policy, ...running], [setOf(1)]), /^unknown.*not evaluated: b \(/);
+  assert.match(await add([...policy, ...running], [setOf(2)]), /^fits/);
+});
+
 Deno.test("Helm may delete a resource that only a binding names, in any namespace of the application", async () => {
   const matchResources = {
     resourceRules: rulesFor("widgets", ["DELETE"], { scope: "Namespaced" }),

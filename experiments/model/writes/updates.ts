@@ -55,9 +55,10 @@ export function updatesOf(
     .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
   const withPods = (workloads: readonly KubeObject[]) => workloads.map(nameOf).filter((name) => podsByOwner.has(name));
   const unplayed = changed.filter((each) => !rollouts.has(nameOf(each)));
-  const limited = new Set(
-    ofKind<ResourceQuota>(after.objects, "ResourceQuota").filter(countsRevisions).map(namespaceOf),
-  );
+  const quotas = ofKind<ResourceQuota>(after.objects, "ResourceQuota");
+  const limited = new Set(quotas.filter(countsRevisions).map(namespaceOf));
+  const withClaimQuota = new Set(quotas.filter(countsClaims).map(namespaceOf));
+  const withReplacedPods = new Set(after.replaced.map(({ owner }) => ownerText(owner)));
   const remarks = [
     ...remarkOn(
       "unknown",
@@ -100,7 +101,16 @@ export function updatesOf(
       "fits",
       "updated-by-hand",
       withPods(changed.filter(isUpdatedByHand)),
-    ),
+    ).map((each) => ({ ...each, mayOvercount: each.about.some(({ object }) => withReplacedPods.has(object)) })),
+    ...remarkOn(
+      "fits",
+      "claim-quota-kept",
+      ofKind<StatefulSet>(upgraded, "StatefulSet")
+        .filter((each) =>
+          withClaimQuota.has(namespaceOf(each)) && deletesClaims(each, podsByOwner.get(nameOf(each)) ?? [])
+        )
+        .map(nameOf),
+    ).map((each) => ({ ...each, mayOvercount: true })),
     ...remarkOn(
       "fits",
       "rollout-assumed",
@@ -112,6 +122,15 @@ export function updatesOf(
 
 function countsRevisions({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
   return "count/replicasets.apps" in hard || "count/controllerrevisions.apps" in hard;
+}
+
+function countsClaims({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
+  return Object.keys(hard).some((name) => /(persistentvolumeclaims|requests\.storage)$/.test(name));
+}
+
+/** Returns whether a StatefulSet shrinks, and deletes the claims of the pods that it removes. */
+function deletesClaims(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
+  return set.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete" && pods.length > replicasOf(set);
 }
 
 /** A dump lacks the ControllerRevision from which such pods come. */

@@ -365,6 +365,19 @@ function policyOnNewNamespace(seed: number): Installation {
   return { ...installation, present, application: [must(namespace, "it comes first"), ...installation.application] };
 }
 
+/** The policy lets a Deployment's first ReplicaSet be created, and may deny the scaling or the rollout that follows. */
+function policyOnReplicas(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  const { random } = draft;
+  draft.earlierShape = { ...draft.shape, cpu: "100m", replicas: 3 };
+  draft.shape = { ...draft.earlierShape, replicas: pick(random, [1, 3, 5]) };
+  draft.keepsAnnotation = draft.shape.replicas !== 3;
+  draft.surges = draft.mayBeUnknown = true;
+  if (draft.shape.replicas === 1) deny(draft, "DELETE", "pods", "false");
+  else deny(draft, "*", "replicasets", "object.spec.replicas == 3");
+  return installationOf(draft);
+}
+
 const implicitCases = [
   policyOnAddedField,
   policyOnScale,
@@ -376,6 +389,7 @@ const implicitCases = [
   policyOnEveryOperation,
   policyOnRenewedClaim,
   policyOnNewNamespace,
+  policyOnReplicas,
 ];
 
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */

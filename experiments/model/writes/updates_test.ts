@@ -1,0 +1,43 @@
+import assert from "node:assert/strict";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+
+async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
+  const files = { "app.yaml": application };
+  const outcome = await benchOn([node("n0"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), files);
+  const { verdict, summary } = answerIn(outcome);
+  return `${verdict}: ${summary}`;
+}
+
+const quotaOf = (hard: object) => objectOf("v1", "ResourceQuota", "q", { spec: { hard } });
+const pods = podsOf("StatefulSet", "db", ["n0", "n0", "n0"], requesting(1));
+
+Deno.test("an update that may never replace all pods is not said not to fit because of their successors", async () => {
+  const cluster = [quotaOf({ "requests.cpu": "4" }), workload("StatefulSet", "db", 3, requesting(1)), ...pods];
+  const setOf = (cpu: number, updateStrategy: object) =>
+    workload("StatefulSet", "db", 3, requesting(cpu), { updateStrategy });
+  const big = workload("Deployment", "big", 1, requesting(2));
+  for (const strategy of [{ type: "OnDelete" }, { rollingUpdate: { partition: 2 } }]) {
+    assert.match(await add(cluster, [setOf(2, strategy)]), /^unknown: These workloads may be counted with their new/);
+    assert.match(await add(cluster, [setOf(1, strategy), big]), /^does not fit/);
+  }
+  assert.match(await add(cluster, [setOf(2, { type: "RollingUpdate" })]), /^does not fit/);
+});
+
+Deno.test("claims that a scale-down deletes may free the quota that other pods lack", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const setOf = (name: string, replicas: number, whenScaled: string) =>
+    workload("StatefulSet", name, replicas, requesting(1), {
+      volumeClaimTemplates: [{ metadata: { name: "d" }, spec }],
+      persistentVolumeClaimRetentionPolicy: { whenScaled },
+    });
+  const claims = [0, 1, 2].map((i) => objectOf("v1", "PersistentVolumeClaim", `d-db-${i}`, { spec }));
+  const answerFor = (replicas: number, whenScaled: string) =>
+    add([quotaOf({ persistentvolumeclaims: "3" }), setOf("db", 3, whenScaled), ...pods, ...claims], [
+      setOf("db", replicas, whenScaled),
+      setOf("cache", 2, whenScaled),
+    ]);
+  assert.match(await answerFor(1, "Delete"), /^unknown: These StatefulSets delete claims when they shrink/);
+  assert.match(await answerFor(1, "Retain"), /^does not fit/);
+  assert.match(await answerFor(3, "Delete"), /^does not fit/);
+});
