@@ -1,5 +1,6 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
 import type { Node, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { missingPodsOf } from "../input/mod.ts";
@@ -27,7 +28,7 @@ import type { CapacityScenario, ScenarioResult } from "../model/placement/scenar
 import type { PodState } from "../model/placement/simulation.ts";
 import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
-import { nameOf, ofKind } from "../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
@@ -113,9 +114,9 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
   const takeRoom = (workloads: ReadonlySet<string>) =>
     pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
-  const doubts = remarks.filter(({ verdict, doubtsRefusal, mayOvercount, mayShrink }) =>
+  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcounted, mayShrink }) =>
     doubtsRefusal && (isUnfit || verdict === "unknown") ||
-    isUnfit && !isRefused && (mayOvercount || mayShrink && takeRoom(mayShrink))
+    isUnfit && !isRefused && (overcounted && explainsFailures(overcounted, pods) || mayShrink && takeRoom(mayShrink))
   );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
@@ -157,6 +158,15 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     })),
     ...details,
   };
+}
+
+/** Returns whether each pod without a node belongs to one of the workloads, or was refused in the namespace of one. */
+function explainsFailures(workloads: readonly KubeObject[], pods: readonly JudgedPod[]): boolean {
+  const names = new Set(workloads.map(nameOf));
+  const namespaces = new Set(workloads.map(namespaceOf));
+  return pods.filter(({ outcome }) => outcome === "unfit" || outcome === "lost").every((
+    { source: { owner }, heldBy },
+  ) => names.has(ownerText(owner)) || heldBy === "admission" && namespaces.has(owner.namespace));
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {

@@ -1,4 +1,5 @@
 /** A remark is what the model has to say besides the fate of the pods. `remark_sentences.ts` puts it into words. */
+import type { KubeObject } from "../../api/meta.ts";
 import type { CapacityAnswer } from "./answer_types.ts";
 import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./remark_sentences.ts";
 
@@ -11,8 +12,8 @@ interface CommonFields {
   readonly about: readonly Mention[];
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
-  /** Whether the answer may count pods or claims that will not exist, so that a pod without a node proves nothing. */
-  readonly mayOvercount?: boolean;
+  /** The answer may count pods or claims of these workloads that will not exist, and which use their namespaces' quotas. */
+  readonly overcounted?: readonly KubeObject[];
   /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
   readonly mayShrink?: ReadonlySet<string>;
 }

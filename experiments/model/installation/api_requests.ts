@@ -123,8 +123,8 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     // The input may lack a workload that the cluster has.
     const earlier = before ?? (updated.has(object) ? object : undefined);
     if (pod !== undefined) yield* controllerRequestsFor(object, pod, earlier, unchanged.has(nameOf(object)));
-    if (replicas < Number(getPath(before, "spec", "replicas") ?? 0) && podPartOf(object) !== undefined) {
-      yield* scaleDownRequestsFor(object);
+    if (before !== undefined && replicas < Number(getPath(before, "spec", "replicas") ?? 0)) {
+      yield* scaleDownRequestsFor(before);
     }
     const isNewClaim = object.kind === "PersistentVolumeClaim" && before === undefined;
     yield* isNewClaim ? bindingRequestsIn(namespaceOf(object)) : claimRequestsFor(object, ownPods, present);
@@ -151,9 +151,11 @@ function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
 
 function scaleDownRequestsFor(workload: KubeObject): ApiRequest[] {
   const namespace = namespaceOf(workload);
+  const template = podPartOf(workload)?.pod;
+  if (template === undefined) return [];
   return [
-    ...workload.kind === "Deployment" ? [requestOf("UPDATE", replicaSets, namespace)] : [],
-    requestOf("DELETE", pods, namespace),
+    ...workload.kind === "Deployment" ? [requestOf("UPDATE", replicaSets, namespace, [template])] : [],
+    requestOf("DELETE", pods, namespace, [template]),
   ].map((request) => ({ ...request, unsent: "controller" }));
 }
 

@@ -390,6 +390,10 @@ Deno.test("a binding may deny the deletion of the pods that a scale-down removes
   ];
   assert.match(await add([...policy, ...running], [setOf(1)]), /^unknown.*not evaluated: b \(/);
   assert.match(await add([...policy, ...running], [setOf(2)]), /^fits/);
+  const selecting = (app: string) =>
+    policyOn(rulesFor("pods", ["DELETE"]), matching({ objectSelector: { matchLabels: { app } } }));
+  assert.match(await add([...selecting("db"), ...running], [setOf(1)]), /^unknown/);
+  assert.match(await add([...selecting("web"), ...running], [setOf(1)]), /^fits/);
 });
 
 Deno.test("Helm may delete a resource that only a binding names, in any namespace of the application", async () => {

@@ -59,6 +59,11 @@ export function updatesOf(
   const limited = new Set(quotas.filter(countsRevisions).map(namespaceOf));
   const withClaimQuota = new Set(quotas.filter(countsClaims).map(namespaceOf));
   const withReplacedPods = new Set(after.replaced.map(({ owner }) => ownerText(owner)));
+  const byHand = changed.filter(isUpdatedByHand);
+  const shrinking = ofKind<StatefulSet>(upgraded, "StatefulSet")
+    .filter((each) =>
+      withClaimQuota.has(namespaceOf(each)) && deletesClaims(each, podsByOwner.get(nameOf(each)) ?? [])
+    );
   const remarks = [
     ...remarkOn(
       "unknown",
@@ -100,17 +105,9 @@ export function updatesOf(
     ...remarkOn(
       "fits",
       "updated-by-hand",
-      withPods(changed.filter(isUpdatedByHand)),
-    ).map((each) => ({ ...each, mayOvercount: each.about.some(({ object }) => withReplacedPods.has(object)) })),
-    ...remarkOn(
-      "fits",
-      "claim-quota-kept",
-      ofKind<StatefulSet>(upgraded, "StatefulSet")
-        .filter((each) =>
-          withClaimQuota.has(namespaceOf(each)) && deletesClaims(each, podsByOwner.get(nameOf(each)) ?? [])
-        )
-        .map(nameOf),
-    ).map((each) => ({ ...each, mayOvercount: true })),
+      withPods(byHand),
+    ).map((each) => ({ ...each, overcounted: byHand.filter((one) => withReplacedPods.has(nameOf(one))) })),
+    ...remarkOn("fits", "claim-quota-kept", shrinking.map(nameOf)).map((each) => ({ ...each, overcounted: shrinking })),
     ...remarkOn(
       "fits",
       "rollout-assumed",

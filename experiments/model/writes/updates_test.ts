@@ -20,6 +20,8 @@ Deno.test("an update that may never replace all pods is not said not to fit beca
   for (const strategy of [{ type: "OnDelete" }, { rollingUpdate: { partition: 2 } }]) {
     assert.match(await add(cluster, [setOf(2, strategy)]), /^unknown: These workloads may be counted with their new/);
     assert.match(await add(cluster, [setOf(1, strategy), big]), /^does not fit/);
+    const elsewhere = workload("Deployment", "other/huge", 1, requesting(100));
+    assert.match(await add(cluster, [setOf(2, strategy), elsewhere]), /^does not fit/);
   }
   assert.match(await add(cluster, [setOf(2, { type: "RollingUpdate" })]), /^does not fit/);
 });
