@@ -16,7 +16,7 @@ export const promises: Readonly<Record<string, string>> = {
     A secret is never in a layer or the cache => containers/build/run_test.ts => a secret has no name on the disk
   `,
   "federation.md": `
-    Scaling up returns to their members => federation/core/claims_test.ts => a StatefulSet returns to its claims
+    each of those replicas returns to the member where it ran => federation/core/claims_test.ts => a StatefulSet returns to its claims
     No move deletes a claim => tests/soak/sim/federation/claims_test.ts => claims outlast every move
   `,
   "ingress.md": `
