@@ -95,9 +95,11 @@ function isRenderedByHelm(object: KubeObject): boolean {
   return managingReleaseOf(object) !== undefined && ownerOf(object) === undefined;
 }
 
+export const releaseSecretName = "sh.helm.release.v1.new-1";
+
 /** Helm stores each revision of a release in a new Secret, which counts against the namespace's quota. */
 export function releaseSecretOf({ namespace }: Release): ManifestObject {
-  const metadata = { namespace, name: "sh.helm.release.v1.new-1" };
+  const metadata = { namespace, name: releaseSecretName };
   return { file: "", object: { apiVersion: "v1", kind: "Secret", metadata } };
 }
 

@@ -2,27 +2,19 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { isBuiltIn, nameOf } from "../../objects/objects.ts";
 import { isHook } from "./hooks.ts";
-import { type Release, releaseSecretOf } from "./releases.ts";
+import type { Release } from "./releases.ts";
 
 /**
  * Returns a function that leaves all objects as they are except the release's. Helm's output may go to kubectl, so only
  * those of its objects are marked that `manifest_refusals.ts` can also send without the marks.
- * @see helm pkg/action/validate.go and pkg/storage/driver/secrets.go
+ * @see helm pkg/action/validate.go
  */
 export function sentFormsOf(release: Release): (object: KubeObject) => KubeObject {
-  const { name = "release", namespace, isRendered, isUpgrade } = release;
-  const secret = nameOf(releaseSecretOf(release).object);
+  const { name = "release", namespace, isRendered } = release;
   const marked = release.objects.difference(release.skippedIfPresent).values()
     .filter((each) => !isHook(each) && (isRendered || isBuiltIn(each) && each.kind !== "Pod"));
   const names = new Set(marked.map(nameOf));
   return (object) => {
-    if (nameOf(object) === secret) {
-      // A dump does not show the number of the present revision.
-      const version = isUpgrade ? "2" : "1";
-      const labels = { name, owner: "helm", status: isUpgrade ? "pending-upgrade" : "pending-install", version };
-      const metadata = { namespace, name: `sh.helm.release.v1.${name}.v${version}`, labels };
-      return Object.assign({}, object, { metadata, type: "helm.sh/release.v1", data: { release: "" } });
-    }
     if (!names.has(nameOf(object))) return object;
     const labels = { ...object.metadata?.labels, "app.kubernetes.io/managed-by": "Helm" };
     const owner = { "meta.helm.sh/release-name": name, "meta.helm.sh/release-namespace": namespace };

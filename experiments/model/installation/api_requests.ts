@@ -21,6 +21,7 @@ import {
   replicaSets,
   type ResourceInfo,
   resources,
+  secrets,
   serviceAccounts,
 } from "../../../api/resources.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
@@ -106,6 +107,7 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     }));
   }
   function* requestsFor(object: KubeObject): Generator<ApiRequest> {
+    if (object === revision) return yield* revisionRequestsIn(namespaceOf(object));
     const before = present.get(nameOf(object));
     const replicas = Number(getPath(object, "spec", "replicas") ?? getPath(before, "spec", "replicas") ?? 1);
     // An autoscaler leaves a workload without replicas alone.
@@ -115,8 +117,11 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
       if (isRaised) yield { ...creation, operation: "UPDATE", subresource: "scale", forms: [], unsent: "scale" };
       if (updated.has(object)) {
         yield { ...creation, operation: "UPDATE", forms: [...creation.forms, before ?? object], unsent: "update" };
-      } else if (object === revision) yield { ...creation, operation: "UPDATE", unsent: "revision" };
+      }
       if (before === undefined || !updated.has(object)) yield creation;
+    }
+    if (isRaised && object.kind === "Deployment") {
+      yield { ...requestOf("UPDATE", replicaSets, namespaceOf(object)), unsent: "controller" };
     }
     const ownPods = newPods.get(nameOf(object)) ?? [];
     const pod = ownPods.at(-1);
@@ -138,6 +143,14 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   const forNamespaces = installed.newNamespaces.flatMap((name) => namespaceRequestsFor(name, brought.has(name)));
   return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen, ...forNamespaces]
     .filter(({ info }) => !isAdmissionConfigResource(info));
+}
+
+/** The model lacks the name, labels and data of Helm's Secret. */
+function revisionRequestsIn(namespace: string): ApiRequest[] {
+  return (["CREATE", "UPDATE"] as const).map((each) => ({
+    ...requestOf(each, secrets, namespace),
+    unsent: "revision",
+  }));
 }
 
 /** Pods need the account and the certificates that controllers create. @param isBrought whether a manifest creates it */
@@ -194,6 +207,13 @@ function* controllerRequestsFor(
   if (kind !== "Pod") yield podCreationOf(pod);
   if (!pod.spec?.nodeName) yield unsent({ ...requestOf("CREATE", pods, namespace), subresource: "binding" });
   if (kind === "Deployment" && !keepsTemplate) yield requestOf("CREATE", replicaSets, namespace, [pod]);
+  // Rollouts, Jobs and ordered StatefulSets wait for the status of their pods.
+  const statusOf = (info: ResourceInfo) => unsent({ ...requestOf("UPDATE", info, namespace), subresource: "status" });
+  yield statusOf(pods);
+  // A Job ends only when its controller has removed its finalizer from each pod.
+  if (kind === "Job" || kind === "CronJob") {
+    yield* [unsent(requestOf("UPDATE", pods, namespace, [pod])), statusOf(jobs)];
+  }
   // A Job without labels gets those of its pods.
   if (kind === "CronJob") yield requestOf("CREATE", jobs, namespace, [controllerObjectOf(workload) ?? pod, pod]);
   if (kind === "StatefulSet" || kind === "DaemonSet") {
@@ -202,7 +222,7 @@ function* controllerRequestsFor(
   if (before === undefined || getPath(before, "spec", "selector") === undefined || kind === "Job") return;
   // A rollout scales the ReplicaSets and deletes the old pods.
   const forms = [pod, getPath(before, "spec", "template") ?? pod];
-  if (kind === "Deployment") yield unsent(requestOf("UPDATE", replicaSets, namespace, forms));
+  if (kind === "Deployment") yield* [unsent(requestOf("UPDATE", replicaSets, namespace, forms)), statusOf(replicaSets)];
   if (!keepsTemplate) yield unsent(requestOf("DELETE", pods, namespace, forms));
 }
 

@@ -423,7 +423,7 @@ Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that the
   }
 });
 
-Deno.test("policies see a chart's objects and the release's Secret as Helm sends them", async () => {
+Deno.test("policies see a chart's objects as Helm sends them", async () => {
   const policyOn = (resource: string, expression: string) => {
     const resourceRules = [{ apiGroups: ["*"], apiVersions: ["*"], operations: ["CREATE"], resources: [resource] }];
     const common = { apiVersion: "admissionregistration.k8s.io/v1", metadata: { name: "p" } };
@@ -443,8 +443,6 @@ Deno.test("policies see a chart's objects and the release's Secret as Helm sends
     [web, "deployments", `${isManaged} && ${isOwned}`],
     [web, "replicasets", isOwned],
     [bare, "pods", isManaged],
-    [web, "secrets", "object.type == 'helm.sh/release.v1' && object.metadata.labels.owner == 'helm'"],
-    [web, "secrets", "object.metadata.name == 'sh.helm.release.v1.a.v1'"],
   ] as const;
   for (const [object, resource, truth] of cases) {
     assert.match(await add(policyOn(resource, truth), { templates: [object] }), /^fits/, truth);

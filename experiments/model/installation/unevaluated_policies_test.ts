@@ -94,7 +94,7 @@ Deno.test("a binding leaves the verdict if its resources, names, exclusions or s
     [policyOn(naming("web"), withParameters), policyOn(naming("other"), withParameters)],
     [policyOn(rulesFor("deployments"), excluding("other")), policyOn(rulesFor("deployments"), excluding("web"))],
     [policyOn(rulesFor("pods"), labelled), [...policyOn(rulesFor("pods"), labelled), namespace]],
-    [policyOn(rulesFor("pods/binding")), policyOn(rulesFor("pods/status"), withParameters)],
+    [policyOn(rulesFor("pods/binding")), policyOn(rulesFor("pods/exec"), withParameters)],
     [policyOn(rulesFor("deployments"), withParameters), policyOn(rulesFor("deployments", ["UPDATE"]), withParameters)],
   ] as const;
   for (const [matched, unmatched] of pairs) {
@@ -240,11 +240,16 @@ Deno.test("a binding may deny the deletion of an object whose kind the input lac
   assert.doesNotMatch(await addFromHelm([...cluster.slice(1), account], [managed]), /that Helm deletes/);
 });
 
-Deno.test("a binding may deny the update of Helm's Secret, unless it has accepted its creation", async () => {
-  const frozen = policyOn(rulesFor("secrets", ["UPDATE"]), { expression: "false" });
-  assert.match(await addFromHelm(frozen, [web]), /^unknown.*b \(.*update of its Secret\)/);
-  assert.match(await addFromHelm(policyOn(rulesFor("secrets")), [web]), /^fits/);
-  assert.match(await add(frozen, [web]), /^fits/);
+Deno.test("a binding may deny Helm's Secret, which no policy is shown", async () => {
+  for (const operation of ["CREATE", "UPDATE"]) {
+    for (const expression of ["true", "false"]) {
+      const policy = policyOn(rulesFor("secrets", [operation]), { expression });
+      assert.match(await addFromHelm(policy, [web]), /^unknown.*b \(.*Secret in which Helm/);
+      assert.match(await add(policy, [web]), /^fits/);
+    }
+  }
+  const denying = policyOn(rulesFor("secrets"), { expression: "false" });
+  assert.match(await addFromHelm(denying, [web, objectOf("v1", "Secret", "own")]), /^does not fit.*"own" is forbidden/);
 });
 
 Deno.test("a binding may deny a rollout's deletions, also if the dump has only the workload's pods", async () => {
@@ -270,7 +275,8 @@ Deno.test("a policy sees what the apiserver and the controllers add to a pod", a
     [daemonSet, "object.metadata.labels.size() == 3 && object.metadata.labels.all(k, k == 'app' || k.contains('-'))"],
   ] as const;
   for (const [application, expression] of cases) {
-    const answerFor = (text: string) => add(policyOn(rulesFor("pods"), { expression: text }), [application]);
+    const answerFor = (text: string) =>
+      add(policyOn(rulesFor("pods", ["CREATE"]), { expression: text }), [application]);
     assert.match(await answerFor(expression), /^fits/, expression);
     assert.match(await answerFor(`!(${expression})`), /^does not fit.*failed expression/, expression);
   }
@@ -409,13 +415,28 @@ Deno.test("Helm may delete a resource that only a binding names, in any namespac
   assert.match(await addFromHelm(cluster, [web]), /^fits/);
 });
 
-Deno.test("a policy that tells an update from a creation may deny a rollout", async () => {
+Deno.test("a policy that accepts a new object may still deny a controller's update", async () => {
+  const accepting = (resource: string) => policyOn(rulesFor(resource));
   const running = podsOf("Deployment", "web", ["n0"], requesting(2));
-  const judging = (expression: string) => [...policyOn(rulesFor("replicasets"), { expression }), ...running];
-  assert.match(await add(judging("true"), [web]), /^fits/);
-  for (const expression of ["oldObject == null", "request.operation == 'CREATE'"]) {
-    assert.match(await add(judging(expression), [web]), /^unknown.*not evaluated: b \(/);
+  const mayDeny = /^unknown.*not evaluated: b \(.*controller/;
+  assert.match(await add([...accepting("replicasets"), ...running], [web]), mayDeny);
+  assert.match(await add(accepting("replicasets"), [web]), /^fits/);
+  assert.match(await add([storageClass, ...accepting("persistentvolumeclaims")], [withClaims(1)]), mayDeny);
+  for (const resource of ["pods", "pods/status", "jobs/status"]) {
+    assert.match(await add(accepting(resource), [jobWith()]), mayDeny, resource);
   }
+});
+
+Deno.test("a policy on replicas is not evaluated for the ReplicaSet of a Deployment with an autoscaler", async () => {
+  const spec = {
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
+    minReplicas: 3,
+    maxReplicas: 5,
+  };
+  const application = [web, objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", { spec })];
+  const policy = policyOn(rulesFor("replicasets", ["CREATE"]), { expression: "object.spec.replicas <= 2" });
+  assert.match(await add(policy, application), /^unknown.*b \(its policy reads replicas\)/);
+  assert.match(await add(policyOn(rulesFor("replicasets", ["UPDATE"])), application), /^unknown.*b \(/);
 });
 
 Deno.test("the loss of a node names the bindings that may deny its drain", async () => {
@@ -451,7 +472,9 @@ Deno.test("a policy sees every pod and claim of a StatefulSet, and a refusal nam
       policyOn(rulesFor("pods"), { expression: `object.spec.hostname != 'db-${ordinal}'` }),
       policyOn(rulesFor("pods"), { expression: `${claimName} != 'd-db-${ordinal}'` }),
       policyOn(naming("pods", `db-${ordinal}`), { expression: "false" }),
-      policyOn(rulesFor("persistentvolumeclaims"), { expression: `object.metadata.name != 'd-db-${ordinal}'` }),
+      policyOn(rulesFor("persistentvolumeclaims", ["CREATE"]), {
+        expression: `object.metadata.name != 'd-db-${ordinal}'`,
+      }),
       policyOn(naming("persistentvolumeclaims", `d-db-${ordinal}`), { expression: "false" }),
     ];
   };

@@ -13,7 +13,6 @@ import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
 import type { ClusterApi } from "../writes/cluster_api.ts";
 import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
-import { firstInputRead, type UnknownInput } from "../writes/policy_inputs.ts";
 import {
   type ApiRequest,
   type InstalledObjects,
@@ -42,11 +41,9 @@ const unsentReasons = {
   deletion: "no policy is asked about an object that Helm deletes",
   unlisted: "the release may have an object that the input lacks, and that Helm deletes",
   namespace: "no policy is asked about a new namespace, or about the objects that controllers create in it",
-  revision: "no policy is asked about Helm's update of its Secret",
+  revision: "no policy is asked about the Secret in which Helm records the release",
   scale: "no policy is asked about the request of an autoscaler",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
-
-const operationInputs: UnknownInput = { pattern: /\b(oldObject|operation)\b/ };
 
 interface Binding {
   readonly object: ValidatingAdmissionPolicyBinding;
@@ -78,17 +75,7 @@ export function admissionRemarks(
     ) {
       return "the input lacks the namespaces, whose labels it selects";
     }
-    // A policy that has accepted a new ReplicaSet, claim or Helm's Secret is taken to accept its update. That does not hold
-    // for a deletion, in which the expressions see no object.
-    const tellsOperationsApart = policy !== undefined &&
-      firstInputRead([operationInputs], policy, object) !== undefined;
-    const created = tellsOperationsApart ? [] : matched.filter(({ unsent }) => unsent === undefined);
-    const judged = new Set(created.map(({ info }) => info));
-    const isCovered = ({ unsent, info, operation, subresource }: ApiRequest) =>
-      unsent === undefined ||
-      (unsent === "controller" || unsent === "revision") && operation === "UPDATE" && subresource === "" &&
-        judged.has(info);
-    const unsent = matched.find((request) => !isCovered(request))?.unsent;
+    const unsent = matched.find((request) => request.unsent !== undefined)?.unsent;
     return unsent && unsentReasons[unsent];
   }
 

@@ -164,7 +164,9 @@ Deno.test("policies judge the ReplicaSet of a Deployment and the Job of a CronJo
   ] as const;
   for (const [object, resource, truth] of cases) {
     assert.match(await add(policyOn(resource, `!(${truth})`), [object]), /^does not fit.*denied/, truth);
-    assert.match(await add(policyOn(resource, truth), [object]), /^fits/, truth);
+    // No policy is asked about the updates of a Job's pods.
+    const accepted = object === cronJob && resource === "pods" ? /^unknown.*request of a controller/ : /^fits/;
+    assert.match(await add(policyOn(resource, truth), [object]), accepted, truth);
   }
   const set = workload("StatefulSet", "db", 1, requesting(1));
   assert.match(await add(policyOn("controllerrevisions", "false"), [set]), /^unknown.*not evaluated: b \(/);
@@ -202,7 +204,6 @@ Deno.test("a binding is named if it may refuse a request of a controller, schedu
     denying("endpointslices", "CREATE"),
     denying("endpoints", "CREATE"),
     denying("pods", "DELETE"),
-    denying("pods/status", "UPDATE"),
   ];
   for (const cluster of unsent) {
     assert.match(

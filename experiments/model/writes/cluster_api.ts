@@ -6,6 +6,7 @@ import type { Features } from "../../../api/versions/mod.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { systemNamespaces } from "../../input/dumps/gaps.ts";
 import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
+import { releaseSecretName } from "../helm/releases.ts";
 import { byKey } from "../volumes.ts";
 import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
 import { withUpstreamSelector } from "./namespace_selectors.ts";
@@ -96,7 +97,7 @@ export class ClusterApi implements AsyncDisposable {
         this.skippedBindings.set(binding, obstacle);
         continue;
       }
-      this.#lasting.push(policy, withoutUpdates(binding));
+      this.#lasting.push(policy, withoutPlaceholders(binding));
       this.bindings.add(binding);
     }
   }
@@ -106,11 +107,12 @@ export class ClusterApi implements AsyncDisposable {
   }
 }
 
-/** Updates are sent with placeholders for their values, which no policy must see. */
-function withoutUpdates(binding: ValidatingAdmissionPolicyBinding): ValidatingAdmissionPolicyBinding {
+/** Updates and Helm's Secret are sent with placeholders for their values, which no policy must see. */
+function withoutPlaceholders(binding: ValidatingAdmissionPolicyBinding): ValidatingAdmissionPolicyBinding {
   const { excludeResourceRules = [], ...match } = binding.spec?.matchResources ?? {};
   const updates = { operations: ["UPDATE"], apiGroups: ["*"], apiVersions: ["*"], resources: ["*"], scope: "*" };
-  const matchResources = { ...match, excludeResourceRules: [...excludeResourceRules, updates] };
+  const revision = { ...updates, operations: ["CREATE"], resources: ["secrets"], resourceNames: [releaseSecretName] };
+  const matchResources = { ...match, excludeResourceRules: [...excludeResourceRules, updates, revision] };
   return { ...binding, spec: { ...binding.spec, matchResources } };
 }
 

@@ -3,6 +3,7 @@ import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from
 import { getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { minimumsIn } from "./kept_fields.ts";
 
 export interface UnknownInput {
   /** It is undefined if the input is unknown in every request. */
@@ -25,14 +26,14 @@ const alwaysUnknown: readonly UnknownInput[] = [
 export function unknownInputsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): UnknownInput[] {
   const hasAccounts = ofKind(cluster, "ServiceAccount").length > 0;
   const deployments = new Set(ofKind(cluster, "Deployment").map(nameOf));
+  // A rollout or an autoscaler changes the replicas of a ReplicaSet after its creation.
+  const minimums = minimumsIn([...cluster, ...given]);
+  const isResized = ofKind(given, "Deployment").map(nameOf).some((name) => deployments.has(name) || minimums.has(name));
   const all = [
     ...alwaysUnknown,
     // A pod gets those of its account.
     ...hasAccounts ? [] : [{ resource: "pods", pattern: /imagePullSecrets/ }],
-    // A rollout creates its ReplicaSet with fewer replicas than the Deployment has.
-    ...given.some((each) => deployments.has(nameOf(each)))
-      ? [{ resource: "replicasets", pattern: /\breplicas\b/ }]
-      : [],
+    ...isResized ? [{ resource: "replicasets", pattern: /\breplicas\b/ }] : [],
     ...given.flatMap((each) => [...unknownInputsOfWorkload(each)]),
   ];
   return [...new Map(all.map((each) => [`${each.resource} ${each.pattern}`, each])).values()];

@@ -378,6 +378,23 @@ function policyOnReplicas(seed: number): Installation {
   return installationOf(draft);
 }
 
+/** Each policy accepts every manifest and new pod, and denies a later request of a controller or of Helm. */
+function policyOnLaterRequest(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "Deployment");
+  draft.shape = { ...draft.shape, cpu: "100m", replicas: 2 };
+  draft.mayBeUnknown = true;
+  const resource = pick(draft.random, ["replicasets", "persistentvolumeclaims", "secrets"] as const);
+  const expressions = {
+    replicasets: "object.spec.template.spec.containers[0].env[0].value == 'a'",
+    persistentvolumeclaims: "!has(object.spec.volumeName)",
+    secrets: "!('createdAt' in object.metadata.labels)",
+  };
+  if (resource === "replicasets") draft.earlierShape = { ...draft.shape, mode: "b" };
+  if (resource === "persistentvolumeclaims") draft.claim = "own";
+  deny(draft, "CREATE", resource, expressions[resource], { operations: ["CREATE", "UPDATE"] });
+  return releaseOf(draft);
+}
+
 const implicitCases = [
   policyOnAddedField,
   policyOnScale,
@@ -390,6 +407,7 @@ const implicitCases = [
   policyOnRenewedClaim,
   policyOnNewNamespace,
   policyOnReplicas,
+  policyOnLaterRequest,
 ];
 
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
