@@ -201,7 +201,7 @@ export const promises: Readonly<Record<string, string>> = {
     no key expires within its TTL => store/failover_test.ts => acknowledges no renewal of a lease
     may or may not have happened => apiserver/lost_answer_test.ts => does not take another client's equal write
     itself once there is room => store/quota_test.ts => accepts writes again after a deletion
-    only 10 s after a deletion => store/quota_test.ts => stays in NoSpace until a key is deleted
+    it compacts 10 s after the deletion => store/quota_test.ts => stays in NoSpace until a key is deleted
   `,
   "security.md": `
     all that they signed are refused => tests/long/key_rotation_test.ts => drop the old ones only when asked
