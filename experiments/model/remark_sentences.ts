@@ -142,9 +142,9 @@ export const plainSentences = {
   ),
   "fields-changed-by-others": withAdvice(
     listing(
-      "Others have changed these fields, which stay unless the chart states them, and then Helm 4 refuses the upgrade",
+      "Another program has changed these fields, so Helm 4 refuses the upgrade if the chart sets them",
     ),
-    "Give it --force-conflicts, or put those changes into the chart.",
+    "Run helm upgrade with --force-conflicts, or put the cluster's values into the chart.",
   ),
   "fields-added-by-others": withAdvice(
     listing("Others may have added these fields, which an update keeps although this answer leaves them out"),
@@ -204,7 +204,7 @@ export const plainSentences = {
   ),
   "needed-before-creation": withAdvice(
     listing("A hook needs these before Helm creates them"),
-    "Make them hooks of a lower weight.",
+    "Make each of them a hook too, with a lower helm.sh/hook-weight.",
   ),
   "needed-from-earlier-revision": listing("A hook needs these from an earlier revision, which the input lacks"),
   "needed-hook-deleted": withAdvice(
