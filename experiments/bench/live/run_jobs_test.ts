@@ -59,6 +59,7 @@ async function run(workload: BenchWorkload, scheduler?: FileScheduler, { warmUp 
   let isOver = false;
   void running.catch(() => {}).finally(() => isOver = true);
   for (let tick = 0; !isOver; tick++) {
+    if (tick > 100_000) throw new Error("The run does not end");
     // The controller serves only the trial job, and the run gives the others up.
     if (scheduler?.file.podTemplate !== undefined && tick === 10) {
       const metadata = { name: "trial", namespace: "default", labels: { [jobLabel]: "trial-1" } };

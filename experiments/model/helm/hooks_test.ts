@@ -21,7 +21,7 @@ Deno.test("the hooks of a phase run by weight and then by name, and a weight tha
     hook("c", "pre-install", "0"),
     hook("negative", "pre-install", "-1"),
     hook("test", "test"),
-    hook("plain", ""),
+    { ...hook("plain", "test"), metadata: { name: "plain" } },
   ];
   const namesOf = (isUpgrade: boolean) => {
     const { pre, main, post } = stepsOf(objects, isUpgrade);
@@ -38,7 +38,7 @@ Deno.test("Helm waits only for a hook that is a built-in Job or Pod", () => {
     [{ ...job, apiVersion: "v1", kind: "Pod" }, true],
     [{ ...job, apiVersion: "v1", kind: "Secret" }, false],
     [{ ...job, apiVersion: "batch.volcano.sh/v1alpha1" }, false],
-    [hook("a", ""), false],
+    [{ ...job, metadata: { name: "a" } }, false],
   ];
   for (const [object, expected] of cases) equal(runsToCompletion(object), expected, JSON.stringify(object));
 });
