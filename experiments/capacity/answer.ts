@@ -114,9 +114,11 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
   const takeRoom = (workloads: ReadonlySet<string>) =>
     pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
-  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcounted, mayShrink }) =>
+  const allOvercounted = remarks.flatMap(({ overcounted = [] }) => overcounted);
+  const mayBeSpurious = allOvercounted.length > 0 && explainsFailures(allOvercounted, pods, contents.nodes);
+  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcounted = [], mayShrink }) =>
     doubtsRefusal && (isUnfit || verdict === "unknown") ||
-    isUnfit && !isRefused && (overcounted && explainsFailures(overcounted, pods) || mayShrink && takeRoom(mayShrink))
+    isUnfit && !isRefused && (overcounted.length > 0 && mayBeSpurious || mayShrink && takeRoom(mayShrink))
   );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
@@ -160,13 +162,28 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   };
 }
 
-/** Returns whether each pod without a node belongs to one of the workloads, or was refused in the namespace of one. */
-function explainsFailures(workloads: readonly KubeObject[], pods: readonly JudgedPod[]): boolean {
+/** Returns whether each pod without a node belongs to one of the workloads, or may lack the quota or the room that they take. */
+function explainsFailures(
+  workloads: readonly KubeObject[],
+  pods: readonly JudgedPod[],
+  nodes: readonly Node[],
+): boolean {
   const names = new Set(workloads.map(nameOf));
   const namespaces = new Set(workloads.map(namespaceOf));
-  return pods.filter(({ outcome }) => outcome === "unfit" || outcome === "lost").every((
-    { source: { owner }, heldBy },
-  ) => names.has(ownerText(owner)) || heldBy === "admission" && namespaces.has(owner.namespace));
+  const takeRoom = pods.some(({ source, node }) => source.isNew && node !== null && names.has(ownerText(source.owner)));
+  const sizes = takeRoom ? nodes.map(resourcesOf) : [];
+  function isExplained({ source: { owner }, pod, heldBy }: JudgedPod): boolean {
+    if (names.has(ownerText(owner))) return true;
+    if (heldBy === "admission") return namespaces.has(owner.namespace);
+    const requests = requestsOf(pod);
+    return sizes.some((size) => !exceeds(requests, size));
+  }
+  return pods.every((each) => each.outcome === "unfit" ? isExplained(each) : each.outcome !== "lost");
+}
+
+/** The disk is left out, because a node may not state it. */
+function exceeds(requests: ResourceAmounts, size: ResourceAmounts): boolean {
+  return Object.entries(requests).some(([name, amount]) => name !== "ephemeral-storage" && amount > (size[name] ?? 0));
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {
@@ -196,8 +213,6 @@ function unstatedDiskRemarks(
   const unfit = pods.filter(({ outcome }) => outcome === "unfit");
   const needing = unfit.filter(({ pod }) => requestsOf(pod)["ephemeral-storage"]);
   if (needing.length === 0) return [];
-  const exceeds = (requests: ResourceAmounts, size: ResourceAmounts) =>
-    Object.entries(requests).some(([name, amount]) => name !== "ephemeral-storage" && amount > (size[name] ?? 0));
   // A search can add nodes, and hooks run one at a time.
   const together = candidates === undefined ? unfit.filter(({ source }) => source.hook === undefined) : [];
   const failsAnyway = exceeds(sumOf(together.map(({ pod }) => requestsOf(pod))), sumOf(sizes)) ||

@@ -12,7 +12,7 @@ interface CommonFields {
   readonly about: readonly Mention[];
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
-  /** The answer may count pods or claims of these workloads that will not exist, and which use their namespaces' quotas. */
+  /** The answer may count pods or claims of these workloads that will not exist, and so the room and quota that those take. */
   readonly overcounted?: readonly KubeObject[];
   /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
   readonly mayShrink?: ReadonlySet<string>;

@@ -40,7 +40,7 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
- * fields, ordinals, scaling and deletions, and those from 20,001 on finished pods and terminating claims. Without
+ * fields, ordinals and later requests, and those from 20,001 on finished pods and terminating claims. Without
  * `INSTALLATION_SEED`, a half, a fifth, a fifth and a tenth as many of these follow the others.
  */
 

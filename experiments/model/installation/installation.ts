@@ -118,7 +118,7 @@ export async function installApplication(
   if (isMarkRead) api.server.sentFormOf = sentFormsOf(release);
   const { refused, immutable } = await send();
   const needingHelm = [...withKubectl?.refused.keys() ?? []]
-    .filter((name) => !refused.has(name) && name !== nameOf(secret.object));
+    .filter((name) => !refused.has(name));
   const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
   const whole = await withSteps(
     { ...contents, assumptions },

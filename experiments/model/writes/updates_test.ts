@@ -26,6 +26,16 @@ Deno.test("an update that may never replace all pods is not said not to fit beca
   assert.match(await add(cluster, [setOf(2, { type: "RollingUpdate" })]), /^does not fit/);
 });
 
+Deno.test("a pod may get the room that the successors of such an update are counted with", async () => {
+  const urgent = objectOf("scheduling.k8s.io/v1", "PriorityClass", "urgent", { value: 10 });
+  const cluster = [urgent, workload("StatefulSet", "db", 3, requesting(1)), ...pods];
+  const larger = workload("StatefulSet", "db", 3, requesting(2, { priorityClassName: "urgent" }), {
+    updateStrategy: { type: "OnDelete" },
+  });
+  const answer = await add(cluster, [larger, workload("Deployment", "other/web", 1, requesting(4))]);
+  assert.match(answer, /^unknown: These workloads may be counted with their new/);
+});
+
 Deno.test("claims that a scale-down deletes may free the quota that other pods lack", async () => {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const setOf = (name: string, replicas: number, whenScaled: string) =>

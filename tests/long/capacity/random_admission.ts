@@ -16,7 +16,7 @@ import { asHook, ReleaseDraft } from "./release_draft.ts";
 export const firstAdmissionSeed = 10_001;
 /** The seeds from this one on draw a policy that `bench` does not evaluate. */
 export const firstUnevaluatedSeed = 15_001;
-/** The seeds from this one on draw a policy on what the manifests do not show: added fields, ordinals, scaling and deletions. */
+/** The seeds from this one on draw a policy on what the manifests do not show: added fields, ordinals and later requests. */
 export const firstImplicitSeed = 17_001;
 
 /** All cases of a cluster share its default class. */
