@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { DaemonSet, Pod } from "../../api/gen/types.ts";
+import type { DaemonSet, Pod, ValidatingAdmissionPolicy } from "../../api/gen/types.ts";
 import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { resources } from "../../api/resources.ts";
@@ -9,6 +9,7 @@ import type { BenchOptions } from "../../experiments/bench/setup.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { dumpText, nameOf } from "../../experiments/input/mod.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
+import { ofKind } from "../../experiments/objects/objects.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { batchesOf, numberVariable, seedRange } from "../kit/seeds.ts";
 import {
@@ -180,7 +181,8 @@ class Batch {
       }
     };
     await Promise.all([startCharts(), changeOthers()]);
-    let pods = await this.#cluster.settle();
+    const mayStick = new Set(cases.filter(mayDenyUpdates).map(({ namespace }) => namespace));
+    let pods = await this.#cluster.settle({ mayStick });
     let hasWaited = false;
     const wrong: string[] = [];
     let fitting = 0;
@@ -207,7 +209,7 @@ class Batch {
         answer.verdict === verdictFor(failure) ||
         answer.verdict === "unknown" && (mayBeUnknown || mayDoubtFailure && failure !== null);
       if (!isRight() && !hasWaited) {
-        pods = await this.#cluster.settle({ quietMs: retryMs });
+        pods = await this.#cluster.settle({ quietMs: retryMs, mayStick });
         hasWaited = true;
         failure = await failureNow();
       }
@@ -233,6 +235,13 @@ class Batch {
     }
     return { wrong, fitting };
   }
+}
+
+/** A controller whose update is denied retries it, and leaves no condition that would show that. */
+function mayDenyUpdates({ rules }: Installation): boolean {
+  return ofKind<ValidatingAdmissionPolicy>(rules, "ValidatingAdmissionPolicy")
+    .flatMap(({ spec }) => spec?.matchConstraints?.resourceRules ?? [])
+    .some(({ operations = [] }) => operations.includes("UPDATE") || operations.includes("*"));
 }
 
 function verdictFor(failure: string | null): CapacityAnswer["verdict"] {

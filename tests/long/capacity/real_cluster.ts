@@ -52,6 +52,8 @@ interface StartOptions {
 }
 
 export interface SettleOptions {
+  /** In these namespaces, a pod may wait for its volume for good, and a Deployment for its ReplicaSet. */
+  readonly mayStick?: ReadonlySet<string>;
   readonly quietMs?: number;
   /** Returns the state to which the kubelet brings a new pod. By default every pod becomes ready. */
   readonly stateOf?: (pod: Pod) => "ready" | "unready" | "pending";
@@ -171,12 +173,17 @@ export class RealCluster implements AsyncDisposable {
   }
 
   /** Starts and ends pods and provisions volumes until nothing changes, and the scheduler has tried every pod. */
-  async settle({ quietMs = defaultQuietMs, stateOf, reconcile }: SettleOptions = {}): Promise<readonly Pod[]> {
+  async settle(
+    { quietMs = defaultQuietMs, stateOf, reconcile, mayStick }: SettleOptions = {},
+  ): Promise<readonly Pod[]> {
     await Promise.all([this.#pods, this.#claims, this.#deployments].map((informer) => informer.caughtUp()));
     let state = "";
     let changedAtMs = 0;
     let lastWriteAtMs = 0;
-    const busy = () => [...this.#pods.list().filter(isUndecided), ...this.#deployments.list().filter(isScaling)];
+    const busy = () =>
+      [...this.#pods.list().filter(isUndecided), ...this.#deployments.list().filter(isScaling)].filter(({ metadata }) =>
+        !mayStick?.has(metadata?.namespace ?? "")
+      );
     const description = () => {
       const [latest = {}] = [...this.#pods.list(), ...this.#claims.list()].sort((a, b) =>
         Number(b.metadata?.resourceVersion) - Number(a.metadata?.resourceVersion)
