@@ -70,11 +70,12 @@ export class StatusWriter {
     if (this.#writing) return;
     this.#writing = true;
     let wrote = false;
+    let handled: PodStatus | null = null;
     try {
       await this.#subject.retry(async () => {
         for (;;) {
           const { pod, apiUid: uid } = this.#subject;
-          const wanted = this.#desired;
+          const wanted = handled = this.#desired;
           if (wanted === null || uid === null || this.#stopped) return;
           const status = statusPatch(pod.status ?? {}, wanted);
           if (status === null) return this.#settled(wrote);
@@ -100,6 +101,8 @@ export class StatusWriter {
     } finally {
       this.#writing = false;
     }
+    // A status may have been reported after the loop's last look, while `#writing` still kept it from being written.
+    if (this.#desired !== handled && this.#delayedWrite === null && !this.#stopped) await this.#write();
   }
 
   /** Records that the API server is up to date. @param wrote whether that required a write */
