@@ -115,3 +115,11 @@ Deno.test("compareHistories() compares watches up to the slowest one's revision,
   assert.deepEqual([upTo, violations], [2, []]);
   assert.deepEqual(lost, [acknowledged[1]]);
 });
+
+Deno.test("WatchChecker takes a watch to be complete up to its first start, but not up to where it reopens", () => {
+  const checker = new WatchChecker({ name: "w", matches: () => true, fromStart: false }, () => {});
+  checker.opened(5);
+  assert.equal(checker.complete, 4);
+  checker.opened(9);
+  assert.equal(checker.complete, 4);
+});
