@@ -62,6 +62,7 @@ export interface ApiRequest {
     | "deletion"
     | "unlisted"
     | "namespace"
+    | "account"
     | "revision"
     | "scale";
 }
@@ -141,7 +142,15 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   );
   const brought = new Set(ofKind(given, "Namespace").map(keyOf));
   const forNamespaces = installed.newNamespaces.flatMap((name) => namespaceRequestsFor(name, brought.has(name)));
-  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen, ...forNamespaces]
+  // A policy may have kept a namespace from ever getting this account.
+  const withDefaultAccount = [...newPods.values()].flat()
+    .filter(({ spec }) => (spec?.serviceAccountName || "default") === "default");
+  const forAccounts = [...new Set(withDefaultAccount.map(namespaceOf))]
+    .filter((namespace) => !present.has(objectText("serviceaccount", { namespace, name: "default" })))
+    .map((namespace): ApiRequest => (
+      { ...requestOf("CREATE", serviceAccounts, namespace), name: "default", unsent: "account" }
+    ));
+  return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen, ...forNamespaces, ...forAccounts]
     .filter(({ info }) => !isAdmissionConfigResource(info));
 }
 

@@ -104,7 +104,10 @@ Deno.test("a binding leaves the verdict if its resources, names, exclusions or s
 });
 
 Deno.test("an evaluated binding makes the verdict unknown only for a request that it has not seen", async () => {
-  assert.match(await add(policyOn(rulesFor("*", ["*"])), [web]), /^fits/);
+  assert.match(
+    await add([objectOf("v1", "ServiceAccount", "default"), ...policyOn(rulesFor("*", ["*"]))], [web]),
+    /^fits/,
+  );
   assert.doesNotMatch(await add(policyOn([...rulesFor("pods"), ...rulesFor("jobs")]), [web]), /not evaluated/);
   const old = [web, ...podsOf("Deployment", "web", ["n0", "n0"], requesting(1))];
   const containers = [{ ...requesting(1).containers[0], name: "c", image: "next" }];
@@ -336,8 +339,9 @@ Deno.test("every other binding that can deny is named, whatever it matches", asy
 Deno.test("a binding may deny what a new namespace or a new claim needs", async () => {
   const namespaces = ["default", "kube-system"].map((name) => ({ ...namespace, metadata: { name } }));
   const elsewhere = workload("Deployment", "shop/web", 1, requesting(1));
+  const account = objectOf("v1", "ServiceAccount", "default");
   for (const resource of ["namespaces", "serviceaccounts", "configmaps"]) {
-    const cluster = [...namespaces, ...policyOn(rulesFor(resource, ["CREATE"]), { expression: "false" })];
+    const cluster = [...namespaces, account, ...policyOn(rulesFor(resource, ["CREATE"]), { expression: "false" })];
     assert.match(await add(cluster, [elsewhere]), /^unknown.*not evaluated: b \(.*new namespace/, resource);
     assert.match(await add(cluster, [web]), /^fits/, resource);
   }
@@ -346,6 +350,15 @@ Deno.test("a binding may deny what a new namespace or a new claim needs", async 
     assert.match(await add(cluster, [withClaims(1)]), /^unknown.*not evaluated: b \(/);
     assert.match(await add(cluster, [web]), /^fits/);
   }
+});
+
+Deno.test("a binding may have denied the account default of a namespace, if the input does not show it", async () => {
+  const policy = policyOn(rulesFor("serviceaccounts", ["CREATE"]), { expression: "false" });
+  const cluster = [namespace, ...policy];
+  assert.match(await add(cluster, [web]), /^unknown.*not evaluated: b \(.*ServiceAccount default/);
+  const own = objectOf("v1", "ServiceAccount", "own");
+  const withAccount = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "own" }));
+  assert.match(await add([...cluster, own], [withAccount]), /^fits/);
 });
 
 Deno.test("a policy on new claims judges an ephemeral claim that is made again, and no claim that stays", async () => {

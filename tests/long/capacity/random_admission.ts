@@ -395,6 +395,16 @@ function policyOnLaterRequest(seed: number): Installation {
   return releaseOf(draft);
 }
 
+/** The policy is there before the namespace, which therefore never gets the account `default`. */
+function policyBeforeNamespace(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  draft.shape = { ...draft.shape, cpu: "100m" };
+  draft.mayBeUnknown = true;
+  deny(draft, "CREATE", "serviceaccounts", "false");
+  const { present: [namespace, ...others], rules, ...installation } = installationOf(draft);
+  return { ...installation, present: [...rules, ...others], rules: [must(namespace, "it comes first")] };
+}
+
 const implicitCases = [
   policyOnAddedField,
   policyOnScale,
@@ -408,6 +418,7 @@ const implicitCases = [
   policyOnNewNamespace,
   policyOnReplicas,
   policyOnLaterRequest,
+  policyBeforeNamespace,
 ];
 
 /** The API merges `matchLabelKeys` into a pod's selector, so that the pods of a StatefulSet no longer repel each other. */
