@@ -218,7 +218,7 @@ function* controllerRequestsFor(
   if (kind === "Deployment" && !keepsTemplate) yield requestOf("CREATE", replicaSets, namespace, [pod]);
   // Rollouts, Jobs and ordered StatefulSets wait for the status of their pods.
   const statusOf = (info: ResourceInfo) => unsent({ ...requestOf("UPDATE", info, namespace), subresource: "status" });
-  yield { ...statusOf(pods), forms: [pod] };
+  yield statusOf(pods);
   // A Job ends only when its controller has removed its finalizer from each pod.
   if (kind === "Job" || kind === "CronJob") {
     yield* [unsent(requestOf("UPDATE", pods, namespace, [pod])), statusOf(jobs)];

@@ -435,6 +435,9 @@ Deno.test("a policy that accepts a new object may still deny a controller's upda
   assert.match(await add([...accepting("replicasets"), ...running], [web]), mayDeny);
   assert.match(await add(accepting("replicasets"), [web]), /^fits/);
   assert.match(await add([storageClass, ...accepting("persistentvolumeclaims")], [withClaims(1)]), mayDeny);
+  // The kubelet updates the status of the old pods too, which may have other labels.
+  const selecting = policyOn(rulesFor("pods/status"), matching({ objectSelector: { matchLabels: { old: "label" } } }));
+  assert.match(await add([...selecting, ...running], [web]), /^unknown/);
   for (const resource of ["pods", "pods/status", "jobs/status"]) {
     assert.match(await add(accepting(resource), [jobWith()]), mayDeny, resource);
   }
