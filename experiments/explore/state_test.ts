@@ -50,7 +50,9 @@ Deno.test("objects with generated names are numbered by their content, and an or
 Deno.test("a field that is masked for its value must still exist, and only lost data is a difference", () => {
   const stateWith = (field: string, value?: string) =>
     new Map([["A a", new Map(value === undefined ? [] : [[field, value]])]]);
-  const [one, two, absent] = ["1", "2", undefined].map((value) => stateWith("f", value));
+  const one = stateWith("f", "1");
+  const two = stateWith("f", "2");
+  const absent = stateWith("f");
   const differs = (a = stateWith(""), b = stateWith(""), masked: string[] = []) =>
     diffStates(a, b, new Set(masked)).map(maskKeyOf);
   const valueMask = differs(one, two);
