@@ -75,7 +75,8 @@ export class StatusWriter {
       await this.#subject.retry(async () => {
         for (;;) {
           const { pod, apiUid: uid } = this.#subject;
-          const wanted = handled = this.#desired;
+          const wanted = this.#desired;
+          handled = wanted;
           if (wanted === null || uid === null || this.#stopped) return;
           const status = statusPatch(pod.status ?? {}, wanted);
           if (status === null) return this.#settled(wrote);
