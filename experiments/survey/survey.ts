@@ -30,7 +30,7 @@ import {
 import { namedOfKind } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { missingWorkloadsOf } from "./input/missing_workloads.ts";
-import { installation } from "./losses.ts";
+import { installation, type Loss } from "./losses.ts";
 import { type NodeRow, nodeRowsOf } from "./node_table.ts";
 import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
@@ -121,7 +121,7 @@ export interface SurveyReport {
   readonly interrupted: boolean;
   /** Whether the needed objects were read, something was judged, and every loss could be begun. */
   readonly isComplete: boolean;
-  /** It is present if objects were missing or a loss could not be tried, with a sentence for each reason. */
+  /** It is present if objects were missing, a loss could not be tried or nothing was judged, and says why. */
   readonly whyIncomplete?: readonly string[];
   /** It is present if nodes were drained although the input may have left out the PodDisruptionBudgets. */
   readonly drainedWithoutBudgets?: true;
@@ -223,10 +223,14 @@ export async function judge(
   const { omissions, ...coverage } = examination === null
     ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [] }
     : coverageOf(input, examination, only, missing);
+  const nodes = examination !== null && input.hasRealNodes ? nodeRowsOf(examination) : undefined;
+  // An error is a verdict, even if it has kept every workload from being judged.
+  const hasError = findings.some((each) => isFailing(each, "error"));
   const whyIncomplete = [
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
     ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
     ...problems,
+    ...hasError || signal.aborted ? [] : nothingJudgedTexts(coverage, losses, nodes),
   ];
   const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
@@ -263,7 +267,7 @@ export async function judge(
     interrupted: signal.aborted,
     isComplete,
     ...whyIncomplete.length > 0 && { whyIncomplete },
-    ...!input.knowsBudgets && losses.some(({ kind }) => kind === "drain" || kind === "upgrade") &&
+    ...!input.knowsBudgets && losses.some(drainsNodes) &&
       { drainedWithoutBudgets: true },
     failOn,
     green: isComplete && !findings.some((each) => isFailing(each, failOn)),
@@ -271,7 +275,7 @@ export async function judge(
     checks: checks.filter(({ cause }) => selection.hasCause(cause)),
     coverage,
     only,
-    ...examination !== null && input.hasRealNodes && { nodes: nodeRowsOf(examination) },
+    ...nodes !== undefined && { nodes },
     excuses: examination === null ? [] : excusesOf(examination),
     notes: [
       ...mergedNotes(notes).filter((note) => !judgedOtherwise.has(note)),
@@ -293,6 +297,19 @@ export async function judge(
     },
     inputFiles: findings.length === 0 ? {} : input.files,
   };
+}
+
+function drainsNodes({ kind }: Loss): boolean {
+  return kind === "drain" || kind === "upgrade";
+}
+
+/** Returns a sentence if the survey has judged nothing. */
+function nothingJudgedTexts({ judged }: Coverage, losses: readonly Loss[], nodes: readonly NodeRow[] = []): string[] {
+  if (judged.length === 0) return ["No workload was judged."];
+  // A DaemonSet counts as judged even then, because no drain evicts its pods.
+  const isNoDrainJudged = nodes.some(({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined) &&
+    nodes.every(({ canDrain }) => canDrain === null);
+  return isNoDrainJudged && losses.every(drainsNodes) ? ["No drain was judged, and no other loss was tried."] : [];
 }
 
 /** @throws CliError that names the custom resources, if the input has nothing else */

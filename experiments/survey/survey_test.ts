@@ -4,6 +4,7 @@ import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input/input.ts";
+import { surveyText } from "./report/text.ts";
 import { Runner } from "./runs/runner.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
 import { app, budget, inputOf, manifestInputOf, service } from "./testing.ts";
@@ -197,4 +198,31 @@ Deno.test("a report merges the notes about headless Services, and drops one that
   } finally {
     Runner.prototype.run = run;
   }
+});
+
+/** A binding without its policy may deny any request, and so every eviction. */
+const denyingBinding = objectOf("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "keep", {
+  spec: { policyName: "p", validationActions: ["Deny"] },
+});
+const agent = app({ name: "agent", kind: "DaemonSet", on: ["n0", "n1", "n2"] });
+
+Deno.test("a survey that has judged no workload does not pass, even if its findings are accepted", async () => {
+  const input = await inputOf([app(), budget(), denyingBinding]);
+  for (const options of [{}, { only: ["drain"] }, { accepted: parseAccepted("- cause: not judged", "a.yaml") }]) {
+    const report = await judged(input, options);
+    assert.match(surveyText(report, { out: null }), /^Failed.*Incomplete: No workload was judged/s);
+    assert.deepEqual([report.green, report.isComplete], [false, false]);
+  }
+});
+
+Deno.test("a survey of drains alone does not pass if it has judged none of them", async () => {
+  const input = await inputOf([app({ on: ["n0", "n1", "n2"] }), agent, budget(), denyingBinding]);
+  const { green, whyIncomplete } = await judged(input, { only: ["drain"] });
+  assert.deepEqual([green, whyIncomplete], [false, ["No drain was judged, and no other loss was tried."]]);
+  assert.equal((await judged(input)).green, true);
+});
+
+Deno.test("the first line of a partial survey counts the workloads and drains that it has judged", async () => {
+  const report = await judged(await inputOf([app(), agent, budget(), denyingBinding]), { only: ["drain"] });
+  assert.match(surveyText(report, { out: null }), /^Passed.* 1 of 2 workloads judged.* 2 of 3 drains not judged\./);
 });
