@@ -104,12 +104,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       result.stuckRollouts ?? [],
     ),
   ].flat();
-  const remarks = withoutDeniers(allRemarks, [
-    ...allRemarks.flatMap(({ verdict, about }) =>
-      verdict === "fits" ? [] : about.flatMap(({ reason }) => reason ?? [])
-    ),
-    ...pods.flatMap(({ outcome, reason }) => outcome === "unfit" ? reason ?? [] : []),
-  ]);
+  const hasRefusedPod = pods.some(({ outcome, heldBy }) => outcome === "unfit" && heldBy === "admission");
+  const remarks = withoutDeniers(allRemarks, hasRefusedPod);
   const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
   const takeRoom = (workloads: ReadonlySet<string>) =>

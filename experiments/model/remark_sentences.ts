@@ -12,6 +12,8 @@ export interface Mention {
   readonly reason?: string;
   /** The name of the workload that owns or needs the object. */
   readonly workload?: string;
+  /** It is present if the object is the binding of an admission policy, and has denied a request. */
+  readonly hasDenied?: true;
 }
 
 const namesShown = 3;

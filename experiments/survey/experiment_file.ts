@@ -3,13 +3,13 @@ import { stringify } from "yaml";
 import { claimRejections, rejections } from "../../scheduler/core/reasons.ts";
 import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { isCommonPath } from "../input/placeholders.ts";
+import { withoutNames } from "../model/message_kinds.ts";
 import { nameOf } from "../objects/objects.ts";
 import { type Case, trafficOf } from "./findings.ts";
 import type { Fields, Workload } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { isBarePod } from "./input/workloads.ts";
 import { followsRecovery, installation, isOutage, lossSteps, nodeTarget, targetOf } from "./losses.ts";
-import { withoutNames } from "./obstacles.ts";
 import { movingSteps } from "./runs/installation.ts";
 
 export interface ExperimentFile {

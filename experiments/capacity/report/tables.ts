@@ -9,6 +9,7 @@ import type {
   ResourceAmounts,
   WorkloadResult,
 } from "../../model/answer_types.ts";
+import { messageKindsOf } from "../../model/message_kinds.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { counted, type Table } from "../../report/text.ts";
 
@@ -150,7 +151,7 @@ export function poolTable({ pools, nodes, fewestNodes }: CapacityAnswer): Table 
 export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: CapacityAnswer): string[] {
   const compete = workloads.filter(({ pods }) => pods.unfit + pods.moved + pods.placed > 0).length > 1;
   const lacksRoom = workloads.some(({ pods, reason }) =>
-    pods.unfit > 0 && /Insufficient|Too many pods/.test(reason ?? "")
+    pods.unfit > 0 && messageKindsOf(reason ?? "").includes("room")
   );
   const overfull = nodes.filter(({ requested, allocatable }) =>
     ["cpu", "memory", "pods"].some((name) => (requested[name] ?? 0) > (allocatable[name] ?? 0))

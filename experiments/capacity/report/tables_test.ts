@@ -84,15 +84,17 @@ Deno.test("a preempted pod is replaced, lost, or without a node", () => {
 });
 
 Deno.test("each caveat of an answer stands only where it applies", () => {
-  const full = workloadOf("a", { unfit: 1 }, "Insufficient cpu");
+  const full = workloadOf("a", { unfit: 1 }, "0/1 nodes are available: 1 Insufficient cpu.");
+  const denied = workloadOf("a", { unfit: 1 }, 'pods "a" is forbidden: Insufficient rights');
   const search = { nodes: 2, nodesBefore: 2, lowerBound: { nodes: 1, resource: null }, nodesInRandomOrder: 3 };
   const order = /^Which pods go without.*$/;
   const cases: [Partial<CapacityAnswer>, RegExp][] = [
     [{ workloads: [full, workloadOf("b", { pending: 1 })], nodes: [nodeOf("n", 4)] }, /^$/],
+    [{ workloads: [denied, workloadOf("b", { placed: 1 })] }, /^$/],
     [{ workloads: [full, workloadOf("b", { moved: 1 })] }, order],
     [{ workloads: [full, workloadOf("b", { placed: 1 })] }, order],
     [
-      { workloads: [workloadOf("a", { unfit: 1 }, "a taint"), workloadOf("b", { placed: 1 }, "Insufficient cpu")] },
+      { workloads: [workloadOf("a", { unfit: 1 }, "a taint"), workloadOf("b", { placed: 1 }, full.reason)] },
       /^$/,
     ],
     [{ preemptions: [{ pod: "", workload: "", node: "", by: "", outcome: "lost" }] }, order],

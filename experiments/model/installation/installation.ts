@@ -116,6 +116,8 @@ export async function installApplication(
   const isMarkRead = api.bindings.size > 0 && release.objects.size > 0;
   const withKubectl = isMarkRead && !release.isRendered ? await send() : undefined;
   if (isMarkRead) api.server.sentFormOf = sentFormsOf(release);
+  // The answer reports only the denials of the objects as they are sent from here on.
+  api.server.deniers.clear();
   const { refused, immutable } = await send();
   const needingHelm = [...withKubectl?.refused.keys() ?? []]
     .filter((name) => !refused.has(name));

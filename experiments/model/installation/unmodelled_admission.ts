@@ -56,7 +56,7 @@ interface Binding {
 
 export function admissionRemarks(
   installed: InstalledObjects,
-  api: Pick<ClusterApi, "bindings" | "skippedBindings">,
+  api: Pick<ClusterApi, "bindings" | "skippedBindings" | "server">,
 ): Remark[] {
   const { all, given } = installed;
   const newPods = [...installed.newPods.values()].flat();
@@ -86,7 +86,8 @@ export function admissionRemarks(
   const remaining: Mention[] = [];
   for (const binding of bindingsIn(all, cluster, matcher)) {
     const reason = gapOf(binding);
-    const mention = mentionOf(binding.object);
+    const hasDenied = api.bindings.has(binding.object) && api.server.deniers.has(keyOf(binding.object));
+    const mention: Mention = { ...mentionOf(binding.object), ...hasDenied && { hasDenied } };
     if (!binding.canDeny) {
       const mayMatchLater = !api.bindings.has(binding.object) && later.some(binding.mayMatch);
       if (reason !== undefined || mayMatchLater) others.push(mention);
@@ -153,11 +154,23 @@ export function evictionPolicyRemarks(all: readonly KubeObject[], evicted: reado
   return remarkOn("fits", "policies-may-deny-evictions", mentions);
 }
 
-/** Takes a binding off the lists of unevaluated ones if it has denied a request. @param refusals the API's messages */
-export function withoutDeniers(remarks: readonly Remark[], refusals: readonly string[]): Remark[] {
-  const deniers = new Set(refusals.flatMap((text) => /with binding '([^']+)' denied request/.exec(text)?.[1] ?? []));
-  const isDenier = ({ object, item = "" }: Mention) =>
-    object.startsWith("validatingadmissionpolicybinding/") && deniers.has(item);
+/** These remarks quote the API's refusal of a manifest. */
+const refusalCodes: ReadonlySet<Remark["code"]> = new Set([
+  "refused",
+  "refused-if-new",
+  "custom-refused",
+  "custom-perhaps-refused",
+]);
+
+/** Takes the bindings that have denied a request off the lists of unevaluated ones, if the answer reports a refusal. */
+export function withoutDeniers(remarks: readonly Remark[], hasRefusedPod: boolean): readonly Remark[] {
+  if (!hasRefusedPod && !remarks.some(({ code, verdict }) => verdict !== "fits" && refusalCodes.has(code))) {
+    return remarks;
+  }
+  const deniers = new Set(
+    remarks.flatMap(({ about }) => about).flatMap(({ object, hasDenied }) => hasDenied ? object : []),
+  );
+  const isDenier = ({ object }: Mention) => deniers.has(object);
   return remarks.flatMap((remark) => {
     if (!remark.about.some(isDenier)) return remark;
     const about = remark.about.filter((each) => !isDenier(each));

@@ -43,9 +43,12 @@ Deno.test("a binding is named for the replacement or the eviction of a pod only 
 Deno.test("a binding that has denied a request is no longer listed as unevaluated", () => {
   const mention = (item: string, kind = "validatingadmissionpolicybinding") => ({ object: `${kind}/${item}`, item });
   const remarks = (...mentions: ReturnType<typeof mention>[]) => remarkOn("unknown", "policies-may-deny", mentions);
-  const refusals = ["ValidatingAdmissionPolicy 'p' with binding 'a' denied request: no"];
+  const denier = { ...mention("a"), hasDenied: true };
   const others = [mention("b"), mention("a", "validatingwebhookconfiguration")];
-  equal(withoutDeniers(remarks(mention("a"), ...others), refusals), remarks(...others));
-  equal(withoutDeniers(remarks(...others), refusals), remarks(...others));
-  equal(withoutDeniers(remarks(mention("a")), refusals), []);
+  equal(withoutDeniers(remarks(denier, ...others), true), remarks(...others));
+  equal(withoutDeniers(remarks(...others), true), remarks(...others));
+  equal(withoutDeniers([...remarks(denier), ...remarks(mention("a"))], true), []);
+  const refused = remarkOn("unknown", "refused-if-new", ["secret/a"]);
+  equal(withoutDeniers([...refused, ...remarks(denier)], false), refused);
+  equal(withoutDeniers(remarks(denier), false), remarks(denier));
 });

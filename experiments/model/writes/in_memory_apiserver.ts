@@ -39,6 +39,8 @@ export interface DryRun {
   /** Returns the object as the API would store it. */
   readonly stored?: () => KubeObject;
   readonly refusal?: Status;
+  /** The name of the ValidatingAdmissionPolicyBinding from which the refusal comes, if it comes from one. */
+  readonly deniedBy?: string | undefined;
   /** The paths of the fields that the API has dropped. */
   readonly unknownFields: readonly string[];
 }
@@ -71,6 +73,8 @@ const settings = {
 export class InMemoryApiServer implements AsyncDisposable {
   /** The objects for which the server gave an error that is no refusal. Nothing is known about them. */
   readonly failures: Mention[] = [];
+  /** The names of the ValidatingAdmissionPolicyBindings that have denied a request. */
+  readonly deniers = new Set<string>();
   /** Returns an object as its client would send it for creation. */
   sentFormOf: (object: KubeObject) => KubeObject = (object) => object;
   readonly #store: LocalStore;
@@ -159,7 +163,11 @@ export class InMemoryApiServer implements AsyncDisposable {
       // The cast is safe, because the server has encoded an object.
       return { stored: () => parseObject(bytes) as KubeObject, unknownFields };
     } catch (error) {
-      if (error instanceof ApiError && isRefusal(error.status)) return { refusal: error.status, unknownFields };
+      if (error instanceof ApiError && isRefusal(error.status)) {
+        const deniedBy = denyingBindingOf(error.status);
+        if (deniedBy !== undefined) this.deniers.add(deniedBy);
+        return { refusal: error.status, deniedBy, unknownFields };
+      }
       // The name is looked up only after admission and validation have accepted the object.
       const isTaken = error instanceof ApiError && error.reason === "AlreadyExists";
       if (!isTaken) this.failures.push({ object: nameOf(object), reason: errorMessage(error) });
@@ -212,6 +220,11 @@ export class InMemoryApiServer implements AsyncDisposable {
 
 function namespaceFor({ info }: Strategy, object: KubeObject): string {
   return info.namespaced ? namespaceOf(object) : "";
+}
+
+/** A Status has no field for the binding, which it names only at the start of its cause. */
+function denyingBindingOf({ details }: Status): string | undefined {
+  return /^ValidatingAdmissionPolicy '[^']+' with binding '([^']+)'/.exec(details?.causes?.[0]?.message ?? "")?.[1];
 }
 
 /** As upstream, some plug-ins refuse with a 500 that has no reason. A server's own errors have one. */

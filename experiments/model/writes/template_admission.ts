@@ -33,8 +33,8 @@ const randomSuffix = "x7k2p";
 /** The answer for the pod that was sent. */
 interface Sample extends AdmittedPod {
   readonly name: string;
-  /** Whether the name has the form that the API generates, which the names of the model's pods lack. */
-  readonly isGenerated?: boolean;
+  /** Whether the refusal keeps this name for all pods of the template. */
+  readonly keepsName?: boolean;
 }
 
 /**
@@ -103,13 +103,14 @@ async function sampleOf(server: InMemoryApiServer, given: Readonly<Pod>, control
     kind: "Pod",
     metadata: { ...metadata, name, ...owners && { ownerReferences: owners } },
   };
-  const { stored, refusal } = await server.create(withControllerMetadata(pod));
+  const { stored, refusal, deniedBy } = await server.create(withControllerMetadata(pod));
   if (stored !== undefined) return { name, pod: withoutDefaultTolerations(stored(), given) };
   setPodDefaults(pod);
   if (refusal === undefined) return { name, pod };
   const causes = joinCauses(refusal);
   const message = causes === undefined ? refusal.message ?? "" : `the pod is invalid: ${causes}`;
-  return { name, isGenerated: Boolean(isGenerated), pod, refusal: message };
+  // A policy may deny a pod for the length of its name, which the model's shorter name would make inexplicable.
+  return { name, keepsName: Boolean(isGenerated) && deniedBy !== undefined, pod, refusal: message };
 }
 
 /** Adds the labels and the finalizer that a controller gives its pods, and that only a policy reads. */
@@ -149,9 +150,7 @@ function admittedLike(sample: Sample, given: Readonly<Pod>): AdmittedPod {
   const metadata = { ...given.metadata, ...annotations && { annotations } };
   const pod = { ...given, apiVersion: "v1", kind: "Pod", metadata, spec };
   if (sample.refusal === undefined) return { pod };
-  // A policy may deny a pod for the length of its name, which the model's shorter name would make inexplicable.
-  const keepsName = sample.isGenerated && sample.refusal.includes("ValidatingAdmissionPolicy");
-  return { pod, refusal: keepsName ? sample.refusal : renamed(sample.refusal, sample.name, given) };
+  return { pod, refusal: sample.keepsName ? sample.refusal : renamed(sample.refusal, sample.name, given) };
 }
 
 /** Returns the API's message for an object that is like the one that it names. */
