@@ -91,7 +91,7 @@ export interface InstalledObjects {
   readonly sentFormOf: (object: KubeObject) => KubeObject;
 }
 
-/** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes. */
+/** Returns the requests that must succeed for the manifests to be applied, and for their pods to get nodes and traffic. */
 export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   const { all, given, newPods, present, updated, unchanged, deleted, unlisted, revision, sentFormOf } = installed;
   const definitions = definitionsIn(all);
@@ -132,6 +132,7 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
     if (before !== undefined && replicas < Number(getPath(before, "spec", "replicas") ?? 0)) {
       yield* scaleDownRequestsFor(before);
     }
+    if (object.kind === "Service" && isBuiltIn(object)) yield* endpointSliceRequestsFor(object);
     const isNewClaim = object.kind === "PersistentVolumeClaim" && before === undefined;
     yield* isNewClaim ? bindingRequestsIn(namespaceOf(object)) : claimRequestsFor(object, ownPods, present);
   }
@@ -169,6 +170,15 @@ function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
     { ...requestOf("CREATE", serviceAccounts, name), name: "default" },
     { ...requestOf("CREATE", configMaps, name), name: "kube-root-ca.crt" },
   ].map((request) => ({ ...request, unsent: "namespace" }));
+}
+
+/** A Service reaches the pods that it selects only through the EndpointSlices that a controller writes. */
+function endpointSliceRequestsFor(service: KubeObject): ApiRequest[] {
+  if (!getPath(service, "spec", "selector") || getPath(service, "spec", "type") === "ExternalName") return [];
+  return (["CREATE", "UPDATE"] as const).map((each) => ({
+    ...requestOf(each, endpointSlices, namespaceOf(service)),
+    unsent: "controller",
+  }));
 }
 
 function scaleDownRequestsFor(workload: KubeObject): ApiRequest[] {

@@ -547,3 +547,14 @@ Deno.test("a preemption is no drain", async () => {
   assert.match(answer, /1 pod is preempted/);
   assert.doesNotMatch(answer, /drain/);
 });
+
+Deno.test("a binding may deny the EndpointSlices of a Service that selects pods", async () => {
+  const serviceWith = (spec: object) => objectOf("v1", "Service", "web", { spec: { ports: [{ port: 80 }], ...spec } });
+  const selector = { app: "web" };
+  const external = serviceWith({ selector, type: "ExternalName", externalName: "example.com" });
+  for (const operation of ["CREATE", "UPDATE"]) {
+    const policy = policyOn(rulesFor("endpointslices", [operation]), { expression: "false" });
+    assert.match(await add(policy, [web, serviceWith({ selector })]), /^unknown.*not evaluated: b \(.*controller/);
+    for (const other of [serviceWith({}), external]) assert.match(await add(policy, [web, other]), /^fits/);
+  }
+});
