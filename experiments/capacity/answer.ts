@@ -25,7 +25,7 @@ import {
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
-import type { PodState } from "../model/placement/simulation.ts";
+import type { PodState, Simulation } from "../model/placement/simulation.ts";
 import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
@@ -111,7 +111,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const takeRoom = (workloads: ReadonlySet<string>) =>
     pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
   const allOvercounted = remarks.flatMap(({ overcounted = [] }) => overcounted);
-  const mayBeSpurious = allOvercounted.length > 0 && explainsFailures(allOvercounted, pods, contents.nodes);
+  const mayBeSpurious = allOvercounted.length > 0 && explainsFailures(allOvercounted, pods, contents.nodes, simulation);
   const doubts = remarks.filter(({ verdict, doubtsRefusal, overcounted = [], mayShrink }) =>
     doubtsRefusal && (isUnfit || verdict === "unknown") ||
     isUnfit && !isRefused && (overcounted.length > 0 && mayBeSpurious || mayShrink && takeRoom(mayShrink))
@@ -163,6 +163,7 @@ function explainsFailures(
   workloads: readonly KubeObject[],
   pods: readonly JudgedPod[],
   nodes: readonly Node[],
+  simulation: Simulation,
 ): boolean {
   const names = new Set(workloads.map(nameOf));
   const namespaces = new Set(workloads.map(namespaceOf));
@@ -174,7 +175,11 @@ function explainsFailures(
     const requests = requestsOf(pod);
     return sizes.some((size) => !exceeds(requests, size));
   }
-  return pods.every((each) => each.outcome === "unfit" ? isExplained(each) : each.outcome !== "lost");
+  const preempted = new Set(
+    simulation.victims.filter(({ node }) => takeRoom && simulation.nodes.has(node)).map(({ victim }) => victim.source),
+  );
+  return pods.filter(({ source }) => !preempted.has(source))
+    .every((each) => each.outcome === "unfit" ? isExplained(each) : each.outcome !== "lost");
 }
 
 /** The disk is left out, because a node may not state it. */

@@ -53,3 +53,15 @@ Deno.test("claims that a scale-down deletes may free the quota that other pods l
   assert.match(await answerFor(1, "Retain"), /^does not fit/);
   assert.match(await answerFor(3, "Delete"), /^does not fit/);
 });
+
+Deno.test("a bare pod is not said to be lost to a successor that may never be created", async () => {
+  const urgent = objectOf("scheduling.k8s.io/v1", "PriorityClass", "urgent", { value: 10 });
+  const bare = objectOf("v1", "Pod", "bare", { spec: requesting(4, { nodeName: "n0" }) });
+  const cluster = [urgent, workload("StatefulSet", "db", 3, requesting(1)), ...pods, bare];
+  const answerFor = (type: string) =>
+    add(cluster, [
+      workload("StatefulSet", "db", 3, requesting(2, { priorityClassName: "urgent" }), { updateStrategy: { type } }),
+    ]);
+  assert.match(await answerFor("OnDelete"), /^unknown: These workloads may be counted with their new.*is lost/);
+  assert.match(await answerFor("RollingUpdate"), /^does not fit.*is lost/);
+});
