@@ -10,7 +10,7 @@ import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
@@ -82,12 +82,21 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const { simulation, stuckRollouts = [], orders } = await playScenario(scenario, deps);
   const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
+  // The model still counts the claims that a scale-down deletes, so a cluster may admit the pods that it refuses.
+  const keptClaims = installation.remarks.filter(({ code }) => code === "claim-quota-kept");
+  const freed = new Set(keptClaims.flatMap(({ overcounted = [] }) => overcounted).map(namespaceOf));
+  const doubtful = new Set(
+    waiting.filter(({ heldBy, pod }) => heldBy === "admission" && freed.has(namespaceOf(pod)))
+      .map(({ source }) => ownerText(source.owner)),
+  );
+  const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
     ...[...reasons].map(([name, reason]): Remark => ({
-      verdict: orders !== undefined && orders.failed < orders.tried ? "unknown" : "does not fit",
+      verdict: dependsOnOrder || doubtful.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
       about: [{ object: name, reason: obstacleOfMessage(reason).text }],
     })),
+    ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
     ...remarkOn("unknown", "rollout-may-stick", stuckRollouts),
   ];
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { manifestText } from "../../tests/kit/objects.ts";
+import { manifestText, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
 import { app, clusterOf } from "./testing.ts";
@@ -19,6 +19,34 @@ Deno.test("plain manifests delete nothing, and get a remark only if their own po
       assert.match(remarks.map((each) => `${each.verdict}: ${each.code} ${objectsOf(each)}`).join("\n"), expected);
       assert.deepEqual([deleted, read.assumptions], [[], []]);
     }
+  } finally {
+    await Deno.remove(path);
+  }
+});
+
+Deno.test("pods are not said not to fit for lack of the quota that a scale-down may free", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const path = await Deno.makeTempFile({ suffix: ".yaml" });
+  async function remarksFor(whenScaled: string): Promise<string[]> {
+    const setOf = (name: string, replicas: number) =>
+      workload("StatefulSet", name, replicas, requesting(1), {
+        volumeClaimTemplates: [{ metadata: { name: "d" }, spec }],
+        persistentVolumeClaimRetentionPolicy: { whenScaled },
+      });
+    const dump = await clusterOf([
+      objectOf("v1", "ResourceQuota", "q", { spec: { hard: { persistentvolumeclaims: "3" } } }),
+      setOf("db", 3),
+      ...podsOf("StatefulSet", "db", ["n0", "n1", "n2"], requesting(1)),
+      ...[0, 1, 2].map((i) => objectOf("v1", "PersistentVolumeClaim", `d-db-${i}`, { spec })),
+    ]);
+    await Deno.writeTextFile(path, manifestText([setOf("db", 1), setOf("cache", 2)]));
+    const { remarks = [] } = await readForCluster(dump, { add: [path] });
+    return remarks.filter(({ code }) => code === "pods-do-not-fit" || code === "claim-quota-kept")
+      .map(({ verdict, code }) => `${verdict}: ${code}`);
+  }
+  try {
+    assert.deepEqual(await remarksFor("Delete"), ["unknown: pods-do-not-fit", "unknown: claim-quota-kept"]);
+    assert.deepEqual(await remarksFor("Retain"), ["does not fit: pods-do-not-fit"]);
   } finally {
     await Deno.remove(path);
   }
