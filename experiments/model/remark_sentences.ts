@@ -60,7 +60,7 @@ export const plainSentences = {
   "policies-may-deny": withAdvice(
     unchecked(`${bindingsLead} deny the added objects, and are not evaluated`),
     "Ask the cluster with kubectl apply --dry-run=server, for the manifests and for a pod of each workload. " +
-      "That tests no deletion, scaling or rollout.",
+      "Test a deletion with kubectl delete --dry-run=server. For a controller's requests, read the policy.",
   ),
   "policies-may-deny-evictions": withAdvice(
     unchecked(`${bindingsLead} deny the evictions of a drain, and are not evaluated`),
@@ -110,7 +110,8 @@ export const plainSentences = {
   },
   "rollout-may-stick": withAdvice(
     listing("Rollouts that may get stuck, because a step finds no free node or quota"),
-    "Make room, or let the rollout remove an old pod first (maxUnavailable).",
+    "Make room, or let the rollout remove an old pod first (maxUnavailable). " +
+      "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
   ),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",

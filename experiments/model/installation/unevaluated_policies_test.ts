@@ -214,6 +214,7 @@ Deno.test("a binding may deny the deletion of a hook, or of an object that an up
       metadata: { annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy } },
     });
   assert.match(await addFromHelm(keeping, [web, hookWith("hook-succeeded")]), /^unknown.*b \(.*that Helm deletes\)/);
+  assert.match(await addFromHelm(keeping, [web, hookWith("hook-succeeded")]), /kubectl delete --dry-run=server/);
   const replaced = hookWith("before-hook-creation");
   assert.match(await addFromHelm(keeping, [web, replaced]), /^fits/);
   assert.match(await addFromHelm([...keeping, replaced], [web, replaced]), /^unknown.*that Helm deletes/);

@@ -50,7 +50,13 @@ export function updateOf(
 ): ObjectUpdate {
   const fields = editedFieldsOf(before);
   if (fields === undefined) {
-    return { before, object: manifest, kept: [], unsure: defaultedStrategyOf(manifest, before), overwritten: [] };
+    return {
+      before,
+      object: manifest,
+      kept: [],
+      unsure: defaultedStrategyOf(manifest, before, written),
+      overwritten: [],
+    };
   }
   const isMerged = keepsEdits && followsManifest(manifest);
   const object = isMerged ? withEdits(manifest, before, fields, written) : manifest;
@@ -60,7 +66,7 @@ export function updateOf(
   const changes = compareKeys(manifest, object);
   const unsure = [
     ...getPath(before, "spec", "paused") && !getPath(object, "spec", "paused") ? ["spec.paused"] : [],
-    ...defaultedStrategyOf(object, before),
+    ...defaultedStrategyOf(object, before, written),
     ...outermostPathsOf(
       isMerged && written === undefined ? union(defaultsAmong(overwritten, object), orphaned) : orphaned,
     ),
@@ -99,8 +105,8 @@ function defaultsAmong(fields: FieldSet, object: KubeObject): FieldSet {
   return difference(fields, union(modified, removed));
 }
 
-/** Returns the first field in which the cluster's strategy differs from a default in the manifest, whoever has set it. */
-function defaultedStrategyOf(object: KubeObject, before: KubeObject): string[] {
+/** Returns the first field in which the cluster's strategy differs from a default that the manifest leaves unstated. */
+function defaultedStrategyOf(object: KubeObject, before: KubeObject, written: KubeObject | undefined): string[] {
   const { strategy, updateStrategy, ...spec } = asRecord(getPath(object, "spec"));
   if (!isBuiltIn(object) || (strategy ?? updateStrategy) === undefined) return [];
   const rules = defaultRules();
@@ -112,7 +118,8 @@ function defaultedStrategyOf(object: KubeObject, before: KubeObject): string[] {
   const isRolling = getPath(strategy ?? updateStrategy, "type") === "RollingUpdate";
   const omitted = isRolling ? pathsOf(intersection(removed, rules.compare(defaults, before).modified)) : [];
   return [...pathsOf(difference(modified, stated)), ...omitted]
-    .filter((path) => /^spec\.(strategy|updateStrategy)\./.test(path)).slice(0, 1);
+    .filter((path) => /^spec\.(strategy|updateStrategy)\./.test(path))
+    .filter((path) => (getPath(written, ...path.split(".")) ?? null) === null).slice(0, 1);
 }
 
 /** Returns the manifests as the cluster would store them, and lists each field that an update keeps or loses. */

@@ -65,3 +65,20 @@ Deno.test("a bare pod is not said to be lost to a successor that may never be cr
   assert.match(await answerFor("OnDelete"), /^unknown: These workloads may be counted with their new.*is lost/);
   assert.match(await answerFor("RollingUpdate"), /^does not fit.*is lost/);
 });
+
+Deno.test("a manifest that states the default partition is not told to state it", async () => {
+  const setOf = (rollingUpdate: object) =>
+    workload("StatefulSet", "db", 3, requesting(1), { updateStrategy: { type: "RollingUpdate", rollingUpdate } });
+  const cluster = [setOf({ partition: 2 }), ...pods];
+  for (const unstated of [{}, { partition: null }]) {
+    assert.match(await add(cluster, [setOf(unstated)]), /^unknown.*partition.*State them/);
+  }
+  assert.match(await add(cluster, [setOf({ partition: 0 })]), /^fits/);
+});
+
+Deno.test("the advice for a stuck rollout covers a quota on revisions", async () => {
+  const earlier = { ...workload("StatefulSet", "db", 3, requesting(1)), status: { observedGeneration: 1 } };
+  const cluster = [quotaOf({ "count/controllerrevisions.apps": "0" }), earlier, ...pods];
+  const answer = await add(cluster, [workload("StatefulSet", "db", 3, requesting(2))]);
+  assert.match(answer, /^unknown: Rollouts that may get stuck.*ControllerRevisions is full, raise it/);
+});
