@@ -143,14 +143,7 @@ export function neededRequestsOf(installed: InstalledObjects): ApiRequest[] {
   );
   const brought = new Set(ofKind(given, "Namespace").map(keyOf));
   const forNamespaces = installed.newNamespaces.flatMap((name) => namespaceRequestsFor(name, brought.has(name)));
-  // A policy may have kept a namespace from ever getting this account.
-  const withDefaultAccount = [...newPods.values()].flat()
-    .filter(({ spec }) => (spec?.serviceAccountName || "default") === "default");
-  const forAccounts = [...new Set(withDefaultAccount.map(namespaceOf))]
-    .filter((namespace) => !present.has(objectText("serviceaccount", { namespace, name: "default" })))
-    .map((namespace): ApiRequest => (
-      { ...requestOf("CREATE", serviceAccounts, namespace), name: "default", unsent: "account" }
-    ));
+  const forAccounts = defaultAccountRequestsOf(installed);
   return [...given.flatMap((each) => [...requestsFor(each)]), ...deletions, ...unseen, ...forNamespaces, ...forAccounts]
     .filter(({ info }) => !isAdmissionConfigResource(info));
 }
@@ -163,11 +156,25 @@ function revisionRequestsIn(namespace: string): ApiRequest[] {
   }));
 }
 
-/** Pods need the account and the certificates that controllers create. @param isBrought whether a manifest creates it */
+/** A controller gives each new namespace this account, and a policy may have kept an older one from ever getting it. */
+function defaultAccountRequestsOf({ newNamespaces, newPods, present }: InstalledObjects): ApiRequest[] {
+  const users = [...newPods.values()].flat().filter(({ spec }) =>
+    (spec?.serviceAccountName || "default") === "default"
+  );
+  const lacking = [...new Set(users.map(namespaceOf))]
+    .filter((namespace) => !present.has(objectText("serviceaccount", { namespace, name: "default" })));
+  const created = new Set(newNamespaces);
+  return [...new Set([...created, ...lacking])].map((namespace) => ({
+    ...requestOf("CREATE", serviceAccounts, namespace),
+    name: "default",
+    unsent: created.has(namespace) ? "namespace" : "account",
+  }));
+}
+
+/** Pods need the certificates that a controller publishes. @param isBrought whether a manifest creates the namespace */
 function namespaceRequestsFor(name: string, isBrought: boolean): ApiRequest[] {
   return [
     ...isBrought ? [] : [{ ...requestOf("CREATE", namespaces, ""), name }],
-    { ...requestOf("CREATE", serviceAccounts, name), name: "default" },
     { ...requestOf("CREATE", configMaps, name), name: "kube-root-ca.crt" },
   ].map((request) => ({ ...request, unsent: "namespace" }));
 }

@@ -62,7 +62,10 @@ export function admissionRemarks(
   const newPods = [...installed.newPods.values()].flat();
   const cluster = [...installed.present.values()];
   const matcher = new RequestMatcher([...cluster, ...all], ofKind(cluster, "Namespace").length > 0);
-  const needed = neededRequestsOf(installed);
+  const bindings = bindingsIn(all, cluster, matcher);
+  const configurations = ["Mutating", "Validating"]
+    .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`));
+  const needed = bindings.length + configurations.length > 0 ? neededRequestsOf(installed) : [];
   const withPods = [...newPods, ...given.filter((each) => podPartOf(each) !== undefined)];
   const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
 
@@ -84,7 +87,7 @@ export function admissionRemarks(
   const denying: Mention[] = [];
   const others: Mention[] = [];
   const remaining: Mention[] = [];
-  for (const binding of bindingsIn(all, cluster, matcher)) {
+  for (const binding of bindings) {
     const reason = gapOf(binding);
     const hasDenied = api.bindings.has(binding.object) && api.server.deniers.has(keyOf(binding.object));
     const mention: Mention = { ...mentionOf(binding.object), ...hasDenied && { hasDenied } };
@@ -104,8 +107,7 @@ export function admissionRemarks(
         ? [each]
         : [{ ...each, operation: "CREATE" }, { ...each, operation: "UPDATE" }]
     );
-  const webhooks = ["Mutating", "Validating"]
-    .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`))
+  const webhooks = configurations
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => matcher.matchesWebhook(hook, it))));
   const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
   const selecting = [...new Set(newPods.map(namespaceOf))]
