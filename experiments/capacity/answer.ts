@@ -1,6 +1,5 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
 import type { Node, PersistentVolumeClaim } from "../../api/gen/types.ts";
-import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { missingPodsOf } from "../input/mod.ts";
@@ -26,7 +25,7 @@ import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
 import type { PodState, Simulation } from "../model/placement/simulation.ts";
-import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { objectsOf, type Overcount, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
@@ -108,13 +107,10 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const remarks = withoutDeniers(allRemarks, hasRefusedPod);
   const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");
   const isUnfit = isRefused || counts.unfit + counts.lost > 0;
-  const takeRoom = (workloads: ReadonlySet<string>) =>
-    pods.some(({ source, node }) => node !== null && workloads.has(ownerText(source.owner)));
-  const allOvercounted = remarks.flatMap(({ overcounted = [] }) => overcounted);
-  const mayBeSpurious = allOvercounted.length > 0 && explainsFailures(allOvercounted, pods, contents.nodes, simulation);
-  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcounted = [], mayShrink }) =>
-    doubtsRefusal && (isUnfit || verdict === "unknown") ||
-    isUnfit && !isRefused && (overcounted.length > 0 && mayBeSpurious || mayShrink && takeRoom(mayShrink))
+  const overcounts = isUnfit && !isRefused ? overcountsIn(remarks, pods) : [];
+  const mayBeSpurious = overcounts.length > 0 && explainsFailures(overcounts, pods, contents.nodes, simulation);
+  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcount }) =>
+    doubtsRefusal && (isUnfit || verdict === "unknown") || mayBeSpurious && overcount && overcounts.includes(overcount)
   );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
@@ -158,17 +154,32 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   };
 }
 
+/** Returns the overcounts that may matter. Fewer replicas do not help a workload of which not even one has a node. */
+function overcountsIn(remarks: readonly Remark[], pods: readonly JudgedPod[]): Overcount[] {
+  return remarks.flatMap(({ overcount }) => overcount ?? [])
+    .filter((each) => each.keepsOnePod ? takesRoom(each, pods) : each.workloads.length > 0);
+}
+
+/** Returns whether a pod that may not exist has a node. */
+function takesRoom({ workloads, keepsOnePod }: Overcount, pods: readonly JudgedPod[]): boolean {
+  const names = new Set(workloads.map(nameOf));
+  return pods.some(({ source, node }) =>
+    node !== null && (keepsOnePod || source.isNew) && names.has(ownerText(source.owner))
+  );
+}
+
 /** Returns whether each pod without a node belongs to one of the workloads, or may lack the quota or the room that they take. */
 function explainsFailures(
-  workloads: readonly KubeObject[],
+  overcounts: readonly Overcount[],
   pods: readonly JudgedPod[],
   nodes: readonly Node[],
   simulation: Simulation,
 ): boolean {
+  const workloads = overcounts.flatMap((each) => each.workloads);
   const names = new Set(workloads.map(nameOf));
   const namespaces = new Set(workloads.map(namespaceOf));
-  const takeRoom = pods.some(({ source, node }) => source.isNew && node !== null && names.has(ownerText(source.owner)));
-  const sizes = takeRoom ? nodes.map(resourcesOf) : [];
+  const isRoomTaken = overcounts.some((each) => takesRoom(each, pods));
+  const sizes = isRoomTaken ? nodes.map(resourcesOf) : [];
   function isExplained({ source: { owner }, pod, heldBy }: JudgedPod): boolean {
     if (names.has(ownerText(owner))) return true;
     if (heldBy === "admission") return namespaces.has(owner.namespace);
@@ -176,7 +187,9 @@ function explainsFailures(
     return sizes.some((size) => !exceeds(requests, size));
   }
   const preempted = new Set(
-    simulation.victims.filter(({ node }) => takeRoom && simulation.nodes.has(node)).map(({ victim }) => victim.source),
+    simulation.victims.filter(({ node }) => isRoomTaken && simulation.nodes.has(node)).map(({ victim }) =>
+      victim.source
+    ),
   );
   return pods.filter(({ source }) => !preempted.has(source))
     .every((each) => each.outcome === "unfit" ? isExplained(each) : each.outcome !== "lost");

@@ -5,6 +5,13 @@ import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } fr
 
 export type { Mention };
 
+/** An answer may count pods or claims that will not exist, and so the room and quota that those take. */
+export interface Overcount {
+  readonly workloads: readonly KubeObject[];
+  /** Whether each workload keeps at least one of the counted pods. Otherwise all its new pods are in doubt, and no others. */
+  readonly keepsOnePod?: true;
+}
+
 interface CommonFields {
   /** The best verdict that an answer with this remark can have. */
   readonly verdict: CapacityAnswer["verdict"];
@@ -12,10 +19,7 @@ interface CommonFields {
   readonly about: readonly Mention[];
   /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
   readonly doubtsRefusal?: boolean;
-  /** The answer may count pods or claims of these workloads that will not exist, and so the room and quota that those take. */
-  readonly overcounted?: readonly KubeObject[];
-  /** The names of workloads that may have fewer pods than the answer counts, which may end a lack of room. */
-  readonly mayShrink?: ReadonlySet<string>;
+  readonly overcount?: Overcount;
 }
 
 type RemarkOf<Code extends keyof FactsByCode> = {

@@ -84,7 +84,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
   // The model still counts the claims that a scale-down deletes, so a cluster may admit the pods that it refuses.
   const keptClaims = installation.remarks.filter(({ code }) => code === "claim-quota-kept");
-  const freed = new Set(keptClaims.flatMap(({ overcounted = [] }) => overcounted).map(namespaceOf));
+  const freed = new Set(keptClaims.flatMap(({ overcount }) => overcount?.workloads ?? []).map(namespaceOf));
   const doubtful = new Set(
     waiting.filter(({ heldBy, pod }) => heldBy === "admission" && freed.has(namespaceOf(pod)))
       .map(({ source }) => ownerText(source.owner)),

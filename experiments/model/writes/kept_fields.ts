@@ -46,12 +46,13 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
   const minimums = minimumsIn(given);
   const names = given.filter((each) => isBuiltIn(each) && getPath(each, "spec", "replicas") === undefined).map(nameOf);
 
-  const larger = names.filter((name) =>
-    Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)
+  const larger = new Set(
+    names.filter((name) => Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)),
   );
+  const overcount = { workloads: given.filter((each) => larger.has(nameOf(each))), keepsOnePod: true } as const;
   return [
     ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
-    ...remarkOn("fits", "replicas-kept", larger).map((each) => ({ ...each, mayShrink: new Set(larger) })),
+    ...remarkOn("fits", "replicas-kept", larger).map((each) => ({ ...each, overcount })),
   ];
 }
 

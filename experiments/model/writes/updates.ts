@@ -106,8 +106,9 @@ export function updatesOf(
       "fits",
       "updated-by-hand",
       withPods(byHand),
-    ).map((each) => ({ ...each, overcounted: byHand.filter((one) => withReplacedPods.has(nameOf(one))) })),
-    ...remarkOn("fits", "claim-quota-kept", shrinking.map(nameOf)).map((each) => ({ ...each, overcounted: shrinking })),
+    ).map((each) => ({ ...each, overcount: { workloads: byHand.filter((one) => withReplacedPods.has(nameOf(one))) } })),
+    ...remarkOn("fits", "claim-quota-kept", shrinking.map(nameOf))
+      .map((each) => ({ ...each, overcount: { workloads: shrinking } })),
     ...remarkOn(
       "fits",
       "rollout-assumed",

@@ -82,3 +82,10 @@ Deno.test("the advice for a stuck rollout covers a quota on revisions", async ()
   const answer = await add(cluster, [workload("StatefulSet", "db", 3, requesting(2))]);
   assert.match(answer, /^unknown: Rollouts that may get stuck.*ControllerRevisions is full, raise it/);
 });
+
+Deno.test("fewer replicas may make room for a pod, unless it is larger than every node", async () => {
+  const unstated = workload("StatefulSet", "db", 0, requesting(1), { replicas: undefined });
+  const beside = (cpu: number) => add(pods, [unstated, workload("Deployment", "web", 1, requesting(cpu))]);
+  assert.match(await beside(7), /^unknown.*drop to 1/);
+  assert.match(await beside(100), /^does not fit/);
+});
