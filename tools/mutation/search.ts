@@ -13,7 +13,7 @@ import { runTestProcess } from "./test_process.ts";
 const nearbyTestsMs = 3_000;
 /** A test hangs if it exceeds its usual time by this factor, plus the time for loading modules on a busy machine. */
 const slowdownMax = 4;
-const loadingMsMax = 20_000;
+const loadingMsMax = 45_000;
 
 function sharedPrefixLength(a: string, b: string): number {
   let length = 0;
