@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { withMetadata } from "../model/helm/testing.ts";
 
 Deno.test("the JSON and the page have every object of a remark, although its sentence names three", async () => {
   const names = ["a", "b", "c", "d", "e"];
@@ -60,4 +61,42 @@ Deno.test("a search in which no pod gets a node does not report a number of node
   const app = [workload("Deployment", "web", 1, { containers })];
   const { summary } = answerIn(await benchOn(app, { fewestNodes: true, nodeShape: { cpu: 4_000 } }));
   assert.equal(summary, "1 pod does not fit. Placed anew, no pod gets a node, however many nodes there are.");
+});
+
+Deno.test("removing a real cluster's node is not judged if the dump has no pods at all", async () => {
+  const real = [withMetadata(node("n0"), { uid: "1" }), node("n1")];
+  const verdictOf = async (nodes: object[]) => answerIn(await benchOn(nodes, { withoutNodes: ["n0"] })).verdict;
+  assert.deepEqual([await verdictOf(real), await verdictOf(zonedNodes(2))], ["unknown", "fits"]);
+});
+
+Deno.test("an unstated disk leaves the answer open, unless a pod fails anyway or one node states its disk", async () => {
+  const needing = (cpu: number) =>
+    workload("Deployment", `cpu-${cpu}`, 1, {
+      containers: [{ name: "c", image: "a", resources: { requests: { cpu: `${cpu}`, "ephemeral-storage": "2Gi" } } }],
+    });
+  const small = node("n1", { cpu: 4 });
+  const withDisk = { ...small, status: { allocatable: { ...small.status?.allocatable, "ephemeral-storage": "1Gi" } } };
+  const cases = [[small, [8, 4], "unknown"], [small, [9, 1], "does not fit"], [small, [8, 5], "does not fit"], [
+    withDisk,
+    [1],
+    "does not fit",
+  ]] as const;
+  for (const [other, cpus, verdict] of cases) {
+    const outcome = await benchOn([node("n0"), other], (at) => ({ add: [`${at}/app.yaml`] }), {
+      "app.yaml": cpus.map(needing),
+    });
+    assert.deepEqual(answerIn(outcome).verdict, verdict, `${cpus}`);
+  }
+});
+
+Deno.test("of the pods without requests, the answer counts only those that it has placed", async () => {
+  const pods = podsOf("Deployment", "web", ["n0", "n1", "n1"], requesting(0));
+  assert.match(
+    answerIn(await benchOn([...zonedNodes(2), ...pods], { withoutNodes: ["n0"] })).summary,
+    /1 of 1 placed pod requests no CPU/,
+  );
+  assert.match(
+    answerIn(await benchOn([...zonedNodes(2), ...pods], { fewestNodes: true })).summary,
+    /3 of 3 placed pods request no CPU/,
+  );
 });

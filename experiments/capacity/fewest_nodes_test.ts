@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
 import type { BenchOptions } from "../bench/setup.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { withMetadata } from "../model/helm/testing.ts";
 import { hostLabel, zoneLabel } from "../objects/shapes.ts";
 
 async function fewest(objects: readonly object[], options: BenchOptions = {}) {
@@ -115,5 +116,66 @@ Deno.test("the lower bound names the resource of the set of taints that needs th
     ];
     const { fewestNodes } = await fewest([node("a"), node("b"), node("c"), ...tainted, ...workloads]);
     assert.deepEqual([fewestNodes?.lowerBound.nodes, fewestNodes?.lowerBound.resource], [4, resource]);
+  }
+});
+
+Deno.test("the search places constrained pods first, and then the large ones", async () => {
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: zoneLabel, operator: "Exists" }] }];
+  const os = { "kubernetes.io/os": "linux" };
+  const specs = {
+    a: requesting(4, { nodeSelector: os }),
+    b: requesting(5),
+    c: requesting(1, { nodeSelector: { ...os, [zoneLabel]: "a" } }),
+    d: requesting(2, {
+      affinity: { nodeAffinity: { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms } } },
+    }),
+  };
+  const only = withMetadata(node("n0", { cpu: 16 }), { labels: { ...os, [zoneLabel]: "a" } });
+  const pods = Object.entries(specs).flatMap(([name, spec]) => podsOf("Deployment", name, ["n0"], spec));
+  const { placed } = await benchOn([only, ...pods], { fewestNodes: true });
+  assert.deepEqual(placed.map(([name]) => name.at(-3)), ["d", "c", "b", "a"]);
+});
+
+Deno.test("a terminating pod needs room only if its StatefulSet makes it again", async () => {
+  const ending = ["Deployment", "StatefulSet"].flatMap((kind) =>
+    podsOf(kind, kind.toLowerCase(), ["n0"], requesting(1))
+  ).map((pod) => withMetadata(pod, { deletionTimestamp: "2026-01-01T00:00:00Z" }));
+  assert.deepEqual((await fewest([node("n0"), ...ending])).workloads.map(({ kind }) => kind), ["StatefulSet"]);
+});
+
+Deno.test("DaemonSets that together exceed a smaller node do not fit", async () => {
+  const agents = ["a", "b"].flatMap((name) => podsOf("DaemonSet", name, ["n0"], requesting(3)));
+  const { workloads } = await fewest([node("n0"), ...agents], { nodeShape: { cpu: 5_000 } });
+  assert.deepEqual(workloads.map(({ reason }) => reason), [null, "its node n0 has too little cpu for it"]);
+});
+
+Deno.test("a zone keeps its last node although each of its pools could do without one", async () => {
+  const nodes = [
+    node("n0", { cpu: 16 }),
+    node("n1", { zone: "b", pool: "small", cpu: 2 }),
+    node("n2", { zone: "b", pool: "medium" }),
+  ];
+  assert.deepEqual((await fewest([...nodes, workload("Deployment", "web", 1, requesting(1))])).byPool, {
+    main: 1,
+    medium: 1,
+    small: 0,
+  });
+});
+
+Deno.test("only a required spread over zones keeps a pool in all its zones", async () => {
+  const own = [..."ab"].map((zone) => node(`db-${zone}`, { zone, pool: "db" }));
+  const spread = (topologyKey: string, whenUnsatisfiable: string) => ({
+    topologyKey,
+    whenUnsatisfiable,
+    maxSkew: 1,
+    labelSelector: { matchLabels: { app: "db" } },
+  });
+  for (const [mode, expected] of [["DoNotSchedule", 2], ["ScheduleAnyway", 1]] as const) {
+    const spec = requesting(1, {
+      nodeSelector: { "example.com/pool": "db" },
+      topologySpreadConstraints: [spread(zoneLabel, mode), spread(hostLabel, "DoNotSchedule")],
+    });
+    const large = [..."ab"].map((zone) => node(zone, { zone, cpu: 16 }));
+    assert.deepEqual((await fewest([...large, ...own, workload("Deployment", "db", 2, spec)])).byPool["db"], expected);
   }
 });

@@ -122,3 +122,31 @@ Deno.test("the text says that admission policies are not checked, if a cluster m
     }
   }
 });
+
+Deno.test("the text of --add shows four pools, and a fifth reason in place of a line that would count it", async () => {
+  const app = Array.from(
+    { length: 5 },
+    (_, i) =>
+      workload("Deployment", `app-${i}`, 1, {
+        containers: [{ name: "c", image: "a", resources: { limits: { [`a.io/d${i}`]: "1" } } }],
+      }),
+  );
+  for (const [count, more] of [[4, undefined], [5, "1"]] as const) {
+    const text = capacityText(
+      (await adding(Array.from({ length: count }, (_, i) => node(`n${i}`, { pool: `pool-${i}` })), app)).report,
+    );
+    assert.deepEqual([text.match(/^pool-/gm)?.length, /^and (\d+) more/m.exec(text)?.[1]], [4, more]);
+    assert.doesNotMatch(text, /more reasons| 0 more/);
+  }
+});
+
+Deno.test("the headline and the table of pools may be exactly as wide as the terminal", async () => {
+  const { report } = await adding(zonedNodes(3), [workload("Deployment", "app", 1, requesting(1))]);
+  const lines = capacityText(report, 200).split("\n");
+  for (const line of [lines.at(-1) ?? "", lines.find((each) => each.startsWith("main")) ?? ""]) {
+    assert.deepEqual([line.length, line.length - 1].map((width) => capacityText(report, width).includes(`\n${line}`)), [
+      true,
+      false,
+    ], line);
+  }
+});
