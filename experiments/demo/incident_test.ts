@@ -50,3 +50,20 @@ Deno.test("new pods are counted by whether they became ready", () => {
   incident.newPods.set("a", true).set("b", false).set("c", false);
   equal(summaryOf(incident), ["becameReady 1", "neverReady 2"]);
 });
+
+Deno.test("a summary names the first workloads that lack pods, and counts the others", () => {
+  const of = (...ready: number[]) =>
+    summaryOf(new Incident(), {
+      workloads: ready.map((ready, i) => ({
+        kind: "Deployment",
+        namespace: "default",
+        name: `w${i}`,
+        desired: 2,
+        ready,
+        load: undefined,
+        limitedTo: undefined,
+      })),
+    });
+  equal(of(2, 1, 0, 1), ["lacksPods w1 1 2", "lacksPods w2 0 2", "lacksPods w3 1 2"]);
+  equal(of(0, 0, 0, 0, 0).slice(3), ["moreLackPods 2"]);
+});

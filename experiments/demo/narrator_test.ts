@@ -80,3 +80,9 @@ Deno.test("traffic has recovered with a success three seconds after its last fai
   narrator.requests(17_000, "web", { ...noRequests, ok: 1 });
   equal(accountOf(narrator), ["failing web", "recovered web 5"]);
 });
+
+Deno.test("a stuck workload is told of once, and again after it has recovered", () => {
+  const narrator = new Narrator();
+  for (const reason of ["first", "second", "", "third"]) narrator.stuck(0, new Map(reason ? [["web", reason]] : []));
+  equal(accountOf(narrator), ["stuck web first", "stuck web third"]);
+});

@@ -1,6 +1,9 @@
 import assert from "node:assert/strict";
+import { pods, statefulSets } from "../../../api/resources.ts";
+import { controlledBy, readiness, ScriptedCluster } from "../../engine/run/testing.ts";
 import { workload } from "../console/testing.ts";
 import { ModelConsole, service } from "../images/testing.ts";
+import type { Model } from "../images/types.ts";
 import { checkAnswers, checkOfWait, checkReady } from "./checks.ts";
 import type { AnswersCheck, ReadyCheck } from "./types.ts";
 
@@ -75,3 +78,35 @@ Deno.test("each check of a lesson holds as docs/lessons.md says, and otherwise n
     await cluster.wait(1);
     assert.equal(ready("web", { all: false }), "needsPods");
   }));
+
+Deno.test("the checks ignore finished pods, and need a probe in each pod, no foreign endpoint and a status below 400", async () => {
+  using cluster = await ScriptedCluster.start();
+  const db = { ...deployment("db"), resource: "statefulsets" } as const;
+  await cluster.put(statefulSets, "db", { spec: { replicas: 1 } });
+  const metadata = controlledBy(cluster.view.get(db));
+  const putPod = (name: string, containers: object[]) =>
+    cluster.put(pods, name, { metadata, spec: { containers }, status: { ...readiness(true).status, podIP: name } });
+  const response = { status: 399, body: "" };
+  const deps = {
+    view: cluster.view,
+    model: { notModelled: () => [], request: async () => response } as unknown as Model,
+  };
+  await cluster.put(pods, "done", { metadata, status: { phase: "Failed" } });
+  await putPod("a", [server, probed]);
+  assert.deepEqual(checkReady({ ready: db, probed: true }, deps), null);
+  await putPod("b", [server]);
+  assert.deepEqual(checkReady({ ready: db, probed: true }, deps)?.sentence, "needsProbe");
+
+  await cluster.putService("db");
+  for (
+    const [addresses, status, expected] of [["ab", 399, undefined], ["ab", 400, "needsSuccess"], [
+      "ax",
+      200,
+      "needsOwnPods",
+    ]] as const
+  ) {
+    await cluster.putEndpoints("db", [...addresses].map((each) => ({ addresses: [each] })));
+    response.status = status;
+    assert.deepEqual((await checkAnswers({ answers: db, service: "db", port: 80 }, deps))?.sentence, expected);
+  }
+});

@@ -61,3 +61,30 @@ Deno.test("the loss of one zone needs no replay, so the reader's pods stay where
   const { isApiWorking, workloads } = session.story.stage();
   assert.deepEqual([isApiWorking, workloads.map(({ ready }) => ready)], [true, [2]]);
 });
+
+Deno.test("one target, traffic or command that may reach the control plane is enough for the full simulation", () => {
+  const fault = (verb: string, ...targets: string[]) => ({
+    steps: [{ kind: "fault", request: { verb, targets, options: {} } }],
+  });
+  const cases: [object, boolean][] = [
+    [fault("partition", "worker-1", "worker-2"), true],
+    [fault("partition", "worker-1", "store-0"), false],
+    [fault("disk-full", "worker-1"), false],
+    [{ traffic: [{ kind: "api" }] }, false],
+    [{ traffic: [{ kind: "store" }] }, false],
+  ];
+  for (const [fields, expected] of cases) {
+    const steps = plan.steps.slice(0, 1).map((step) => ({ ...step, ...fields }));
+    assert.deepEqual(isAbridgeable({ ...plan, steps }, scriptOf("", 0)), expected, JSON.stringify(fields));
+  }
+  for (
+    const line of [
+      "echo leader | xargs chaos kill",
+      "chaos partition worker-1 store-0",
+      "chaos kill zone=a; chaos pause zone=a",
+    ]
+  ) {
+    const actions = ["ls", line].flatMap((each) => scriptOf(each).actions);
+    assert.deepEqual(isAbridgeable(plan, { ...scriptOf(""), actions }), false, line);
+  }
+});

@@ -61,3 +61,22 @@ Deno.test("templates refuse what they lack, and work without a bound", () => {
     throws(() => compileJsonPath(source)(data), refusal, source);
   }
 });
+
+Deno.test("templates may be nested 32 deep, and each else if counts as a level", () => {
+  const renderers = [
+    (depth: number) => compileJsonPath(`${"{range @}".repeat(depth)}a${"{end}".repeat(depth)}`)(1),
+    (depth: number) => compileGoTemplate(`${"{{if 1}}".repeat(depth)}a${"{{end}}".repeat(depth)}`)(1),
+    (depth: number) => compileGoTemplate(`{{if 1}}a${"{{else if 1}}".repeat(depth - 1)}{{end}}`)(1),
+  ];
+  for (const render of renderers) {
+    equal(render(32), "a");
+    throws(() => render(33), /nested so deeply/);
+  }
+});
+
+Deno.test("an index or a slice of a JSONPath must lie within its list, unless it means the whole list", () => {
+  const of = (path: string) => compileJsonPath(`{${path}}`)({ a: [1, 2], none: [], text: "a" });
+  equal([".a[0:2]", ".a[1:]", ".a[-1]", ".none[:]"].map(of), ["1 2", "2", "2", ""]);
+  for (const path of [".a[2]", ".a[0:3]", ".a[3:]", ".none[0]"]) throws(() => of(path), /out of bounds/, path);
+  for (const path of [".text[0]", ".text[0:1]", ".text[?(@.a)]"]) throws(() => of(path), /not array or slice/, path);
+});
