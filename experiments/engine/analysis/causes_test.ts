@@ -162,3 +162,26 @@ Deno.test("readiness is put down to the probes that a container had still to pas
     "container app, restart 0",
   ]);
 });
+
+Deno.test("a pod has not stopped while one of its containers runs", () => {
+  const pod = { ...podWith(running), status: { containerStatuses: [{ ...running, state: {} }, running] } };
+  assert.match(causes.ofDeletion(pod, true), /^by force/);
+});
+
+Deno.test("only a kubelet's own disruption of a pod is quoted as the cause of its unreadiness", () => {
+  const causeOf = (reason: string) =>
+    causes.ofUnreadiness({}, {
+      status: { conditions: [{ type: "DisruptionTarget", status: "True", reason, message: "shutdown" }] },
+    }, true);
+  assert.deepEqual(["TerminationByKubelet", "DeletionByTaintManager"].map(causeOf), [
+    "its kubelet says: shutdown",
+    "its node is NotReady",
+  ]);
+});
+
+Deno.test("after a loss of quorum, leaseDuration is cited for a wait that is at most a second shorter", () => {
+  assert.deepEqual(
+    [13_999, 14_000].map((ms) => causes.ofLeaseAfterQuorumLoss(timers, "b", ms).includes("leaseDuration 15s")),
+    [false, true],
+  );
+});

@@ -1,6 +1,7 @@
 import { deepStrictEqual as equal, match } from "node:assert/strict";
 import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
 import { caveatsOf } from "./caveats.ts";
+import { recordingOf } from "./testing.ts";
 
 const service: TrafficRecording = { name: "web", kind: "service", rate: 1, requests: [], isFailing: false };
 const modelled = { ...service, isModelled: true };
@@ -105,4 +106,18 @@ Deno.test("outages that the requests cannot show have a caveat", () => {
   expect([], [{ ...client, finalSilenceMs: 3_000 }], /last 3\.0 s/);
   expect([step("sleep"), fault()], [{ ...service, hidesLostPods: true }], /userspace proxy.*<web>/);
   expect([fault({}, { kind: "drain" })], [{ ...service, hidesLostPods: true }]);
+});
+
+Deno.test("a fault of a dependency has reached a client only if an outage of it ended after the first step", () => {
+  const timeline = (["fault", "affected"] as const).map((event) => ({ event, atMs: 10_000, object: "", cause: "" }));
+  const inconclusiveWith = (endMs: number) => {
+    const requests = [500, endMs].map((dueMs) => ({ dueMs, latencyMs: 0, blockedMs: 100, pod: "", error: "failed" }));
+    return caveatsOf({
+      ...recordingOf(0),
+      timeline,
+      steps: [fault({ servingPods: 0 })],
+      traffic: [{ ...client, requests }],
+    }).flatMap(({ inconclusive }) => inconclusive);
+  };
+  equal([10_000, 10_001].map(inconclusiveWith), [["client"], []]);
 });

@@ -74,3 +74,14 @@ Deno.test("latencies count as during a fault for one second from its start", () 
   const { latencyMs } = failoverOf(history, [fault]);
   equal(Object.values(latencyMs).map(({ writes, reads }) => [writes.max, reads.count]), [[900, 0], [300, 0], [5, 0]]);
 });
+
+Deno.test("a write that is due at the next fault belongs to that one", () => {
+  const { faults } = failoverOf({ ...history, operations: [write(3_000, 3_005)] }, [fault, { ...fault, at: 3_000 }]);
+  equal(faults.map(({ firstAckMs }) => firstAckMs), [null, 5]);
+});
+
+Deno.test("the unavailable time is the first longest wait from the fault to the next, and no later one", () => {
+  const operations = [write(1_000, 1_010), write(1_700, 2_000), write(2_100, 2_400), write(2_600, 3_600)];
+  const [first] = failoverOf({ ...history, operations }, [fault, { ...fault, at: 2_450 }]).faults;
+  equal([first?.unavailableMs, first?.lastAckMs], [300, -990]);
+});

@@ -1,6 +1,6 @@
 import { deepStrictEqual as equal, match } from "node:assert/strict";
 import type { Setup, TimelineEvent } from "../recording/rows.ts";
-import { notesOf } from "./notes.ts";
+import { modelNote, notesOf } from "./notes.ts";
 import { resultOf, type RunResult } from "./run_result.ts";
 import { recordingOf, setup } from "./testing.ts";
 
@@ -37,4 +37,11 @@ Deno.test("a shared cluster is noted from two runs on", () => {
   const own = run({});
   const texts = [textOf(shared), textOf(shared, own), textOf(own, own)];
   equal(texts.map((text) => text.includes("shared a cluster")), [false, true, false]);
+});
+
+Deno.test("a note applies as soon as one run has met its timer, or has modelled one traffic", () => {
+  const quiet = run(grace(10_000), { event: "fault" });
+  match(textOf(quiet, run(grace(10_000))), /40s more/);
+  const traffic = quiet.traffic.flatMap((each) => [each, { ...each, isModelled: true }]);
+  equal([[quiet], [quiet, { ...quiet, traffic }]].map((runs) => notesOf(runs).includes(modelNote)), [false, true]);
 });

@@ -51,3 +51,32 @@ Deno.test("an outage is attributed to the fault that lasts, and not to a command
   const steps: StepRow[] = [step(1, "fault"), { ...step(3, "run"), isCheckInFault: true }];
   assert.deepEqual(outagesAt(10, 9, (second) => second > 5, steps).map(({ step }) => step), ["fault at 1"]);
 });
+
+/** Returns the outages of 300 requests, 100 ms apart, of which those with the given indexes fail. */
+function outagesOfFailures(indexes: number[], stepAtMs?: number, fields: Partial<RequestRow> = {}): Outage[] {
+  const requests = Array.from(
+    { length: 300 },
+    (_, i) => ({ dueMs: 100 * i, latencyMs: 1, pod: "", error: indexes.includes(i) ? "timeout" : "", ...fields }),
+  );
+  return outagesOf(requests, stepAtMs === undefined ? [] : [{ ...step(1, "fault"), atMs: stepAtMs }]).map((
+    { outage },
+  ) => outage);
+}
+
+Deno.test("an outage ends after 20 times as many successes as the usual distance of the failures on either side", () => {
+  const counts = (...cases: number[][]) => cases.map((each) => outagesOfFailures(each).length);
+  assert.deepEqual(counts([0, 20], [0, 21]), [1, 2]);
+  assert.deepEqual(counts([0, 2, 42], [0, 2, 43], [0, 40, 42], [0, 41, 43]), [1, 2, 1, 2]);
+  const ofProbe = (indexes: number[]) => outagesOfFailures(indexes, undefined, { lastsMs: 100 }).length;
+  assert.deepEqual([ofProbe([0, 2, 4, 6, 8, 10, 40]), ofProbe([2, 4, 6, 8, 10, 40])], [1, 2]);
+});
+
+Deno.test("a fault separates two failures that are over a second apart, allowing 100 ms for the sending of each", () => {
+  assert.deepEqual([100, 101, 1_200, 1_201].map((atMs) => outagesOfFailures([0, 11], atMs).length), [1, 2, 2, 1]);
+  assert.deepEqual(outagesOfFailures([0, 10], 500).length, 1);
+});
+
+Deno.test("an outage belongs to a later step only if its first request was being sent or in flight", () => {
+  const lineOf = (atMs: number, latencyMs: number) => outagesOfFailures([0], atMs, { latencyMs })[0]?.line;
+  assert.deepEqual([lineOf(100, 1), lineOf(101, 1), lineOf(500, 500), lineOf(501, 500)], [1, null, 1, null]);
+});

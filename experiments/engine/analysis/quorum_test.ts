@@ -13,3 +13,10 @@ Deno.test("leavesQuorum() needs a majority that is connected, and an apiserver b
   assert.deepEqual([isLeft(["s0", "s1"]), isLeft(["s0"], "s1>s2"), isLeft(["a0", "a1"])], [false, false, false]);
   assert.deepEqual([isLeft(["a0"], "balancer>a1"), isLeft(["a0", "s0"], "a1>s1", "a1>s2")], [false, false]);
 });
+
+Deno.test("half of the members are no quorum, and a cluster on etcd needs only an apiserver", () => {
+  const without = (name: string, members: string[]) =>
+    leavesQuorum([{ stopped: [name], cuts: [] }], { members, apiServers: ["a0"] });
+  assert.deepEqual([without("s0", ["s0", "s1"]), without("a0", []), without("other", [])], [false, false, true]);
+  assert.ok(isLeft(["a0"], "a1>s0"));
+});

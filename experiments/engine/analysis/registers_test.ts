@@ -62,3 +62,11 @@ Deno.test("checkRegisters() is undecided if a client without the check printed r
   }]);
   assert.equal(result?.linearizable, null);
 });
+
+Deno.test("a counterexample numbers its clients from 1, and says who wrote a value that it only reads", () => {
+  const stale = check(["write k a 1 2 ok", "read k - 3 4"])?.registers;
+  assert.deepEqual(stale?.failing?.map(({ client }) => client), [1, 2]);
+  assert.match(stale?.counterexample ?? "", /; client 1 is write, client 2 is read\n/);
+  const refused = check(["write k b 1 2 fail", "write other b 3 4 ok", "read k b 5 6"])?.registers;
+  assert.match(refused?.counterexample ?? "", /b: written by write, from 1 to 2 \(fail\)$/);
+});

@@ -5,10 +5,11 @@ import type { RunGroup } from "../plan/runs.ts";
 import type { RunRecording, StepReach } from "../recording/rows.ts";
 import { experimentHtml } from "../report/html.ts";
 import { experimentJunit } from "../report/junit.ts";
+import { reportWith, runOf } from "../report/testing.ts";
 import { experimentText } from "../report/text.ts";
 import { caveatsOf } from "./caveats.ts";
 import { type ExperimentReport, reportOf } from "./report.ts";
-import { resultOf } from "./run_result.ts";
+import { resultOf, type RunResult } from "./run_result.ts";
 import { recordingOf } from "./testing.ts";
 
 function reportFor(expect: Expectations, ...variants: RunRecording[][]): ExperimentReport {
@@ -159,4 +160,70 @@ Deno.test("a client has seen a fault only by a read or an outage after it took e
     false,
     true,
   ]);
+});
+
+Deno.test("a variant's summary adds up the requests of its runs, and takes the worst of their outages", () => {
+  const traffic = reportFor({}, [recordingOf(-1), recordingOf(900, { isFailing: true })]).variants[0]?.traffic[0];
+  assert.deepEqual([traffic?.requests, traffic?.failed, traffic?.outageCount, traffic?.hasRecovered], [200, 10, {
+    mean: 0.5,
+    max: 1,
+  }, false]);
+});
+
+Deno.test("one missed limit or one run with a problem keeps a report from being green", () => {
+  assert.deepEqual(reportFor({ outage: 5_000, failed: 0 }, [recordingOf(900)]).green, false);
+  assert.deepEqual(
+    reportFor({}, [recordingOf(-1), { ...recordingOf(-1), problems: ["a step failed"] }]).verdict,
+    "red",
+  );
+});
+
+/** Returns the report of runs that are each of a variant of their own. */
+function reportOfRuns(...runs: Partial<RunResult>[]): ExperimentReport {
+  const results = runs.map((fields, i) => runOf({ variant: `v${i}`, ...fields }));
+  const groups = results.map(({ variant: name, case: failure }): RunGroup => ({
+    name,
+    system: "live",
+    variant: {
+      name,
+      ...failure && { case: failure },
+      cluster: null,
+      containers: { startMs: 0, stopMs: 0 },
+      traffic: [],
+      steps: [],
+      expect: {},
+    },
+  }));
+  return reportOf(reportWith(), groups, results.map((result) => ({ result, latenciesMs: [] })));
+}
+
+Deno.test("a caveat names its variant, unless all of several cases share it", () => {
+  const saying = (...texts: string[]) => ({ caveats: texts.map((text) => ({ text, inconclusive: [] })) });
+  const caseSaying = (...texts: string[]) => ({
+    ...saying(...texts),
+    case: { target: "leader", fault: "kill" } as const,
+  });
+  assert.deepEqual(reportOfRuns(caseSaying("own", "all"), caseSaying("all")).caveats, ["all", "v0: own"]);
+  assert.deepEqual(reportOfRuns(caseSaying("all"), saying("all")).caveats, ["v0: all", "v1: all"]);
+  assert.deepEqual(reportOfRuns(caseSaying("all")).caveats, ["v0: all"]);
+});
+
+Deno.test("a step that missed makes a report inconclusive if its run has checks", () => {
+  const caveats = [{ text: "missed", inconclusive: [], coversChecks: true }] as const;
+  const reports = [[], ["passed"]].map((checks) => reportOfRuns({}, { caveats, checks }));
+  assert.deepEqual(reports.map(({ green, verdict }) => [green, verdict]), [[true, "no expectations"], [
+    false,
+    "inconclusive",
+  ]]);
+});
+
+Deno.test("runs are listed by their numbers, in whatever order they finished", () => {
+  assert.deepEqual(reportOfRuns({ run: 2 }, { run: 1 }).runs.map(({ run }) => run), [1, 2]);
+});
+
+Deno.test("linearizability is inconclusive for a variant that never ran", () => {
+  assert.deepEqual(reportFor({ linearizable: 0 }, []).expectations.map(({ ok, verdict }) => [ok, verdict]), [[
+    false,
+    "inconclusive",
+  ]]);
 });

@@ -29,3 +29,25 @@ Deno.test("twoWritersOf() takes neither a handover nor a failover and its return
   const other = client(100, ["a", 0, 9_900], ["b", 10_000, 20_000], ["a", 21_000, 30_000]);
   assert.deepEqual(twoWritersOf([one, other]), []);
 });
+
+Deno.test("a second writer counts from 300 ms on, by the times at which it acknowledged writes", () => {
+  const periodsOf = (times: number[], fields = {}) => {
+    const requests = times.map((dueMs) => ({ dueMs, latencyMs: 0, pod: "b", error: "", ...fields }));
+    return twoWritersOf([client(100, ["a", 0, 20_000]), { kind: "pod", requests }]).map((
+      { startMs, endMs },
+    ) => [startMs, endMs]);
+  };
+  assert.deepEqual(periodsOf([100, 400], { latencyMs: 50 }), [[150, 450]]);
+  assert.deepEqual(periodsOf([100, 2_100]), [[100, 2_100]]);
+  for (const times of [[100, 399], [100, 2_101], [100, 5_100, 10_100]]) assert.deepEqual(periodsOf(times), []);
+  for (const fields of [{ error: "timeout" }, { pod: "" }]) assert.deepEqual(periodsOf([100, 400], fields), []);
+});
+
+Deno.test("a period with three writers lasts until only one is left", () => {
+  assert.deepEqual(twoWritersOf([client(100, ["a", 0, 5_000], ["b", 1_000, 4_000], ["c", 2_000, 3_000])]), [{
+    startMs: 1_000,
+    endMs: 4_000,
+    durationMs: 3_000,
+    servers: ["a", "b", "c"],
+  }]);
+});

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { utf8 } from "../../../base/bytes.ts";
 import type { KeyValue, StoreEvent } from "../../../store/mod.ts";
+import { WatchAudit } from "./watch_audit.ts";
 import { type AcknowledgedWrite, compareHistories, WatchChecker, type WatchViolation } from "./watch_checks.ts";
 
 interface Told {
@@ -122,4 +123,83 @@ Deno.test("WatchChecker takes a watch to be complete up to its first start, but 
   assert.equal(checker.complete, 4);
   checker.opened(9);
   assert.equal(checker.complete, 4);
+});
+
+const creationAt = (revision: number) => event({ revision, key: `k${revision}` });
+
+Deno.test("a previous pair is wrong if only its value is, and a violation says what the key was", () => {
+  const { judge, violations } = judged();
+  judge.delivered(
+    [event({ revision: 1, value: "other" }), event({ revision: 2, previous: 1 }), event({ revision: 3 })],
+    3,
+  );
+  assert.deepEqual(violations.map(({ words }) => words), [
+    "a at 2: told 1, was 1",
+    "a at 3: told none, was 2",
+    "a at 3, version 1: existed true",
+  ]);
+});
+
+Deno.test("after a compaction a watch is complete up to it, and must not go back before it", () => {
+  const { judge, checks } = judged();
+  judge.excused(5);
+  assert.deepEqual(judge.complete, 5);
+  judge.delivered([creationAt(4)], 4);
+  assert.deepEqual(checks(), ["Ordered"]);
+});
+
+Deno.test("a checker with over 10,000 keys still remembers those that exist", () => {
+  const { judge, checks } = judged();
+  judge.delivered(Array.from({ length: 10_001 }, (_, i) => creationAt(i + 1)), 10_001);
+  judge.delivered([event({ revision: 10_002, key: "k1", previous: 1 })], 10_002);
+  assert.deepEqual(checks(), []);
+});
+
+Deno.test("a missing event breaks Resumable only between a reopening and the first event after it", () => {
+  const audit = new WatchAudit(0, { isContiguous: true });
+  audit.addWatch("whole", null).delivered([1, 2, 3, 4, 5, 6].map(creationAt), 6);
+  const lossy = audit.addWatch("lossy", null);
+  for (const [openedAt, first] of [[1, 2], [3, 4], [5, 5]] as const) {
+    lossy.opened(openedAt);
+    lossy.delivered([creationAt(first)], first);
+  }
+  lossy.progress(6);
+  audit.compare();
+  assert.deepEqual(audit.findings.words, [
+    "Reliable: lossy: k1 at 1 was never told",
+    "Resumable: lossy: k3 at 3 was never told",
+    "Reliable: lossy: k6 at 6 was never told",
+  ]);
+});
+
+Deno.test("revisions and writes are missed only after the audit's start and every watch's compaction", () => {
+  for (const [from, compacted] of [[5, 0], [2, 5]] as const) {
+    const audit = new WatchAudit(from, { isContiguous: true });
+    const watches = ["a", "b"].map((name) => audit.addWatch(name, null));
+    watches[0]?.excused(compacted);
+    for (const watch of watches) watch.progress(6);
+    for (const revision of [5, 6, 7]) audit.addWrite({ revision, key: "k", value: "v" });
+    audit.compare();
+    assert.deepEqual(audit.findings.words, ["Reliable: all: nobody was told of revision 6", "lost: k at 6"]);
+    assert.deepEqual([audit.findings.comparedRevisions, audit.backlog], [6 - from, 1]);
+  }
+});
+
+Deno.test("a watch need not have seen the last revision that was compacted", () => {
+  const audit = new WatchAudit(4, { isContiguous: true });
+  audit.addWatch("whole", null).delivered([creationAt(5)], 5);
+  audit.addWatch("late", null).excused(5);
+  audit.compare();
+  assert.deepEqual([audit.compared, audit.findings.words], [5, []]);
+});
+
+Deno.test("an audit has reached what its slowest watch has, and words the first 50 violations", () => {
+  const audit = new WatchAudit(0, { isContiguous: true });
+  audit.addWatch("slow", null).progress(60);
+  audit.addWatch("fast", null).progress(61);
+  assert.deepEqual([audit.hasReached(60), audit.hasReached(61)], [true, false]);
+  audit.requireReached(61);
+  assert.deepEqual(audit.findings.words, ["Reliable: slow: at 60, the store at 61"]);
+  audit.compare();
+  assert.deepEqual([audit.findings.violations.Reliable, audit.findings.words.length], [61, 50]);
 });

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { stubProperties } from "../../../cluster/testing.ts";
 import { etcdRegisters, watchEtcd } from "./etcd_registers.ts";
 
 /** Runs `body` with a fetch() that answers with `answer` and forgets its signal at once. */
@@ -59,4 +60,68 @@ Deno.test("etcdRegisters() reports a failed compare-and-swap as refused, and an 
     () => registers.perform("a", { kind: "swap", expected: "x", value: "y" }, null),
   );
   assert.deepEqual(unknown, { kind: "unknown", error: "etcdserver: request timed out" });
+});
+
+/** Replaces fetch() by one that records its requests, and gives these answers in turn. */
+function gateway(...answers: (Response | Error)[]) {
+  const requests: { url: string; body: Record<string, unknown> }[] = [];
+  async function fetch(url: string, { body }: { body: string }): Promise<Response> {
+    requests.push({ url, body: JSON.parse(body) });
+    const answer = answers.shift();
+    if (answer instanceof Response) return answer;
+    throw answer;
+  }
+  return Object.assign(stubProperties(globalThis, { fetch }), { requests });
+}
+
+Deno.test("only a refused connection is retried, for one round, and a member that responds is kept", async () => {
+  const refused = new TypeError("connection refused");
+  const cases: [(Response | Error)[], string, string][] = [
+    [[refused, Response.json({})], "done", "abb"],
+    [[refused, refused, refused], "unknown", "abab"],
+    [[new TypeError("connection reset")], "unknown", "ab"],
+    [[Response.json({ error: "no leader" }, { status: 503 })], "unknown", "aa"],
+  ];
+  for (const [answers, kind, members] of cases) {
+    using etcd = gateway(...answers, Response.json({}));
+    const registers = etcdRegisters(["a", "b"], "/p/");
+    assert.deepEqual((await registers.perform("k", { kind: "get" }, null)).kind, kind);
+    assert.deepEqual(await registers.perform("k", { kind: "get" }, null), { kind: "done", known: null, version: null });
+    assert.deepEqual(etcd.requests.map(({ url }) => url[0]).join(""), members);
+  }
+});
+
+Deno.test("a deletion in etcd compares the expected value, or else that the key exists", async () => {
+  for (
+    const [expected, compare] of [["v", { target: "VALUE", result: "EQUAL", value: btoa("v") }], [null, {
+      target: "VERSION",
+      result: "GREATER",
+      version: "0",
+    }]] as const
+  ) {
+    using etcd = gateway(Response.json({ succeeded: true, header: { revision: "8" } }));
+    assert.deepEqual(await etcdRegisters(["a"], "/p/").perform("k", { kind: "delete", expected }, null), {
+      kind: "done",
+      known: null,
+      version: "8",
+    });
+    assert.deepEqual(etcd.requests[0]?.body.compare, [{ key: btoa("/p/k"), ...compare }]);
+  }
+});
+
+Deno.test("a watch of etcd covers its prefix from the next revision, and tells a compaction from other ends", async () => {
+  for (
+    const [result, end] of [[{ canceled: true, compact_revision: "9" }, "compacted"], [{ canceled: true }, "ended"], [
+      {},
+      "ended",
+    ]] as const
+  ) {
+    using etcd = gateway(new Response(`${JSON.stringify({ result })}\n`));
+    assert.deepEqual(await watchEtcd(["a"], "/p/")("7", () => {}, () => {}, new AbortController().signal), end);
+    assert.deepEqual(etcd.requests[0]?.body.create_request, {
+      key: btoa("/p/"),
+      range_end: btoa("/p0"),
+      start_revision: "8",
+    });
+  }
 });

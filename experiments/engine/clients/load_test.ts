@@ -97,3 +97,17 @@ Deno.test("timeToFirstAck() counts only writes that began at the time or later",
   await time.advance(10);
   equal([10, 11].map((ms) => timeToFirstAck(startMs + ms, records.toReversed())), [5, null]);
 });
+
+Deno.test("a closed loop sends at once after a response, but pauses and changes its lane after an unknown outcome", async () => {
+  const time = new VirtualTime();
+  const answers: OperationResult[] = [stored(1), { kind: "unknown", error: "timed out" }];
+  const { records, load } = start([{ perform: () => time.sleep(10).then(() => answers.shift() ?? stored(2)) }], {
+    pace: { loops: 1 },
+  }, time);
+  await time.advance(25 + limits.retryPauseMs);
+  await Promise.all([load.stop(), time.advance(100)]);
+  equal(records.map(({ operation: { client, calledAt } }) => [client, calledAt]), [[0, 0], [0, 10], [
+    1,
+    20 + limits.retryPauseMs,
+  ]]);
+});

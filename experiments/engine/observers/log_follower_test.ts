@@ -3,6 +3,7 @@ import { utf8 } from "../../../base/bytes.ts";
 import { prng } from "../../../base/prng.ts";
 import type { Transport } from "../../../client/mod.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
+import { ScriptedCluster } from "../run/testing.ts";
 import { LogFollower } from "./log_follower.ts";
 
 /** Three lines share each timestamp, and have the same text. */
@@ -67,4 +68,19 @@ Deno.test("a LogFollower reads a burst across rotations, and notices when it was
   const { count, follower } = await readBurst(40);
   assert.deepEqual([count, follower.hasGap, follower.wasOverrun], [40, false, false]);
   assert.ok((await readBurst(70)).follower.wasOverrun);
+});
+
+Deno.test("a followed log may stay silent, but the read of its rest is given up after five seconds", async () => {
+  using cluster = await ScriptedCluster.start();
+  let requests = 0;
+  const transport: Transport = (_, { signal }) => {
+    requests++;
+    return new Promise((_, reject) => signal?.addEventListener("abort", () => reject(signal.reason)));
+  };
+  const follower = new LogFollower({ ...cluster.subject, transport }, {}, "main", () => {});
+  assert.deepEqual(await cluster.outcomeOf(follower.catchUp(new AbortController().signal), 20_000), "5000 ms: ok");
+  assert.deepEqual(requests, 1);
+  const rest = follower.readRest();
+  assert.deepEqual(await cluster.outcomeOf(rest, 20_000), "5000 ms: ok");
+  assert.deepEqual(await rest, false);
 });

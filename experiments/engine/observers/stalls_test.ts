@@ -19,3 +19,22 @@ Deno.test("StallMonitor reports the stalls within a run, and neither a short del
   await pause(9_000);
   assert.match(monitor.caveats(originMs, endMs).join(), /stalled 2 times, for up to 4\.0 s/);
 });
+
+Deno.test("a timer that is 30 ms late is a stall, and one of 500 ms is reported if over 30 ms of it are in the run", () => {
+  for (
+    const [lateMs, originMs, isStall, caveats] of [[29, 0, false, 0], [30, 0, true, 0], [499, 0, true, 0], [
+      500,
+      489,
+      true,
+      1,
+    ], [500, 490, true, 0]] as const
+  ) {
+    const timers = new VirtualTime();
+    const clock = new VirtualTime();
+    using monitor = new StallMonitor({ clock, timers });
+    clock.skip(20 + lateMs);
+    timers.skip(20);
+    assert.deepEqual(monitor.stalls, isStall ? [{ fromMs: 20, toMs: 20 + lateMs }] : []);
+    assert.deepEqual(monitor.caveats(originMs, 1_000).length, caveats);
+  }
+});

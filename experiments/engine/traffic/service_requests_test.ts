@@ -1,7 +1,8 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
-import { ingresses, nodes } from "../../../api/resources.ts";
+import { ingresses, nodes, services } from "../../../api/resources.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
 import type { ApplicationTraffic } from "../experiment_file/types.ts";
+import { affinityClients } from "../limits.ts";
 import { ScriptedCluster } from "../run/testing.ts";
 import type { Destination } from "../subjects/subject.ts";
 import { ServiceModel } from "./service_model.ts";
@@ -167,4 +168,49 @@ Deno.test("traffic without a route says what is missing", async () => {
   await cluster.put(ingresses, "web", {});
   equal(why({ kind: "ingress", host: "a", path: "/" }), "Ingress web has no Service for a/");
   equal(why({ kind: "ingress", host: "a", path: "/secret-token" }), "Ingress web has no Service for a and this path");
+});
+
+Deno.test("a client stays with its pod until its session affinity has timed out", async () => {
+  for (const [timeoutSeconds, stays] of [[2, true], [1, false]] as const) {
+    using cluster = await withService({
+      sessionAffinity: "ClientIP",
+      sessionAffinityConfig: { clientIP: { timeoutSeconds } },
+    });
+    const { subject, view, time } = cluster;
+    // At this rate, each client sends one request a second.
+    const source = startApplicationTraffic({ ...web, rate: affinityClients }, {
+      subject,
+      view,
+      model: new ServiceModel(view, subject.platform),
+      seed: 1,
+    });
+    time.skip(3_000);
+    await source.stop();
+    const pods = (await source.finish()).requests.map(({ pod }) => pod);
+    equal(pods.slice(affinityClients).every((pod, i) => pod === pods[i]), stays);
+  }
+});
+
+Deno.test("a modelled request to an Ingress passes any pod of the Service that has the Ingress's address", async () => {
+  using cluster = await withService();
+  const balancing = (...ips: string[]) => ({ status: { loadBalancer: { ingress: ips.map((ip) => ({ ip })) } } });
+  await cluster.put(services, "web", balancing("192.0.2.9"));
+  await cluster.putService("controller", { clusterIP: "10.96.0.7" });
+  await cluster.put(services, "controller", balancing("192.0.2.1", "192.0.2.2"));
+  await cluster.putEndpoints("controller", [
+    await cluster.putServer("c", "10.64.1.3"),
+    await cluster.putServer("d", "10.64.3.3", "n3"),
+  ]);
+  await cluster.put(ingresses, "web", {
+    spec: { defaultBackend: { service: { name: "web" } } },
+    ...balancing("192.0.2.2"),
+  });
+  cluster.switchOff("n3");
+  equal((await record(cluster, { kind: "ingress" })).outcomes, new Set(["a", "b", "timeout"]));
+});
+
+Deno.test("the latency of a modelled request includes each of its attempts", async () => {
+  using cluster = await withService();
+  cluster.switchOff("n1", "n2");
+  equal((await record(cluster, { retries: 2, timeoutMs: 10 })).requests[0]?.latencyMs, 30);
 });
