@@ -215,3 +215,15 @@ Deno.test("the refusal of values without a chart names the paths that were given
   await assert.rejects(requireChartForValues([], { set: ["a=1"] }), /--set needs a chart$/);
   await assert.rejects(requireChartForValues(["a.yaml"], { set: ["a=1"] }), /there is none in a.yaml$/);
 });
+
+Deno.test("joined files list the policies if one of them does", () => {
+  const part = (arePoliciesListed: boolean) => ({
+    objects: [],
+    assumptions: [],
+    finish: () => ({ assumptions: [], gaps: [], arePoliciesListed }),
+  });
+  assert.deepEqual(
+    [[false, true], [false], []].map((each) => joined(each.map(part), []).finish?.().arePoliciesListed),
+    [true, false, false],
+  );
+});
