@@ -153,3 +153,20 @@ Deno.test("a replacement needs quota for its ephemeral claim", async () => {
   assert.doesNotMatch(await lose(...pods, quota("2")), /exceeded quota/);
   assert.match(await lose(...pods, quota("1")), /^does not fit.*exceeded quota/);
 });
+
+Deno.test("a Job's rule ignores a lost pod only if one of its conditions is DisruptionTarget", async () => {
+  const spec = requesting(1, { restartPolicy: "Never" });
+  const pods = withMetadata(podsOf("Job", "a", ["n0"], spec), {
+    ownerReferences: [{ apiVersion: "batch/v1", kind: "Job", name: "a", uid: "1", controller: true }],
+  });
+  for (
+    const [types, expected] of [[["Other"], /backoffLimit of 0/], [["Other", "DisruptionTarget"], /^fits/]] as const
+  ) {
+    const rules = [{ action: "Ignore", onPodConditions: types.map((type) => ({ type, status: "True" })) }];
+    const job = objectOf("Job", "a", {
+      apiVersion: "batch/v1",
+      spec: { backoffLimit: 0, podFailurePolicy: { rules }, template: { spec } },
+    });
+    assert.match(await lose(job, ...pods), expected);
+  }
+});

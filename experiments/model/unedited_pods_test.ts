@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import type { Pod, ResourceRequirements } from "../../api/gen/types.ts";
 import { Redactor } from "../input/redact.ts";
 import { requestsOf } from "./amounts.ts";
-import { unstatedTolerationsOf, withoutEdits } from "./unedited_pods.ts";
+import { hasEditedImage, unstatedTolerationsOf, withoutEdits } from "./unedited_pods.ts";
 
 function sized(resources: ResourceRequirements): Pod {
   return { apiVersion: "v1", kind: "Pod", spec: { containers: ["app", "env"].map((name) => ({ name, resources })) } };
@@ -73,4 +73,35 @@ Deno.test("a pod whose own resources were lowered is replaced with those of its 
   const withRequests = { spec: { ...limited.spec, containers: [{ name: "app", resources }] } };
   const edited = { metadata: { generation: 2 }, spec: { ...withRequests.spec, resources } };
   assert.equal(requestsOf(withoutEdits(edited, withRequests)).cpu, 1000);
+});
+
+Deno.test("one container with another image than its template's is an edit, if the pod has been changed", () => {
+  const podOf = (image: string, generation: number): Pod => ({
+    metadata: { generation },
+    spec: { containers: [{ name: "a", image: "a" }, { name: "b", image }] },
+  });
+  assert.deepEqual(
+    [podOf("new", 2), podOf("new", 1), podOf("old", 2)].map((pod) => hasEditedImage(pod, podOf("old", 1))),
+    [true, false, false],
+  );
+});
+
+Deno.test("a replacement has the template's value of a label that kubectl has set, or lacks that label", () => {
+  const managedFields = [
+    { manager: "kube-controller-manager", fieldsV1: { "f:spec": { "f:dnsPolicy": {} } } },
+    { manager: "kubectl-label", fieldsV1: { "f:metadata": { "f:labels": { "f:changed": {}, "f:added": {} } } } },
+  ];
+  const pod = new Redactor().published({
+    ...sized(small),
+    metadata: { labels: { changed: "new", added: "a", kept: "b" }, managedFields },
+  });
+  assert.deepEqual(withoutEdits(pod, { metadata: { labels: { changed: "old" } } }).metadata?.labels, {
+    changed: "old",
+    kept: "b",
+  });
+});
+
+Deno.test("a pod that was shrunk as a whole gets back the requests of its template's containers", () => {
+  const pod = { metadata: { generation: 2 }, spec: { containers: [], resources: small } };
+  assert.deepEqual(withoutEdits(pod, sized(small)).spec?.resources?.requests, { cpu: "2000m", memory: "200" });
 });

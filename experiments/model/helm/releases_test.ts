@@ -5,6 +5,10 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { Redactor } from "../../input/redact.ts";
+import { uncheckedInput } from "../../input/testing.ts";
+import { contentsOf } from "../contents.ts";
+import { releaseIn } from "./releases.ts";
+import { withMetadata } from "./testing.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
   const text = application.map((each) => `---\n# Source: a/templates/a.yaml\n${JSON.stringify(each)}\n`).join("");
@@ -157,4 +161,21 @@ Deno.test("a running Job that does not change keeps its pods, despite the labels
   const answer = await add(cluster, [job(inMode("a"))]);
   assert.match(answer, /^fits/);
   assert.doesNotMatch(answer, /deleted first/);
+});
+
+Deno.test("one present workload makes an upgrade, and the chart is the same only if all workloads show that", () => {
+  const of = (name: string, chart: string) =>
+    withMetadata(workload("Deployment", name, 1, requesting(1)), { labels: { chart } });
+  const given = uncheckedInput([of("a", "shop-2"), of("b", "shop-2")]);
+  const cases: [KubeObject[], isUpgrade: boolean, isInstalled: boolean, changesChart: boolean][] = [
+    [[], false, false, true],
+    [[of("a", "shop-2")], true, false, true],
+    [[of("a", "shop-2"), of("b", "shop-1")], true, false, true],
+    [[of("a", "shop-2"), of("b", "shop-2")], true, false, false],
+    [podsOf("Deployment", "a", [""], requesting(1)), true, true, true],
+  ];
+  for (const [cluster, ...expected] of cases) {
+    const { isUpgrade, isInstalled, changesChart } = releaseIn(given, {}, cluster, contentsOf(uncheckedInput(cluster)));
+    assert.deepEqual([isUpgrade, isInstalled, changesChart], expected);
+  }
 });

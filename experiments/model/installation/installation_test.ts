@@ -5,7 +5,12 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
 import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { uncheckedInput } from "../../input/testing.ts";
 import { hostLabel } from "../../objects/shapes.ts";
+import { contentsOf } from "../contents.ts";
+import type { Release } from "../helm/releases.ts";
+import { releaseWith } from "../helm/testing.ts";
+import { installApplication } from "./installation.ts";
 
 /** Returns the verdict, the summary and the reasons. */
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
@@ -454,4 +459,35 @@ Deno.test("a waiting claim cannot be bound while it violates a LimitRange", asyn
     ], [workload("Deployment", "web", 1, requesting(1, mounting))]);
   assert.match(await atLeast("1Gi"), /^fits/);
   assert.match(await atLeast("2Gi"), /^does not fit.*minimum storage/);
+});
+
+/** Installs the objects as a chart's, and returns the codes of the remarks. */
+async function codesOfChart(
+  present: readonly KubeObject[],
+  given: readonly KubeObject[],
+  fields: Partial<Release> = {},
+): Promise<string[]> {
+  const cluster = uncheckedInput([...nodes, ...present]);
+  const read = { application: uncheckedInput(given), release: releaseWith(given, { namespace: "default", ...fields }) };
+  const { remarks } = await installApplication(read, cluster, contentsOf(cluster), {}, {
+    version: {},
+    schedulerNames: ["default-scheduler"],
+  });
+  return remarks.map(({ code }) => code);
+}
+
+Deno.test("a chart's Namespace comes too late only if it is the release's own, and the cluster lacks it", async () => {
+  const own = objectOf("v1 Namespace", "default");
+  const other = objectOf("v1 Namespace", "other");
+  for (const [present, brought, expected] of [[other, own, true], [own, own, false], [other, other, false]] as const) {
+    assert.deepEqual((await codesOfChart([present], [brought, web])).includes("namespace-too-late"), expected);
+  }
+});
+
+Deno.test("a dropped workload keeps its room if only Helm's output is given", async () => {
+  const old = podsOf("Deployment", "old", ["n0"], requesting(1));
+  for (const isRendered of [true, false]) {
+    const codes = await codesOfChart(old, [web], { isRendered, isUpgrade: true, deleted: new Set(["deployment/old"]) });
+    assert.deepEqual(codes.includes("deleted-keeps-room"), !isRendered);
+  }
 });

@@ -2,6 +2,9 @@ import assert from "node:assert/strict";
 import type { Node, Pod } from "../../../api/gen/types.ts";
 import { node, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { uncheckedInput } from "../../input/testing.ts";
+import { contentsOf } from "../contents.ts";
+import { controlPlaneOf, judgeControlPlane } from "./control_plane.ts";
 
 function withRoles(name: string, ...roles: string[]): Node {
   const plain = node(name, { zone: "d" });
@@ -87,4 +90,21 @@ Deno.test("the summary of --add with --without-nodes begins with the reason, and
   const { summary } = answerIn(outcome);
   assert.match(summary, /^1 pod does not fit\. .* No pod is preempted\./);
   assert.doesNotMatch(summary, /\d\. \d/);
+});
+
+Deno.test("half of the control planes, or of the mirrored members with their zone, may be the quorum", () => {
+  const codeOf = (objects: object[], name: string) =>
+    judgeControlPlane(contentsOf(uncheckedInput(objects)), new Set([name]), "lost")?.code;
+  assert.deepEqual(codeOf(["c0", "c1"].map((name) => withRoles(name, "control-plane")), "c0"), "etcd-may-lose-quorum");
+  const mirrored = ["n0", "n1"].map((name) => etcdOn(name, { "sauropod.dev/component": "store" }));
+  assert.deepEqual(codeOf([...zonedNodes(2), ...mirrored], "n0"), "store-may-lose-quorum");
+});
+
+Deno.test("a node without a role belongs to the control plane if it has a static pod of that", () => {
+  const { metadata, ...pod } = etcdOn("n1");
+  const ordinary = { ...pod, metadata: { ...metadata, annotations: {} } };
+  assert.deepEqual(
+    controlPlaneOf(contentsOf(uncheckedInput([...zonedNodes(2), etcdOn("n0"), ordinary]))).nodeNames,
+    new Set(["n0"]),
+  );
 });

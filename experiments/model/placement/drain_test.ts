@@ -46,3 +46,10 @@ Deno.test("drain() frees a budget of a finished Job's pod only on the drained no
   assert.deepEqual(await drained(app(), budget(), finished("n0")), [1]);
   assert.deepEqual(await drained(app(), budget(), finished("n1")), ["uncountable"]);
 });
+
+Deno.test("drain() evicts no unready pod under a budget that needs none and whose status allows nothing", async () => {
+  const stale = (minAvailable: number) =>
+    budget({ minAvailable }, "web", { observedGeneration: 1, disruptionsAllowed: 0 });
+  const web = app({ on: ["n1", "n0"], unready: 1 });
+  assert.deepEqual([await drained(web, stale(1)), await drained(web, stale(0))], [[1], ["exhausted"]]);
+});

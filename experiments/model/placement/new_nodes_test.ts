@@ -1,7 +1,9 @@
 import assert from "node:assert/strict";
 import { node, objectOf } from "../../../tests/kit/objects.ts";
+import { uncheckedInput } from "../../input/testing.ts";
 import type { Loss } from "../../survey/losses.ts";
 import { app, type AppShape, fixture, lossOf, type Objects } from "../../survey/testing.ts";
+import { contentsOf } from "../contents.ts";
 import { hasAutoscaler } from "./new_nodes.ts";
 
 const status = objectOf("v1", "ConfigMap", "cluster-autoscaler-status");
@@ -32,4 +34,19 @@ Deno.test("NewNodes prefers the lost pool, adds none to a lost zone, and leaves 
   assert.deepEqual(await needed("zone"), { small: 2 });
   assert.deepEqual(await needed("zone", {}, app({ name: "agent", kind: "DaemonSet" })), { small: 4 });
   assert.deepEqual(await needed("zone", { on: ["n0"], cpu: 9 }), {});
+});
+
+Deno.test("one marked node or one container among others shows an autoscaler, and another ConfigMap does not", () => {
+  const has = (...objects: Objects) =>
+    hasAutoscaler(contentsOf(uncheckedInput([node("n0"), ...app(), ...objects.flat()])));
+  assert.ok(has(objectOf("v1", "Node", "n1", { metadata: { labels: { "karpenter.sh/nodepool": "a" } } })));
+  assert.ok(
+    has(
+      app({
+        name: "scaler",
+        pod: { containers: ["proxy", "karpenter"].map((name) => ({ name, image: `${name}:1` })) },
+      }),
+    ),
+  );
+  assert.ok(!has(objectOf("v1", "ConfigMap", "other")));
 });

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node } from "../../../tests/kit/objects.ts";
+import { node, objectOf, requesting } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise taken to be deleted first", async () => {
@@ -31,4 +31,13 @@ Deno.test("an existing bare pod is doubted if a redacted dump hides whether its 
     const { verdict, summary } = answerIn(outcome);
     assert.match(`${verdict}: ${summary}`, expected);
   }
+});
+
+Deno.test("an update cannot change one request of a bare pod", async () => {
+  const podOf = (cpu: number) =>
+    objectOf("v1", "Pod", "p", { metadata: { uid: "1" }, spec: requesting(cpu, { nodeName: "n0" }) });
+  const outcome = await benchOn([node("n0"), podOf(1)], (at) => ({ add: [`${at}/app.yaml`] }), {
+    "app.yaml": [podOf(2)],
+  });
+  assert.match(answerIn(outcome).summary, /cannot change a pod's requests/);
 });

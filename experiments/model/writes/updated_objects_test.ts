@@ -93,3 +93,20 @@ Deno.test("effectOf() takes a field to affect placement unless it is known not t
     ["nothing", "serving", "serving", "placement", "placement"],
   );
 });
+
+Deno.test("an update keeps a variable that somebody has added to a container, and drops the earlier manifest's", () => {
+  const withVariables = (...names: string[]) =>
+    decoded({ containers: [{ name: "c", image: "a", env: names.map((name) => ({ name })) }] });
+  const container = { "f:env": { 'k:{"name":"ADDED"}': { ".": {}, "f:name": {} } } };
+  const managedFields = [
+    { manager: "helm", operation: "Update", fieldsV1: { "f:spec": { "f:selector": {} } } },
+    {
+      manager: "kubectl-edit",
+      operation: "Update",
+      fieldsV1: { "f:spec": { "f:template": { "f:spec": { "f:containers": { 'k:{"name":"c"}': container } } } } },
+    },
+  ];
+  const before = { ...withVariables("OLD", "ADDED"), metadata: { name: "web", managedFields } };
+  markFieldOrigins(before);
+  assert.deepEqual(updatedObjectOf(withVariables("NEW"), before).object, withVariables("NEW", "ADDED"));
+});

@@ -1,6 +1,10 @@
 import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { uncheckedInput } from "../../input/testing.ts";
+import { contentsOf } from "../contents.ts";
+import { updatesOf } from "./updates.ts";
 
 async function add(cluster: readonly object[], application: readonly object[]): Promise<string> {
   const files = { "app.yaml": application };
@@ -88,4 +92,33 @@ Deno.test("fewer replicas may make room for a pod, unless it is larger than ever
   const beside = (cpu: number) => add(pods, [unstated, workload("Deployment", "web", 1, requesting(cpu))]);
   assert.match(await beside(7), /^unknown.*drop to 1/);
   assert.match(await beside(100), /^does not fit/);
+});
+
+Deno.test("an update's remarks begin exactly where a pause, a partition, new ordinals or deleted claims matter", () => {
+  const setOf = (replicas: number, spec: object) => workload("StatefulSet", "db", replicas, requesting(1), spec);
+  const cluster = uncheckedInput([
+    node("n0"),
+    setOf(3, {}),
+    ...pods,
+    quotaOf({ pods: "9", persistentvolumeclaims: "9" }),
+  ]);
+  const before = contentsOf(cluster);
+  const partitioned = (replicas: number, partition: number) =>
+    setOf(replicas, { updateStrategy: { rollingUpdate: { partition } } });
+  const paused = (replicas: number) => workload("Deployment", "web", replicas, requesting(1), { paused: true });
+  const deleting = { persistentVolumeClaimRetentionPolicy: { whenScaled: "Delete" } };
+  const cases: [code: string, remarked: KubeObject, unremarked: KubeObject][] = [
+    ["paused", paused(1), paused(0)],
+    ["grows-below-partition", partitioned(4, 4), partitioned(4, 3)],
+    ["ordinals-exchanged", setOf(3, { ordinals: { start: 1 } }), setOf(2, { ordinals: { start: 1 } })],
+    ["claim-quota-kept", setOf(2, deleting), setOf(3, deleting)],
+  ];
+  const update = { cluster, before, after: before, unchanged: new Set<string>(), playsRollouts: true };
+  for (const [code, ...manifests] of cases) {
+    assert.deepEqual(
+      manifests.map((each) => updatesOf([each], update).remarks.some((remark) => remark.code === code)),
+      [true, false],
+      code,
+    );
+  }
 });
