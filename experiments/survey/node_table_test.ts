@@ -38,3 +38,8 @@ Deno.test("a node takes a Job down if its pod finds no room elsewhere", async ()
   const [row] = nodeRowsOf((await examined(objects, ["n0"])).examination);
   assert.deepEqual([row?.takesDown, row?.losesControlPlane], [["job/web"], false]);
 });
+
+Deno.test("a node does not take a Job down if one of its pods finds room elsewhere", async () => {
+  const objects = [node("n0"), node("n1", { cpu: 2 }), app({ kind: "Job", on: ["n0", "n0"], cpu: 2 })];
+  assert.deepEqual(nodeRowsOf((await examined(objects, ["n0"])).examination)[0]?.takesDown, []);
+});

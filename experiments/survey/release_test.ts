@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
 import { manifestText, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { withMetadata } from "../model/helm/testing.ts";
 import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
-import { app, clusterOf } from "./testing.ts";
+import { app, clusterOf, service } from "./testing.ts";
 
 Deno.test("plain manifests delete nothing, and get a remark only if their own pods do not fit", async () => {
   const dump = await clusterOf([app({ name: "old" }), app({ name: "pending", on: [""], cpu: 9 })]);
@@ -47,6 +48,31 @@ Deno.test("pods are not said not to fit for lack of the quota that a scale-down 
   try {
     assert.deepEqual(await remarksFor("Delete"), ["unknown: pods-do-not-fit", "unknown: claim-quota-kept"]);
     assert.deepEqual(await remarksFor("Retain"), ["does not fit: pods-do-not-fit"]);
+  } finally {
+    await Deno.remove(path);
+  }
+});
+
+Deno.test("Helm's output deletes nothing, but names the workloads and Services of the release that it lacks", async () => {
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+  const web = workload("Deployment", "web", 1, requesting(1));
+  const installed = [
+    web,
+    workload("Deployment", "old", 1, requesting(1)),
+    service(),
+    objectOf("v1", "ServiceAccount", "a"),
+  ];
+  const dump = await clusterOf(installed.map((each) => withMetadata(each, { labels, annotations })));
+  const path = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(path, manifestText([withMetadata(web, { labels })]));
+    const { remarks = [], deleted, read } = await readForCluster(dump, { add: [path] });
+    assert.deepEqual([deleted, remarks.filter(({ code }) => code === "deleted-if-whole-chart").flatMap(objectsOf)], [
+      [],
+      ["deployment/old", "service/web"],
+    ]);
+    assert.ok(read.assumptions.some(({ object }) => object === "the release"));
   } finally {
     await Deno.remove(path);
   }

@@ -50,3 +50,11 @@ Deno.test("budgetBlocks foresees that a CronJob's pods make a budget uncountable
   assert.equal((await fixture([app(), budget(), cron(true)])).atRest(budgetBlocks), "");
   assert.equal((await fixture([app(), budget({ minAvailable: 1 }), cron(false)])).atRest(budgetBlocks), "");
 });
+
+Deno.test("a budget of two workloads is not called stale if one of them lacks a ready pod", async () => {
+  const web = await fixture([app(), app({ name: "worker", unready: 1 }), budget({ maxUnavailable: 1, selector: {} })]);
+  assert.match(
+    web.claim(budgetBlocks, "not evicted", {}, web.refusal("exhausted")),
+    /why its other pods are not ready/,
+  );
+});

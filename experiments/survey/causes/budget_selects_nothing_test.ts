@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { objectOf } from "../../../tests/kit/objects.ts";
 import { app, asManifests, budget, fixture } from "../testing.ts";
 import { budgetSelectsNothing } from "./budget_selects_nothing.ts";
 
@@ -14,4 +15,14 @@ Deno.test("budgetSelectsNothing is an error only if it leaves a workload of mani
   );
   assert.match((await fixture(objects)).atRest(budgetSelectsNothing), /^warning/);
   assert.equal((await fixture([app(), budget()])).atRest(budgetSelectsNothing), "");
+});
+
+Deno.test("budgetSelectsNothing only warns of a budget that names an operator's resource", async () => {
+  const database = objectOf("example.com/v1", "Database", "pg", { spec: { replicas: 1 } });
+  const web = await fixture([
+    app(),
+    database,
+    budget({ maxUnavailable: 1, selector: { matchLabels: { app: "pg" } } }, "pg"),
+  ], asManifests);
+  assert.match(web.atRest(budgetSelectsNothing), /^warning/);
 });

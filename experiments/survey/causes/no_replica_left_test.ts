@@ -1,6 +1,20 @@
 import assert from "node:assert/strict";
+import { applyTo } from "../damage.ts";
+import { named } from "../input/application.ts";
 import type { Loss } from "../losses.ts";
-import { allDown, app, budget, fixture, lossOf, type Objects, quorum, service } from "../testing.ts";
+import {
+  allDown,
+  app,
+  budget,
+  disk,
+  fixture,
+  lossOf,
+  type Objects,
+  podNameLabel,
+  quorum,
+  service,
+  withDisk,
+} from "../testing.ts";
 import { noReplicaLeft } from "./no_replica_left.ts";
 
 Deno.test("noReplicaLeft claims the loss of the last ready pod of several", async () => {
@@ -23,4 +37,21 @@ Deno.test("noReplicaLeft in a rollout is an error only if a budget would have pr
   assert.match(await during("drain", app(), budget()), /^warning/);
   assert.match(await during("node", app()), /^warning.*maxUnavailable:0/);
   assert.match(await during("node", app(quorum)), /Add a replica\.$/);
+});
+
+Deno.test("the loss of a Service's endpoint is only information if that Service names one pod", async () => {
+  for (const [selector, expected] of [[{ [podNameLabel]: "web-0" }, true], [{ role: "primary" }, false]] as const) {
+    const web = await fixture([app(quorum)]);
+    const damage = web.damage("endpoints lost", {}, { service: named({ object: service({ selector }), file: "a" }) });
+    assert.deepEqual(applyTo(noReplicaLeft.explains ?? {}, damage, web.scene)?.isInformational, expected);
+  }
+});
+
+Deno.test("only a Deployment without a disk is advised to roll out with a surge", async () => {
+  for (const objects of [[app({ kind: "DaemonSet" })], [app(withDisk), disk()]]) {
+    assert.match(
+      (await fixture(objects)).claim(noReplicaLeft, "down", { loss: lossOf("node", { isInRollout: true }) }),
+      /Add a replica\.$/,
+    );
+  }
 });

@@ -64,3 +64,12 @@ Deno.test("portMatchesNothing patches nothing unless the pod declares exactly on
     assert.match(web.atRest(portMatchesNothing), /declare that port in the container\.$/);
   }
 });
+
+Deno.test("a port's number raises no doubt if one of the Service's workloads declares it", async () => {
+  const labels = { tier: "front" };
+  const other = app({ name: "other", labels, container: { ports: [{ containerPort: 81 }] } });
+  assert.deepEqual(
+    (await fixture([app({ labels }), other, service({ selector: labels })])).atRest(portMatchesNothing),
+    "",
+  );
+});

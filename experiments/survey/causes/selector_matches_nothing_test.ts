@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { objectOf } from "../../../tests/kit/objects.ts";
-import { app, asManifests, fixture, type Objects, service } from "../testing.ts";
+import { app, asManifests, fixture, metricsOnly, type Objects, service } from "../testing.ts";
 import { selectorMatchesNothing } from "./selector_matches_nothing.ts";
 
 async function selecting(selector: Record<string, string>, ...more: Objects): Promise<string> {
@@ -36,4 +36,11 @@ Deno.test("selectorMatchesNothing is lowered only by evidence about this selecto
   assert.match(await selecting({ app: "web", role: "primary" }, right("patch", "other")), /^error/);
   assert.match(await selecting({ app: "worker" }, right("patch")), /^error/);
   assert.match(await selecting({ app: "worker" }, right("create")), /^warning/);
+});
+
+Deno.test("a workload that has only a headless Service, or one for metrics, may be the one that was meant", async () => {
+  for (const spec of [{ clusterIP: "None" }, metricsOnly]) {
+    const web = await fixture([app(), service(spec, "other"), service({ selector: { app: "wbe" } })], asManifests);
+    assert.match(web.atRest(selectorMatchesNothing), /Select the pods of deployment\/web/);
+  }
 });

@@ -45,3 +45,19 @@ Deno.test("slowStart delays a probe with a command or a header, which a patch mu
     assert.match(web.atRest(slowStart), /name:c,livenessProbe:{initialDelaySeconds:120}}/);
   }
 });
+
+Deno.test("a liveness probe is impatient only if it restarts the container before the readiness probe begins", async () => {
+  const probe = (initialDelaySeconds: number) => ({
+    tcpSocket: { port: 80 },
+    initialDelaySeconds,
+    failureThreshold: 1,
+  });
+  // The liveness probe runs every 10 s, so it first fails after 30 s.
+  const doubtWith = async (seconds: number) =>
+    (await fixture([app({ container: { livenessProbe: probe(25), readinessProbe: probe(seconds) } })], asManifests))
+      .atRest(
+        slowStart,
+      );
+  assert.deepEqual(await doubtWith(30), "");
+  assert.match(await doubtWith(31), /waits 31 s .* after 30 s/);
+});

@@ -142,3 +142,11 @@ Deno.test("a hook that Helm deletes on success is not judged, and does not repla
     ),
   );
 });
+
+Deno.test("a listed cluster knows its budgets, unless they are among the kinds that it could not read", async () => {
+  const dump = await clusterOf([app()]);
+  for (const [unread, expected] of [[[], true], [["services", "poddisruptionbudgets"], false]] as const) {
+    const gaps = unread.map((resource) => ({ resource, text: "" }));
+    assert.deepEqual((await inputOf([], { dump: { ...dump, isListed: true, gaps } })).knowsBudgets, expected);
+  }
+});

@@ -29,3 +29,22 @@ Deno.test("a Deployment's rollout is unsafe without room for its surge, or with 
     assert.match([...reasons.values()].join(), expected);
   }
 });
+
+Deno.test("a patch's rollout is unsafe if one pod has an edited image, or if the pods have ephemeral claims", async () => {
+  const edited = app({ container: { image: "hotfix" } }).slice(2).map((pod) => ({
+    ...pod,
+    metadata: { ...pod.metadata, generation: 2 },
+  }));
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const claiming = app({ pod: { volumes: [{ name: "v", ephemeral: { volumeClaimTemplate: { spec } } }] } });
+  for (
+    const [objects, expected] of [[[...app().slice(0, 2), ...edited], /undo the change/], [
+      claiming,
+      /ephemeral claims/,
+    ]] as const
+  ) {
+    const { model, workload } = await fixture(objects);
+    const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
+    assert.match([...reasons.values()].join(), expected);
+  }
+});

@@ -6,6 +6,7 @@ import { app, type AppShape, budget, disk, fixture, service, withDisk } from "..
 import {
   addPreStop,
   allowOneEviction,
+  containerPatch,
   couldOverlap,
   newBudget,
   patchOf,
@@ -184,5 +185,14 @@ Deno.test("restrictionsText() names a required affinity, and no mere preference"
   assert.equal(
     await textOf({ preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 1, preference: term }] }),
     "",
+  );
+});
+
+Deno.test("a container's patch goes into the list that has that container", async () => {
+  const listOf = (...names: string[]) => names.map((name) => ({ name, image: "a" }));
+  const { workload } = await fixture([app({ pod: { containers: listOf("a", "b"), initContainers: listOf("c") } })]);
+  assert.deepEqual(
+    listOf("b", "c").map((each) => getPath(containerPatch(workload, each, {}), "spec", "template", "spec")),
+    [{ containers: [{ name: "b" }] }, { initContainers: [{ name: "c" }] }],
   );
 });

@@ -9,13 +9,13 @@ import { patchOf } from "./remedies.ts";
 import { type RemedyTrial, tryRemedies } from "./remedy_trials.ts";
 
 /** Tries the remedy of each case of a cause. @param patchFor gives a patch in place of the cause's own */
-async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named) => object) {
+async function tried(objects: Objects, cause: string, patchFor?: (blamed: Named) => object | undefined) {
   const { examination, options } = await examined(objects);
   const sightings = sightingsOf(examination, options.selection);
-  const cases = casesOf(sightings).filter(({ weakness }) => weakness.cause === cause).map(({ weakness, ...rest }) => ({
-    ...rest,
-    weakness: { ...weakness, ...patchFor && { remedy: { advice: "", patches: [patchFor(weakness.blamed)] } } },
-  }));
+  const cases = casesOf(sightings).filter(({ weakness }) => weakness.cause === cause).map(({ weakness, ...rest }) => {
+    const patch = patchFor?.(weakness.blamed);
+    return { ...rest, weakness: { ...weakness, ...patch && { remedy: { advice: "", patches: [patch] } } } };
+  });
   const { trials } = await tryRemedies(cases, { examination, sightings }, { ...options, onProgress() {} });
   return {
     offered: Object.fromEntries(
@@ -184,4 +184,25 @@ Deno.test("the effect of a patch leaves out the loss of the control plane, which
     app({ on: ["n1"] }),
   ], "loss of n1");
   assert.equal(trials[0]?.impact?.loss, "loss of n1");
+});
+
+Deno.test("a patch is rejected if only some of its new pods find room", async () => {
+  for (const [replicas, web] of [[2, true], [4, false]] as const) {
+    const { offered } = await tried(
+      [app({ on: ["n0"], cpu: 5 })],
+      "single replica",
+      (each) => patchOf(each, { spec: { replicas } }),
+    );
+    assert.deepEqual(offered, { web });
+  }
+});
+
+Deno.test("a patch that cannot be applied is rejected, and does not take the others of its round with it", async () => {
+  const objects = [app({ on: ["n0"] }), app({ name: "huge", on: ["n1"] })];
+  const { offered } = await tried(
+    objects,
+    "single replica",
+    (each) => each.name.endsWith("huge") ? patchOf(each, { spec: { replicas: 10_000_000 } }) : undefined,
+  );
+  assert.deepEqual(offered, { web: true, huge: false });
 });

@@ -21,3 +21,10 @@ Deno.test("the first row is that of a workload with an error that is not accepte
   const { rows } = gridOf(report({ findings, coverage: { ...coverage, judged: ["a", "b", "c"] } }));
   assert.deepEqual(rows.map(({ workload }) => workload), ["c", "a", "b"]);
 });
+
+Deno.test("each loss has a column for up to 12 losses and 100 characters", () => {
+  const columnsFor = (count: number, length: number) =>
+    gridOf(report({ triedLosses: Array.from({ length: count }, (_, i) => loss(`${i}`.padEnd(length, "x"))) })).columns
+      .length;
+  assert.deepEqual([columnsFor(12, 2), columnsFor(13, 2), columnsFor(2, 50), columnsFor(2, 51)], [12, 1, 2, 1]);
+});
