@@ -76,11 +76,12 @@ Deno.test("an unstated disk leaves the answer open, unless a pod fails anyway or
     });
   const small = node("n1", { cpu: 4 });
   const withDisk = { ...small, status: { allocatable: { ...small.status?.allocatable, "ephemeral-storage": "1Gi" } } };
-  const cases = [[small, [8, 4], "unknown"], [small, [9, 1], "does not fit"], [small, [8, 5], "does not fit"], [
-    withDisk,
-    [1],
-    "does not fit",
-  ]] as const;
+  const cases = [
+    [small, [8, 4], "unknown"],
+    [small, [9, 1], "does not fit"],
+    [small, [8, 5], "does not fit"],
+    [withDisk, [1], "does not fit"],
+  ] as const;
   for (const [other, cpus, verdict] of cases) {
     const outcome = await benchOn([node("n0"), other], (at) => ({ add: [`${at}/app.yaml`] }), {
       "app.yaml": cpus.map(needing),

@@ -136,7 +136,7 @@ Deno.test("the search places constrained pods first, and then the large ones", a
   assert.deepEqual(placed.map(([name]) => name.at(-3)), ["d", "c", "b", "a"]);
 });
 
-Deno.test("a terminating pod needs room only if its StatefulSet makes it again", async () => {
+Deno.test("a terminating pod needs room only if its StatefulSet recreates it", async () => {
   const ending = ["Deployment", "StatefulSet"].flatMap((kind) =>
     podsOf(kind, kind.toLowerCase(), ["n0"], requesting(1))
   ).map((pod) => withMetadata(pod, { deletionTimestamp: "2026-01-01T00:00:00Z" }));

@@ -39,6 +39,7 @@ Deno.test("the demo prefers an exposed Service, then a front end's name, then on
 
 Deno.test("the demo takes the Services of the tour, and otherwise one for each of two workloads", () => {
   const services = [serviceOf("a"), serviceOf("alias", { workload: "a" }), serviceOf("b"), serviceOf("c")];
+  // The cast is safe, because the choice reads only the targets of a step's traffic.
   const step = {
     traffic: [{ kind: "api" }, { kind: "service", namespace: "default", target: "c" }],
   } as unknown as TourStep;

@@ -16,5 +16,6 @@ Deno.test("a step's command has a namespace, a target or a grace period only if 
       "sauropod chaos pause a --for 5s",
     ],
   ];
+  // The cast is safe, because each case has the fields that its command shows.
   for (const [step, command] of cases) assert.deepEqual(commandOf(step as Step), command);
 });

@@ -81,7 +81,7 @@ Deno.test("traffic has recovered with a success three seconds after its last fai
   equal(accountOf(narrator), ["failing web", "recovered web 5"]);
 });
 
-Deno.test("a stuck workload is told of once, and again after it has recovered", () => {
+Deno.test("a stuck workload is reported once, and again only if it has recovered in between", () => {
   const narrator = new Narrator();
   for (const reason of ["first", "second", "", "third"]) narrator.stuck(0, new Map(reason ? [["web", reason]] : []));
   equal(accountOf(narrator), ["stuck web first", "stuck web third"]);

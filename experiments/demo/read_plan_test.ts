@@ -51,12 +51,11 @@ confinedTest("a plan creates Services first, and takes a Service's traffic from 
 confinedTest(
   "the system decides the runtime and the timers, and simulated pods get no step that needs metrics",
   async () => {
-    const cases = [["containers", "container", "fast", 1], ["simulated pods", "hollow", "fast", 0], [
-      "virtual time",
-      "hollow",
-      "upstream",
-      1,
-    ]] as const;
+    const cases = [
+      ["containers", "container", "fast", 1],
+      ["simulated pods", "hollow", "fast", 0],
+      ["virtual time", "hollow", "upstream", 1],
+    ] as const;
     for (const [system, ...expected] of cases) {
       const { request, steps, notes } = await planWith({ cluster: { addons: ["metrics"] } }, system);
       assert.deepEqual([request.runtime, request.timers, steps.length], expected);

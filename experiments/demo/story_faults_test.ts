@@ -34,6 +34,7 @@ Deno.test("a healed zone is said to be still affected at its nodes, or else at i
   for (const [ended, remaining, line] of cases) {
     const narrator = new Narrator();
     const events: string[] = [];
+    // The cast is safe, because the timeline is only added to.
     const timeline = { add: (event: string) => events.push(event) } as unknown as Timeline;
     for (const faults of [[on(ended), ...remaining], remaining]) {
       view.faults = { ...noFaults, version: view.faults.version + 1, faults };

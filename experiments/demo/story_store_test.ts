@@ -87,7 +87,7 @@ Deno.test("a member that is down keeps its last numbers, and one is cut off only
   equal(alone.store.members[0]?.isCutOff, false);
 });
 
-Deno.test("of two members that claim to lead, the one of the later term is told of at once", () => {
+Deno.test("of two members that claim to lead, the one of the later term is reported at once", () => {
   for (const [words, line] of [["L1 L2 F2", "storeLeader s1 2"], ["L2 L1 F2", "storeLeader s0 2"]] as const) {
     const { narrator, see } = start(3);
     see("F1 F1 L1");

@@ -136,6 +136,7 @@ Deno.test("the text of --add shows four pools, and a fifth reason in place of a 
       (await adding(Array.from({ length: count }, (_, i) => node(`n${i}`, { pool: `pool-${i}` })), app)).report,
     );
     assert.deepEqual([text.match(/^pool-/gm)?.length, /^and (\d+) more/m.exec(text)?.[1]], [4, more]);
+    assert.equal(text.match(/^- Not placed: /gm)?.length, 5);
     assert.doesNotMatch(text, /more reasons| 0 more/);
   }
 });

@@ -89,6 +89,7 @@ Deno.test("the checks ignore finished pods, and need a probe in each pod, no for
   const response = { status: 399, body: "" };
   const deps = {
     view: cluster.view,
+    // The cast is safe, because the checks call only these methods.
     model: { notModelled: () => [], request: async () => response } as unknown as Model,
   };
   await cluster.put(pods, "done", { metadata, status: { phase: "Failed" } });
@@ -98,13 +99,12 @@ Deno.test("the checks ignore finished pods, and need a probe in each pod, no for
   assert.deepEqual(checkReady({ ready: db, probed: true }, deps)?.sentence, "needsProbe");
 
   await cluster.putService("db");
-  for (
-    const [addresses, status, expected] of [["ab", 399, undefined], ["ab", 400, "needsSuccess"], [
-      "ax",
-      200,
-      "needsOwnPods",
-    ]] as const
-  ) {
+  const cases = [
+    ["ab", 399, undefined],
+    ["ab", 400, "needsSuccess"],
+    ["ax", 200, "needsOwnPods"],
+  ] as const;
+  for (const [addresses, status, expected] of cases) {
     await cluster.putEndpoints("db", [...addresses].map((each) => ({ addresses: [each] })));
     response.status = status;
     assert.deepEqual((await checkAnswers({ answers: db, service: "db", port: 80 }, deps))?.sentence, expected);

@@ -17,6 +17,7 @@ function follow({ view }: ScriptedCluster): { own: OwnServices; sent: Set<string
     sent.add(text);
     return { [Symbol.asyncDispose]: async () => void sent.delete(text) };
   }
+  // The cast is safe, because `OwnServices` reads only the view and sends traffic.
   const own = new OwnServices({ view, traffic: { send } } as unknown as Story, [{
     file: "a",
     object: objectOf("v1", "Service", "planned"),
@@ -48,6 +49,7 @@ Deno.test("a Service is marked if it gets no requests, or if one of its pods is 
   const { own } = follow(cluster);
   for (const name of ["planned", "served", "idle"]) await cluster.putService(name);
   for (const name of ["known", "unknown"]) await cluster.put(pods, name, {});
+  // The cast is safe, because `views` calls only this method.
   const model = {
     notModelled: ({ metadata }: Pod) => metadata?.name === "unknown" ? ["its image"] : [],
   } as unknown as Model;

@@ -1,8 +1,9 @@
+/** These tests give the player a session without a cluster, whereas player_test.ts runs a simulated one. */
 import assert from "node:assert/strict";
-import { mock } from "node:test";
 import { scriptLimits } from "../../../addons/dashboard/demo_types.ts";
 import type { WorkerMessage } from "../../../addons/dashboard/mod.ts";
 import { VirtualTime } from "../../../client/testing.ts";
+import { stubProperties } from "../../../cluster/testing.ts";
 import type { SitePlan } from "../plan.ts";
 import { Player } from "./player.ts";
 import { DemoSession } from "./session.ts";
@@ -37,6 +38,7 @@ function emptySession(spend: () => void, { heldUntilMs = 0, eventSeconds = [] }:
       }
     },
   };
+  // The cast is safe, because the player needs no other member for these requests.
   return session as unknown as DemoSession;
 }
 
@@ -46,11 +48,14 @@ async function play(requests: readonly Request[], scenario: Scenario = {}) {
   const rests: number[] = [];
   const messages: WorkerMessage[] = [];
   const stop = new AbortController();
-  const start = mock.method(
-    DemoSession,
-    "start",
-    async () => emptySession(() => realMs += scenario.costMs ?? 0, scenario),
-  );
+  let starts = 0;
+  using _stub = stubProperties(DemoSession, {
+    async start(): Promise<DemoSession> {
+      starts++;
+      return emptySession(() => realMs += scenario.costMs ?? 0, scenario);
+    },
+  });
+  // The cast is safe, because only the stubbed method gets the plan.
   const player = new Player({} as SitePlan, {
     now: () => realMs,
     async sleep(ms) {
@@ -61,16 +66,13 @@ async function play(requests: readonly Request[], scenario: Scenario = {}) {
       if (messages.push(message) === 100) stop.abort();
     },
   });
-  try {
-    for (const request of requests) player.request(request);
-    await Promise.all([player.run(stop.signal), new VirtualTime().advance(0).then(() => stop.abort())]);
-  } finally {
-    start.mock.restore();
-  }
+  for (const request of requests) player.request(request);
+  // The player uses no real timer here, so it is waiting for a request once the pending promises have settled.
+  await Promise.all([player.run(stop.signal), new VirtualTime().advance(0).then(() => stop.abort())]);
   assert.deepEqual(messages.filter(({ kind }) => kind === "error"), []);
   const views = messages.flatMap((each) => each.kind === "view" ? [each.player] : []);
   const shares = messages.flatMap((each) => each.kind === "progress" ? [each.share] : []);
-  return { times: views.map(({ atMs }) => atMs), last: views.at(-1), rests, shares, starts: start.mock.callCount() };
+  return { times: views.map(({ atMs }) => atMs), last: views.at(-1), rests, shares, starts };
 }
 
 const playAt = (speed: number, scenario: Scenario) =>

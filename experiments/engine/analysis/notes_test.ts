@@ -39,7 +39,7 @@ Deno.test("a shared cluster is noted from two runs on", () => {
   equal(texts.map((text) => text.includes("shared a cluster")), [false, true, false]);
 });
 
-Deno.test("a note applies as soon as one run has met its timer, or has modelled one traffic", () => {
+Deno.test("one run that depends on a shortened timer, or has modelled requests, is enough for a note", () => {
   const quiet = run(grace(10_000), { event: "fault" });
   match(textOf(quiet, run(grace(10_000))), /40s more/);
   const traffic = quiet.traffic.flatMap((each) => [each, { ...each, isModelled: true }]);

@@ -208,7 +208,7 @@ Deno.test("a caveat names its variant, unless all of several cases share it", ()
   assert.deepEqual(reportOfRuns(caseSaying("all")).caveats, ["v0: all"]);
 });
 
-Deno.test("a step that missed makes a report inconclusive if its run has checks", () => {
+Deno.test("a caveat that covers the checks makes a report inconclusive only if its run has checks", () => {
   const caveats = [{ text: "missed", inconclusive: [], coversChecks: true }] as const;
   const reports = [[], ["passed"]].map((checks) => reportOfRuns({}, { caveats, checks }));
   assert.deepEqual(reports.map(({ green, verdict }) => [green, verdict]), [[true, "no expectations"], [

@@ -127,7 +127,7 @@ Deno.test("WatchChecker takes a watch to be complete up to its first start, but 
 
 const creationAt = (revision: number) => event({ revision, key: `k${revision}` });
 
-Deno.test("a previous pair is wrong if only its value is, and a violation says what the key was", () => {
+Deno.test("a prevKv with only a wrong value is a violation, whose message names the key's real revision", () => {
   const { judge, violations } = judged();
   judge.delivered(
     [event({ revision: 1, value: "other" }), event({ revision: 2, previous: 1 }), event({ revision: 3 })],
@@ -193,7 +193,7 @@ Deno.test("a watch need not have seen the last revision that was compacted", () 
   assert.deepEqual([audit.compared, audit.findings.words], [5, []]);
 });
 
-Deno.test("an audit has reached what its slowest watch has, and words the first 50 violations", () => {
+Deno.test("an audit is at the revision of its slowest watch, and describes only the first 50 violations", () => {
   const audit = new WatchAudit(0, { isContiguous: true });
   audit.addWatch("slow", null).progress(60);
   audit.addWatch("fast", null).progress(61);

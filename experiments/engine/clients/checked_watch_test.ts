@@ -5,13 +5,12 @@ import { WatchChecker } from "../checkers/watch_checks.ts";
 import { startCheckedWatch } from "./checked_watch.ts";
 
 Deno.test("a checked watch resumes after its last complete revision, or at the first one that is not compacted", () => {
-  for (
-    const [error, revision, relists] of [[null, 6, 0], [{ code: "Compacted" }, 6, 1], [
-      { code: "Compacted", compactRevision: 9 },
-      9,
-      1,
-    ]] as const
-  ) {
+  const cases = [
+    [null, 6, 0],
+    [{ code: "Compacted" }, 6, 1],
+    [{ code: "Compacted", compactRevision: 9 }, 9, 1],
+  ] as const;
+  for (const [error, revision, relists] of cases) {
     const time = new VirtualTime();
     const opened: { startRevision: number; onClose(error: unknown): void }[] = [];
     // The cast is safe, because the store is only watched.

@@ -92,13 +92,11 @@ Deno.test("only a refused connection is retried, for one round, and a member tha
 });
 
 Deno.test("a deletion in etcd compares the expected value, or else that the key exists", async () => {
-  for (
-    const [expected, compare] of [["v", { target: "VALUE", result: "EQUAL", value: btoa("v") }], [null, {
-      target: "VERSION",
-      result: "GREATER",
-      version: "0",
-    }]] as const
-  ) {
+  const cases = [
+    ["v", { target: "VALUE", result: "EQUAL", value: btoa("v") }],
+    [null, { target: "VERSION", result: "GREATER", version: "0" }],
+  ] as const;
+  for (const [expected, compare] of cases) {
     using etcd = gateway(Response.json({ succeeded: true, header: { revision: "8" } }));
     assert.deepEqual(await etcdRegisters(["a"], "/p/").perform("k", { kind: "delete", expected }, null), {
       kind: "done",
@@ -110,12 +108,12 @@ Deno.test("a deletion in etcd compares the expected value, or else that the key 
 });
 
 Deno.test("a watch of etcd covers its prefix from the next revision, and tells a compaction from other ends", async () => {
-  for (
-    const [result, end] of [[{ canceled: true, compact_revision: "9" }, "compacted"], [{ canceled: true }, "ended"], [
-      {},
-      "ended",
-    ]] as const
-  ) {
+  const cases = [
+    [{ canceled: true, compact_revision: "9" }, "compacted"],
+    [{ canceled: true }, "ended"],
+    [{}, "ended"],
+  ] as const;
+  for (const [result, end] of cases) {
     using etcd = gateway(new Response(`${JSON.stringify({ result })}\n`));
     assert.deepEqual(await watchEtcd(["a"], "/p/")("7", () => {}, () => {}, new AbortController().signal), end);
     assert.deepEqual(etcd.requests[0]?.body.create_request, {

@@ -98,7 +98,7 @@ Deno.test("timeToFirstAck() counts only writes that began at the time or later",
   equal([10, 11].map((ms) => timeToFirstAck(startMs + ms, records.toReversed())), [5, null]);
 });
 
-Deno.test("a closed loop sends at once after a response, but pauses and changes its lane after an unknown outcome", async () => {
+Deno.test("a closed loop sends at once after a response, but pauses and takes a new client ID after an unknown outcome", async () => {
   const time = new VirtualTime();
   const answers: OperationResult[] = [stored(1), { kind: "unknown", error: "timed out" }];
   const { records, load } = start([{ perform: () => time.sleep(10).then(() => answers.shift() ?? stored(2)) }], {

@@ -49,11 +49,12 @@ Deno.test("a repeated kill explains the restarts between its first and last time
     ...fields,
   }));
   const timeline = [...[1_000, 2_000, 3_000].map(restart), ...others].sort((a, b) => a.atMs - b.atMs);
-  for (
-    const [count, sinceMs, expected] of [[3, 1_000, [1_000, 2_000, 3_000]], [2, 0, [1_000, 3_000]], [4, 1_001, [
-      3_000,
-    ]]] as const
-  ) {
+  const cases: [count: number, sinceMs: number, explainedAtMs: number[]][] = [
+    [3, 1_000, [1_000, 2_000, 3_000]],
+    [2, 0, [1_000, 3_000]],
+    [4, 1_001, [3_000]],
+  ];
+  for (const [count, sinceMs, expected] of cases) {
     await cluster.put(events, "kill", {
       involvedObject: { namespace: "default", name: "db" },
       reason: "Killing",

@@ -21,14 +21,14 @@ Deno.test("StallMonitor reports the stalls within a run, and neither a short del
 });
 
 Deno.test("a timer that is 30 ms late is a stall, and one of 500 ms is reported if over 30 ms of it are in the run", () => {
-  for (
-    const [lateMs, originMs, isStall, caveats] of [[29, 0, false, 0], [30, 0, true, 0], [499, 0, true, 0], [
-      500,
-      489,
-      true,
-      1,
-    ], [500, 490, true, 0]] as const
-  ) {
+  const cases: [lateMs: number, originMs: number, isStall: boolean, caveats: number][] = [
+    [29, 0, false, 0],
+    [30, 0, true, 0],
+    [499, 0, true, 0],
+    [500, 489, true, 1],
+    [500, 490, true, 0],
+  ];
+  for (const [lateMs, originMs, isStall, caveats] of cases) {
     const timers = new VirtualTime();
     const clock = new VirtualTime();
     using monitor = new StallMonitor({ clock, timers });

@@ -8,7 +8,7 @@ Deno.test("a RequestLog with a limit keeps an even sample of all its requests", 
   assert.deepEqual(log.rows.map(({ dueMs }) => dueMs), [0, 16, 32, 48, 64, 80, 96]);
 });
 
-Deno.test("the trouble since a time is the failure that ended last, or the lack of any response", () => {
+Deno.test("troubleSince() returns the failure that ended last, or says that no response has come", () => {
   const log = new RequestLog();
   const { troubleSince } = log.asSource("a", { stop: async () => {}, finish: async () => ({ requests: [] }) });
   for (const [latencyMs, error] of [[20, "first"], [20, "second"], [10, "earlier"], [50, ""], [30, ""]] as const) {

@@ -105,13 +105,12 @@ Deno.test("a sender's results are moved to the run's clock, and its failure is a
 });
 
 Deno.test("the silence of a sender is trouble, unless its node is lost after the steps have begun", async () => {
-  for (
-    const [beganAtMs, lost, trouble] of [[Infinity, "n1", "no response"], [0, "n2", "no response"], [
-      0,
-      "n1",
-      null,
-    ]] as const
-  ) {
+  const cases = [
+    [Infinity, "n1", "no response"],
+    [0, "n2", "no response"],
+    [0, "n1", null],
+  ] as const;
+  for (const [beganAtMs, lost, trouble] of cases) {
     using cluster = await withService();
     const { source, stepTimes } = await start(cluster);
     stepTimes.beganAtMs = beganAtMs;

@@ -163,7 +163,7 @@ Deno.test("a running Job that does not change keeps its pods, despite the labels
   assert.doesNotMatch(answer, /deleted first/);
 });
 
-Deno.test("one present workload makes an upgrade, and the chart is the same only if all workloads show that", () => {
+Deno.test("a release is an upgrade if any workload exists, and keeps its chart only if all have the same chart label", () => {
   const of = (name: string, chart: string) =>
     withMetadata(workload("Deployment", name, 1, requesting(1)), { labels: { chart } });
   const given = uncheckedInput([of("a", "shop-2"), of("b", "shop-2")]);

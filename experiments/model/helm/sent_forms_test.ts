@@ -4,7 +4,7 @@ import { hasHelmLabel } from "./releases.ts";
 import { sentFormsOf } from "./sent_forms.ts";
 import { asHook, releaseWith } from "./testing.ts";
 
-Deno.test("Helm marks a chart's objects except hooks, and of its output only the built-in ones other than pods", () => {
+Deno.test("Helm's label goes on a chart's objects except hooks, and in given output only on built-in kinds but Pod", () => {
   const objects = [
     objectOf("v1", "Service", "a"),
     objectOf("v1", "Pod", "a"),

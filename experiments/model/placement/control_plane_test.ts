@@ -92,7 +92,7 @@ Deno.test("the summary of --add with --without-nodes begins with the reason, and
   assert.doesNotMatch(summary, /\d\. \d/);
 });
 
-Deno.test("half of the control planes, or of the mirrored members with their zone, may be the quorum", () => {
+Deno.test("the loss of one of two control plane nodes, or of one of two store members, may cost the quorum", () => {
   const codeOf = (objects: object[], name: string) =>
     judgeControlPlane(contentsOf(uncheckedInput(objects)), new Set([name]), "lost")?.code;
   assert.deepEqual(codeOf(["c0", "c1"].map((name) => withRoles(name, "control-plane")), "c0"), "etcd-may-lose-quorum");
@@ -100,7 +100,7 @@ Deno.test("half of the control planes, or of the mirrored members with their zon
   assert.deepEqual(codeOf([...zonedNodes(2), ...mirrored], "n0"), "store-may-lose-quorum");
 });
 
-Deno.test("a node without a role belongs to the control plane if it has a static pod of that", () => {
+Deno.test("a node without a role belongs to the control plane if it runs etcd as a static pod", () => {
   const { metadata, ...pod } = etcdOn("n1");
   const ordinary = { ...pod, metadata: { ...metadata, annotations: {} } };
   assert.deepEqual(

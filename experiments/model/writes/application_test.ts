@@ -20,10 +20,12 @@ Deno.test("a workload without pods gets some, unless it has an owner or its cont
     uid: name,
   }));
   const owned = withMetadata(workload("ReplicaSet", "web-1", 2, requesting(1)), { ownerReferences });
-  const cases: [KubeObject[], number][] = [[[web, ...others], 2], [[seen], 2], [[seen, ...others], 0], [
-    [web, owned],
-    2,
-  ]];
+  const cases: [objects: KubeObject[], newPods: number][] = [
+    [[web, ...others], 2],
+    [[seen], 2],
+    [[seen, ...others], 0],
+    [[web, owned], 2],
+  ];
   for (const [objects, count] of cases) {
     assert.deepEqual(
       withPodsOfTemplates(contentsWith(...objects), defaultFeatures).pods.filter(({ isNew }) => isNew).length,

@@ -13,11 +13,12 @@ Deno.test("a load balancer's class is dropped only by a manifest that keeps the 
   const plain = { type: "LoadBalancer" };
   const classed = { ...plain, loadBalancerClass: "a" };
   const serviceOf = (spec: object) => objectOf("v1", "Service", "a", { spec });
-  const cases = [[plain, classed, 1], [classed, classed, 0], [plain, plain, 0], [
-    { type: "ClusterIP" },
-    classed,
-    0,
-  ]] as const;
+  const cases = [
+    [plain, classed, 1],
+    [classed, classed, 0],
+    [plain, plain, 0],
+    [{ type: "ClusterIP" }, classed, 0],
+  ] as const;
   for (const [spec, before, count] of cases) {
     assert.deepEqual(remarksOn(serviceOf(spec), serviceOf(before)).length, count);
   }

@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { firstInputRead, unknownInputsOf } from "./policy_inputs.ts";
 
-Deno.test("what a policy cannot be shown depends on the workloads, and on the resource that it matches", () => {
+Deno.test("whether a policy reads a field that the model lacks depends on the workloads and the matched resource", () => {
   const web = workload("Deployment", "web", 1, requesting(1));
   const other = workload("Deployment", "other", 1, requesting(1));
   const mounting = workload(

@@ -94,7 +94,7 @@ Deno.test("fewer replicas may make room for a pod, unless it is larger than ever
   assert.match(await beside(100), /^does not fit/);
 });
 
-Deno.test("an update's remarks begin exactly where a pause, a partition, new ordinals or deleted claims matter", () => {
+Deno.test("an update gets a remark on a pause, a partition, new ordinals or deleted claims only if that has an effect", () => {
   const setOf = (replicas: number, spec: object) => workload("StatefulSet", "db", replicas, requesting(1), spec);
   const cluster = uncheckedInput([
     node("n0"),

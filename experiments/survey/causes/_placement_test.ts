@@ -3,7 +3,7 @@ import { allDown, app, fixture, service } from "../testing.ts";
 import { together } from "./_placement.ts";
 import { noReplicaLeft } from "./no_replica_left.ts";
 
-Deno.test("a workload and its standby on one node count as two replicas that are together", async () => {
+Deno.test("two workloads behind one Service count as two replicas on the node that they share", async () => {
   const labels = { tier: "front" };
   const web = await fixture([
     ...["blue", "green"].map((name) => app({ name, labels, on: ["n0"] })),

@@ -51,7 +51,7 @@ Deno.test("budgetBlocks foresees that a CronJob's pods make a budget uncountable
   assert.equal((await fixture([app(), budget({ minAvailable: 1 }), cron(false)])).atRest(budgetBlocks), "");
 });
 
-Deno.test("a budget of two workloads is not called stale if one of them lacks a ready pod", async () => {
+Deno.test("budgetBlocks blames an unready pod in any of a budget's workloads, and not the budget's status", async () => {
   const web = await fixture([app(), app({ name: "worker", unready: 1 }), budget({ maxUnavailable: 1, selector: {} })]);
   assert.match(
     web.claim(budgetBlocks, "not evicted", {}, web.refusal("exhausted")),

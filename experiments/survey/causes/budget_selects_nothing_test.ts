@@ -19,10 +19,7 @@ Deno.test("budgetSelectsNothing is an error only if it leaves a workload of mani
 
 Deno.test("budgetSelectsNothing only warns of a budget that names an operator's resource", async () => {
   const database = objectOf("example.com/v1", "Database", "pg", { spec: { replicas: 1 } });
-  const web = await fixture([
-    app(),
-    database,
-    budget({ maxUnavailable: 1, selector: { matchLabels: { app: "pg" } } }, "pg"),
-  ], asManifests);
-  assert.match(web.atRest(budgetSelectsNothing), /^warning/);
+  const objects = [app(), budget({ maxUnavailable: 1, selector: { matchLabels: { app: "pg" } } }, "pg")];
+  assert.match((await fixture(objects, asManifests)).atRest(budgetSelectsNothing), /^error/);
+  assert.match((await fixture([...objects, database], asManifests)).atRest(budgetSelectsNothing), /^warning/);
 });

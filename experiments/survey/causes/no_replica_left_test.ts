@@ -48,7 +48,7 @@ Deno.test("the loss of a Service's endpoint is only information if that Service 
 });
 
 Deno.test("only a Deployment without a disk is advised to roll out with a surge", async () => {
-  for (const objects of [[app({ kind: "DaemonSet" })], [app(withDisk), disk()]]) {
+  for (const objects of [[app({ kind: "StatefulSet" })], [app(withDisk), disk()]]) {
     assert.match(
       (await fixture(objects)).claim(noReplicaLeft, "down", { loss: lossOf("node", { isInRollout: true }) }),
       /Add a replica\.$/,

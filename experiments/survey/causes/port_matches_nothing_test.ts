@@ -68,8 +68,7 @@ Deno.test("portMatchesNothing patches nothing unless the pod declares exactly on
 Deno.test("a port's number raises no doubt if one of the Service's workloads declares it", async () => {
   const labels = { tier: "front" };
   const other = app({ name: "other", labels, container: { ports: [{ containerPort: 81 }] } });
-  assert.deepEqual(
-    (await fixture([app({ labels }), other, service({ selector: labels })])).atRest(portMatchesNothing),
-    "",
-  );
+  const front = service({ selector: labels });
+  assert.match((await fixture([other, front], asManifests)).atRest(portMatchesNothing), /^warning/);
+  assert.equal((await fixture([app({ labels }), other, front], asManifests)).atRest(portMatchesNothing), "");
 });

@@ -46,7 +46,7 @@ Deno.test("slowStart delays a probe with a command or a header, which a patch mu
   }
 });
 
-Deno.test("a liveness probe is impatient only if it restarts the container before the readiness probe begins", async () => {
+Deno.test("slowStart warns only if the liveness probe restarts the container before the readiness probe begins", async () => {
   const probe = (initialDelaySeconds: number) => ({
     tcpSocket: { port: 80 },
     initialDelaySeconds,

@@ -37,12 +37,11 @@ Deno.test("a patch's rollout is unsafe if one pod has an edited image, or if the
   }));
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const claiming = app({ pod: { volumes: [{ name: "v", ephemeral: { volumeClaimTemplate: { spec } } }] } });
-  for (
-    const [objects, expected] of [[[...app().slice(0, 2), ...edited], /undo the change/], [
-      claiming,
-      /ephemeral claims/,
-    ]] as const
-  ) {
+  const cases = [
+    [[...app().slice(0, 2), ...edited], /undo the change/],
+    [claiming, /ephemeral claims/],
+  ] as const;
+  for (const [objects, expected] of cases) {
     const { model, workload } = await fixture(objects);
     const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
     assert.match([...reasons.values()].join(), expected);

@@ -1,3 +1,4 @@
+/** The modelled programs run in the pods of one simulated cluster, so a line may depend on the lines before it. */
 import assert from "node:assert/strict";
 import { prng } from "../../../../base/prng.ts";
 import { ModelConsole, pod, script, service } from "../testing.ts";
@@ -24,7 +25,7 @@ const answers: readonly (readonly [line: string, expected: RegExp])[] = [
     "nc -zvv a 1",
     "nc -z a 1 2",
   ].map((line) => [box(line), /not modelled/] as const),
-  [`${user("httpd -p 1024")}; kubectl get pod user`, /^(?!.*not modelled)/s],
+  [`${user("httpd -p 1024")}; kubectl get pod user`, /^NAME .*\nuser +1\/1 +Running .*$/],
   [`${user("httpd -p 1023")}; kubectl get pod user`, /right of user 1000 to port 1023/],
   ["kubectl exec box -- /etc/passwd", /exec: "\/etc\/passwd": permission denied/],
   ["kubectl exec box -- /etc", /exec: "\/etc": permission denied/],

@@ -19,7 +19,7 @@ Deno.test("--sort-by puts a missing value first, and orders numbers and quantiti
   }
 });
 
-Deno.test("--sort-by with a field that no object has fails, or leaves only the row of a table that has one", () => {
+Deno.test("--sort-by with a field that no object has fails, except for a table, which is empty unless it has one row", () => {
   assert.throws(() => sortedKeys([undefined]), /couldn't find any field/);
   assert.deepEqual([sortedKeys([undefined], true).length, sortedKeys([undefined, undefined], true).length], [1, 0]);
 });

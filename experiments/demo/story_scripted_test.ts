@@ -1,3 +1,4 @@
+/** These tests run a `Story` on a scripted cluster, whereas story_test.ts plays the tour in a full simulation. */
 import assert from "node:assert/strict";
 import { horizontalPodAutoscalers, nodes, pods } from "../../api/resources.ts";
 import { noFaults } from "../../cluster/host/faults/mod.ts";
