@@ -77,7 +77,10 @@ export const plainSentences = {
   "replacement-policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the replacements of evicted pods, and are not evaluated`,
   ),
-  "namespace-selector-assumed": listing("Namespaces whose node selector annotation is taken to be in force", itemAlone),
+  "namespace-selector-assumed": listing(
+    "The answer assumes that your cluster limits new pods to the node selector in the annotations of these namespaces",
+    itemAlone,
+  ),
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
   "unknown-field": withAdvice(listing("Unknown fields, which kubectl and Helm 4 refuse"), "Correct or remove them."),
 

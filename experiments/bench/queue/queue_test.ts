@@ -54,7 +54,7 @@ Deno.test("a job that is too large for the cluster blocks no queue, and is count
     assert.deepEqual(startsOf(outcome, i + 1), { huge: null, a: 1, b: 11 });
     assert.deepEqual([jobs?.tooLarge, jobs?.neverStarted, jobs?.waitMs.mean, jobs?.makespanMs], [1, 0, 4_500, 20_000]);
   }
-  assert.match(benchText(outcome.report), /leave out 1 job that the cluster could not run/);
+  assert.match(benchText(outcome.report), /leave out 1 job for which even the empty cluster/);
 });
 
 Deno.test("drf gives the allocation of the paper's example: three tasks to one user, and two to the other", async () => {

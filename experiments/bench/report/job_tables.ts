@@ -117,7 +117,9 @@ export function jobNotes(summaries: readonly BenchSummary[], queued: readonly { 
   const tooLarge = all[0]?.jobs.tooLarge ?? 0;
   const notes = [
     tooLarge > 0 &&
-    `The figures of jobs leave out ${jobs(tooLarge)} that the cluster could not run even if it were empty.`,
+    `The figures of jobs leave out ${
+      jobs(tooLarge)
+    } for which even the empty cluster has too little room, or no suitable node.`,
     all.some(({ jobs }) => jobs.neverStarted > 0) &&
     "Some jobs never started. The waits are only those of the others, so they do not tell which scheduler is better.",
     all.some(({ jobs }) => jobs.unplaceable > 0) &&

@@ -14,7 +14,7 @@ export const noRoom: Cause = {
       if (obstacle?.kind !== "room" && obstacle?.kind !== "no node") return undefined;
       const usual = obstacle.kind === "room"
         ? "Add nodes, lower its requests, or give it a higher priority than other pods."
-        : "Add nodes that it may run on, outside the place of this loss.";
+        : "Add a spare node that it may run on. To survive the loss of a zone, that node must be in another zone.";
       // A workload that is tied to the lost place has chosen so, and its outage is a finding of its own.
       const isCertain = obstacle.kind === "room" && subject.hasRealNodes && loss.kind !== "upgrade";
       return {
