@@ -7,6 +7,7 @@ import type { Setup } from "../engine/recording/rows.ts";
 import type { VirtualPool } from "../engine/run/virtual_pool.ts";
 import type { Assumption } from "../input/mod.ts";
 import { nameOf } from "../input/portable.ts";
+import { podPartOf } from "../objects/objects.ts";
 import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
@@ -27,7 +28,7 @@ import {
   trafficOf,
   worseFirst,
 } from "./findings.ts";
-import { namedOfKind } from "./input/application.ts";
+import { named, namedOfKind } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { missingWorkloadsOf } from "./input/missing_workloads.ts";
 import { installation, type Loss } from "./losses.ts";
@@ -36,7 +37,7 @@ import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
 import { markedImpact, markedImpacts, type ReportedImpact, type TriedLoss, triedLossOf } from "./report/rows.ts";
 import type { LossRunOptions } from "./runs/runner.ts";
-import { selectionOf } from "./selection.ts";
+import { type Selection, selectionOf } from "./selection.ts";
 import type { Severity } from "./weakness.ts";
 
 export interface JudgeOptions extends LossRunOptions, ModelOptions {
@@ -230,7 +231,7 @@ export async function judge(
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
     ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
     ...problems,
-    ...hasError || signal.aborted ? [] : nothingJudgedTexts(coverage, losses, nodes),
+    ...hasError || signal.aborted || !selectsPods(input, selection) ? [] : nothingJudgedTexts(coverage, losses, nodes),
   ];
   const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
@@ -301,6 +302,14 @@ export async function judge(
 
 function drainsNodes({ kind }: Loss): boolean {
   return kind === "drain" || kind === "upgrade";
+}
+
+/** Returns false if `--only` selects nothing that has pods, as with a budget or a Service that matches none. */
+function selectsPods(input: SurveyInput, { hasWorkload, hasObjectOf }: Selection): boolean {
+  const { workloads, objects } = input.application;
+  const templated = objects.filter(({ object }) => podPartOf(object) !== undefined);
+  return workloads.some(hasWorkload) || unjudgeableOf(input).some(hasObjectOf) ||
+    templated.some((each) => hasObjectOf({ blamed: named(each) }));
 }
 
 /** Returns a sentence if the survey has judged nothing. */

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { objectOf } from "../../tests/kit/objects.ts";
+import { objectOf, requesting } from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { parseAccepted } from "./accepted.ts";
@@ -197,6 +197,34 @@ Deno.test("a report merges the notes about headless Services, and drops one that
     assert.match(report.notes.join("\n"), /^Each of service\/a.* service\/b is headless.\nservice\/empty has hints.$/);
   } finally {
     Runner.prototype.run = run;
+  }
+});
+
+Deno.test("--only may select a budget or a Service that has no workload", async () => {
+  const input = await inputOf([
+    app(),
+    app({ name: "down", unready: 2 }),
+    budget({ selector: { matchLabels: { app: "none" } }, maxUnavailable: 1 }, "orphan"),
+    service({ selector: { app: "none" } }, "orphan"),
+    service({ selector: { app: "down" } }, "down"),
+  ]);
+  for (const word of ["pdb/orphan", "service/orphan"]) {
+    assert.partialDeepStrictEqual(await judged(input, { only: [word] }), { green: true, isComplete: true });
+  }
+  const accepted = parseAccepted("- object: deployment/down\n- object: service/down", "a.yaml");
+  assert.deepEqual((await judged(input, { only: ["service/down"], accepted })).whyIncomplete, [
+    "No workload was judged.",
+  ]);
+});
+
+Deno.test("a survey is incomplete if --only selects nothing but a Job or an operator's resource in manifests", async () => {
+  const input = await manifestInputOf([
+    app(),
+    objectOf("batch/v1", "Job", "once", { spec: { template: { spec: { ...requesting(1), restartPolicy: "Never" } } } }),
+    objectOf("postgresql.cnpg.io/v1", "Cluster", "db", { spec: { instances: 3 } }),
+  ]);
+  for (const word of ["job/once", "cluster/db"]) {
+    assert.deepEqual((await judged(input, { only: [word] })).whyIncomplete, ["No workload was judged."]);
   }
 });
 
