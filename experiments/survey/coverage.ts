@@ -43,6 +43,14 @@ export interface Coverage {
   readonly notCovered: readonly string[];
 }
 
+/** The further fields are no part of the JSON. */
+export interface ExaminedCoverage extends Coverage {
+  /** A few words for each sentence of `notCovered`. */
+  readonly omissions: readonly string[];
+  /** Whether a workload is judged, or would be but for the end of a slow rollout beside the losses that it got through. */
+  readonly isAnyJudged: boolean;
+}
+
 /** Something that the verdict says nothing about, in a few words for the text and in a sentence for the page. */
 interface Omission {
   readonly topic: string;
@@ -67,7 +75,7 @@ export function coverageOf(
   examination: Examination,
   only: readonly string[],
   missing: readonly string[],
-): Coverage & { readonly omissions: readonly string[] } {
+): ExaminedCoverage {
   const { application, given } = input;
   const evidence = examination.trials.flatMap((each) => each.evidence);
   const kinds = new Map<Workload, Set<Loss["kind"]>>();
@@ -78,10 +86,14 @@ export function coverageOf(
     ...new Set(evidence.flatMap(({ times }) => times?.requests.map(({ service }) => service.name) ?? [])),
   ];
   const unjudgeable = unjudgeableOf(input).map(({ blamed }) => blamed.name);
-  const slow = examination.unfinished.map(({ workload }) => workload.name);
+  const slow = Map.groupBy(examination.unfinished, ({ workload }) => workload.name);
   const drains = unjudgedDrainsOf(examination);
-  const judged = new Set(examination.judged.map(({ name }) => name)).difference(
-    new Set([...missing, ...unjudgeable, ...slow, ...drains.map(({ workload }) => workload.name)]),
+  const judgeable = new Set(examination.judged.map(({ name }) => name)).difference(
+    new Set([...missing, ...unjudgeable, ...drains.map(({ workload }) => workload.name)]),
+  );
+  const judged = judgeable.difference(slow);
+  const hasFinishedLoss = evidence.some(({ loss, workload: { name } }) =>
+    judgeable.has(name) && !slow.get(name)?.some((each) => each.loss === loss)
   );
   // A workload that is meant to have no pod has nothing to lose, and neither has a Job that has yet to start.
   const stopped = examination.workloads.filter((each) =>
@@ -165,6 +177,7 @@ export function coverageOf(
     services,
     notCovered: omitted.map(({ sentence }) => sentence),
     omissions: [...new Set(omitted.map(({ topic }) => topic))],
+    isAnyJudged: judged.size > 0 || hasFinishedLoss,
   };
 }
 

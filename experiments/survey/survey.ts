@@ -221,8 +221,8 @@ export async function judge(
       experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
     };
   });
-  const { omissions, ...coverage } = examination === null
-    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [] }
+  const { omissions, isAnyJudged, ...coverage } = examination === null
+    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [], isAnyJudged: false }
     : coverageOf(input, examination, only, missing);
   const nodes = examination !== null && input.hasRealNodes ? nodeRowsOf(examination) : undefined;
   // An error is a verdict, even if it has kept every workload from being judged.
@@ -231,7 +231,9 @@ export async function judge(
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
     ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
     ...problems,
-    ...hasError || signal.aborted || !selectsPods(input, selection) ? [] : nothingJudgedTexts(coverage, losses, nodes),
+    ...hasError || signal.aborted || !selectsPods(input, selection)
+      ? []
+      : nothingJudgedTexts(isAnyJudged, losses, nodes),
   ];
   const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
@@ -313,8 +315,8 @@ function selectsPods(input: SurveyInput, { hasWorkload, hasObjectOf }: Selection
 }
 
 /** Returns a sentence if the survey has judged nothing. */
-function nothingJudgedTexts({ judged }: Coverage, losses: readonly Loss[], nodes: readonly NodeRow[] = []): string[] {
-  if (judged.length === 0) return ["No workload was judged."];
+function nothingJudgedTexts(isAnyJudged: boolean, losses: readonly Loss[], nodes: readonly NodeRow[] = []): string[] {
+  if (!isAnyJudged) return ["No workload was judged."];
   // A DaemonSet counts as judged even then, because no drain evicts its pods.
   const isNoDrainJudged = nodes.some(({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined) &&
     nodes.every(({ canDrain }) => canDrain === null);

@@ -228,6 +228,26 @@ Deno.test("a survey is incomplete if --only selects nothing but a Job or an oper
   }
 });
 
+Deno.test("a workload whose slow rollout was cut short completes a survey if another loss was judged", async () => {
+  const input = await manifestInputOf([app(), service(), budget()]);
+  const state = { before: 2, spared: 2, lowest: 2, after: 2, isServed: true, obstacle: null, refusals: [] };
+  const times = { downMs: 0, requests: [], hasStoppedPod: false, isEstimate: false };
+  const { run } = Runner.prototype;
+  Runner.prototype.run = async function (this: Runner, plan) {
+    const { loss, workloads } = plan;
+    if (loss.kind !== "rollout") return await run.call(this, plan);
+    const evidence = workloads.map((workload) => ({ ...state, times, shortMs: 0, loss, workload, isUnfinished: true }));
+    return { evidence, missed: [], notes: [], problem: "it is slow" };
+  };
+  try {
+    const { isComplete, coverage, findings } = await judged(input, { only: ["rollout", "node", "not judged"] });
+    assert.deepEqual([isComplete, coverage.unjudged, findings.length], [true, ["deployment/web"], 1]);
+    assert.deepEqual((await judged(input, { only: ["rollout"] })).whyIncomplete, ["No workload was judged."]);
+  } finally {
+    Runner.prototype.run = run;
+  }
+});
+
 /** A binding without its policy may deny any request, and so every eviction. */
 const denyingBinding = objectOf("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "keep", {
   spec: { policyName: "p", validationActions: ["Deny"] },
