@@ -183,3 +183,7 @@ export function lostControlPlanesOf(
   const inZone = Array.from({ length: controlPlanes }, (_, i) => zoneAt({ zones }, i)).filter((zone) => zone === place);
   return kind === "control-plane" ? 1 : kind === "zone" ? inZone.length : 0;
 }
+
+export function drainsNodes({ kind }: Loss): boolean {
+  return kind === "drain" || kind === "upgrade";
+}

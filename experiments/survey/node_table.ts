@@ -1,7 +1,7 @@
 /** Says for each node of a real cluster whether it can be drained, and what goes down with it. */
 import { isNodeUnready } from "../model/contents.ts";
 import { damagesOf } from "./damage.ts";
-import { evictionBindingsByNode } from "./eviction_policies.ts";
+import { isPlainDrain, triedDrainsOf } from "./eviction_policies.ts";
 import type { Evidence } from "./evidence.ts";
 import type { Examination } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
@@ -27,7 +27,8 @@ export interface NodeRow {
 
 export function nodeRowsOf({ trials, model }: Examination): NodeRow[] {
   const { nodes, subject } = model.scene;
-  const bindingsByNode = evictionBindingsByNode(model);
+  const drains = triedDrainsOf({ trials, model }).filter(({ loss }) => isPlainDrain(loss));
+  const bindingsByNode = new Map(drains.map(({ loss, mayBeDeniedBy }) => [loss.place, mayBeDeniedBy]));
   const plain = trials.filter(({ loss }) => !loss.isInRollout && !loss.isWorstPlacement);
   const byPlace = new Map(plain.map((each) => [`${each.loss.kind} ${each.loss.place}`, each]));
   const isDown = (evidence: Evidence) =>
@@ -44,13 +45,13 @@ export function nodeRowsOf({ trials, model }: Examination): NodeRow[] {
     const blockers = refusals.flatMap(({ pod, budgets }) =>
       budgets.length === 0 ? [pod] : budgets.map((each) => each.name)
     );
-    const bindings = drained !== undefined && refusals.length === 0 ? bindingsByNode.get(name) : undefined;
+    const bindings = bindingsByNode.get(name) ?? [];
     return {
       name,
       zone,
       isReady: !isNodeUnready(object),
-      canDrain: drained === undefined || bindings !== undefined ? null : refusals.length === 0,
-      ...bindings !== undefined && { mayBeDeniedBy: [...bindings].sort() },
+      canDrain: drained === undefined || bindings.length > 0 ? null : refusals.length === 0,
+      ...bindings.length > 0 && { mayBeDeniedBy: bindings },
       blockedBy: [...new Set(blockers)].sort(),
       takesDown: downIn(lost?.placed),
       drainTakesDown: downIn(drained),

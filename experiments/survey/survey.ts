@@ -14,6 +14,7 @@ import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
 import { checksOf, type Coverage, type CoverageCheck, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
 import type { DamageKind } from "./damage.ts";
+import { isPlainDrain, type TriedDrain, triedDrainsOf } from "./eviction_policies.ts";
 import { type Examination, examine } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
 import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
@@ -31,7 +32,7 @@ import {
 import { named, namedOfKind } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { missingWorkloadsOf } from "./input/missing_workloads.ts";
-import { installation, type Loss } from "./losses.ts";
+import { drainsNodes, installation, type Loss } from "./losses.ts";
 import { type NodeRow, nodeRowsOf } from "./node_table.ts";
 import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
@@ -126,6 +127,8 @@ export interface SurveyReport {
   readonly whyIncomplete?: readonly string[];
   /** It is present if nodes were drained although the input may have left out the PodDisruptionBudgets. */
   readonly drainedWithoutBudgets?: true;
+  /** It is present if an admission policy may deny the drain of a node, and counts the drains of single nodes. */
+  readonly drains?: { readonly tried: number; readonly unjudged: number };
   readonly failOn: Severity;
   /** Whether the survey is complete, and every finding is accepted or below `failOn`. */
   readonly green: boolean;
@@ -225,6 +228,9 @@ export async function judge(
     ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [], isAnyJudged: false }
     : coverageOf(input, examination, only, missing);
   const nodes = examination !== null && input.hasRealNodes ? nodeRowsOf(examination) : undefined;
+  const drains = examination === null ? [] : triedDrainsOf(examination);
+  const plainDrains = drains.filter(({ loss }) => isPlainDrain(loss));
+  const unjudgedDrains = plainDrains.filter(({ mayBeDeniedBy }) => mayBeDeniedBy.length > 0);
   // An error is a verdict, even if it has kept every workload from being judged.
   const hasError = findings.some((each) => isFailing(each, "error"));
   const whyIncomplete = [
@@ -233,7 +239,7 @@ export async function judge(
     ...problems,
     ...hasError || signal.aborted || !selectsPods(input, selection)
       ? []
-      : nothingJudgedTexts(isAnyJudged, losses, nodes),
+      : nothingJudgedTexts(isAnyJudged, losses, drains),
   ];
   const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
@@ -272,6 +278,7 @@ export async function judge(
     ...whyIncomplete.length > 0 && { whyIncomplete },
     ...!input.knowsBudgets && losses.some(drainsNodes) &&
       { drainedWithoutBudgets: true },
+    ...unjudgedDrains.length > 0 && { drains: { tried: plainDrains.length, unjudged: unjudgedDrains.length } },
     failOn,
     green: isComplete && !findings.some((each) => isFailing(each, failOn)),
     findings,
@@ -302,10 +309,6 @@ export async function judge(
   };
 }
 
-function drainsNodes({ kind }: Loss): boolean {
-  return kind === "drain" || kind === "upgrade";
-}
-
 /** Returns false if `--only` selects nothing that has pods, as with a budget or a Service that matches none. */
 function selectsPods(input: SurveyInput, { hasWorkload, hasObjectOf }: Selection): boolean {
   const { workloads, objects } = input.application;
@@ -315,11 +318,11 @@ function selectsPods(input: SurveyInput, { hasWorkload, hasObjectOf }: Selection
 }
 
 /** Returns a sentence if the survey has judged nothing. */
-function nothingJudgedTexts(isAnyJudged: boolean, losses: readonly Loss[], nodes: readonly NodeRow[] = []): string[] {
+function nothingJudgedTexts(isAnyJudged: boolean, losses: readonly Loss[], drains: readonly TriedDrain[]): string[] {
   if (!isAnyJudged) return ["No workload was judged."];
   // A DaemonSet counts as judged even then, because no drain evicts its pods.
-  const isNoDrainJudged = nodes.some(({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined) &&
-    nodes.every(({ canDrain }) => canDrain === null);
+  const isNoDrainJudged = drains.some(({ mayBeDeniedBy }) => mayBeDeniedBy.length > 0) &&
+    !drains.some(({ evicts, mayBeDeniedBy }) => evicts && mayBeDeniedBy.length === 0);
   return isNoDrainJudged && losses.every(drainsNodes) ? ["No drain was judged, and no other loss was tried."] : [];
 }
 

@@ -270,7 +270,22 @@ Deno.test("a survey of drains alone does not pass if it has judged none of them"
   assert.equal((await judged(input)).green, true);
 });
 
+Deno.test("a drain that evicts nothing does not make up for the drains that were not judged", async () => {
+  const objects = [app(), agent, budget(), denyingBinding];
+  for (const input of [await inputOf(objects), await manifestInputOf(objects)]) {
+    const report = await judged(input, { only: ["drain"] });
+    assert.deepEqual(report.whyIncomplete, ["No drain was judged, and no other loss was tried."]);
+    assert.match(surveyText(report, { out: null }), /^Failed.* 2 of 3 drains not judged\./s);
+  }
+  assert.equal((await judged(await inputOf([agent, denyingBinding]), { only: ["drain"] })).green, true);
+});
+
 Deno.test("the first line of a partial survey counts the workloads and drains that it has judged", async () => {
-  const report = await judged(await inputOf([app(), agent, budget(), denyingBinding]), { only: ["drain"] });
-  assert.match(surveyText(report, { out: null }), /^Passed.* 1 of 2 workloads judged.* 2 of 3 drains not judged\./);
+  const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": "default" } };
+  const spec = { policyName: "p", validationActions: ["Deny"], matchResources: { namespaceSelector } };
+  const elsewhere = app({ name: "other", on: ["n2", "n2"] })
+    .map((each) => ({ ...each, metadata: { ...each.metadata, namespace: "shop" } }));
+  const binding = objectOf("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "keep", { spec });
+  const report = await judged(await inputOf([app(), elsewhere, budget(), binding]), { only: ["drain", "not judged"] });
+  assert.match(surveyText(report, { out: null }), /^Passed.* 1 of 2 workloads judged.* 2 of 3 drains not\sjudged\./s);
 });

@@ -227,12 +227,10 @@ function methodOf(report: SurveyReport): string[] {
 }
 
 /** Returns a text such as "20 of 36 workloads judged." */
-export function scopeOf({ coverage: { judged, unjudged }, only, nodes = [] }: SurveyReport): string {
+export function scopeOf({ coverage: { judged, unjudged }, only, drains }: SurveyReport): string {
   const limit = only.length > 0 ? `, limited by --only ${only.join(",")}` : "";
-  const unjudgedDrains = nodes.filter(({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined).length;
-  const triedDrains = unjudgedDrains + nodes.filter(({ canDrain }) => canDrain !== null).length;
-  const drains = unjudgedDrains > 0 ? ` ${unjudgedDrains} of ${counted(triedDrains, "drain")} not judged.` : "";
-  return `${judged.length} of ${counted(judged.length + unjudged.length, "workload")} judged${limit}.${drains}`;
+  const drainsText = drains ? ` ${drains.unjudged} of ${counted(drains.tried, "drain")} not judged.` : "";
+  return `${judged.length} of ${counted(judged.length + unjudged.length, "workload")} judged${limit}.${drainsText}`;
 }
 
 /** Returns the first reason why the survey is incomplete. The list of what is not covered has them all. */
