@@ -168,7 +168,11 @@ function takesRoom({ workloads, keepsOnePod }: Overcount, pods: readonly JudgedP
   );
 }
 
-/** Returns whether each pod without a node belongs to one of the workloads, or may lack the quota or the room that they take. */
+/**
+ * Returns whether each pod without a node belongs to one of the workloads, or may lack the quota or the room that they
+ * take. If they take room, every preempted pod is excused, whoever has preempted it, because the preemptor may have
+ * lacked only that room.
+ */
 function explainsFailures(
   overcounts: readonly Overcount[],
   pods: readonly JudgedPod[],

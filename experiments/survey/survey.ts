@@ -121,7 +121,7 @@ export interface SurveyReport {
   /** The workloads that a simple loss takes down, and that were therefore not tried with a loss in a rollout. */
   readonly notTriedInRollouts: readonly string[];
   readonly interrupted: boolean;
-  /** Whether the needed objects were read, something was judged, and every loss could be begun. */
+  /** Whether the needed objects were read, something was judged or an error found, and every loss could be begun. */
   readonly isComplete: boolean;
   /** It is present if objects were missing, a loss could not be tried or nothing was judged, and says why. */
   readonly whyIncomplete?: readonly string[];
