@@ -1,5 +1,6 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
@@ -82,11 +83,13 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const { simulation, stuckRollouts = [], orders } = await playScenario(scenario, deps);
   const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
-  // The model still counts the claims that a scale-down deletes, so a cluster may admit the pods that it refuses.
+  // The model still counts the claims that a scale-down deletes, so a cluster may admit a refused pod with claims.
   const keptClaims = installation.remarks.filter(({ code }) => code === "claim-quota-kept");
   const freed = new Set(keptClaims.flatMap(({ overcount }) => overcount?.workloads ?? []).map(namespaceOf));
   const doubtful = new Set(
-    waiting.filter(({ heldBy, pod }) => heldBy === "admission" && freed.has(namespaceOf(pod)))
+    waiting.filter(({ heldBy, pod }) =>
+      heldBy === "admission" && freed.has(namespaceOf(pod)) && claimKeysOf(pod).length > 0
+    )
       .map(({ source }) => ownerText(source.owner)),
   );
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;

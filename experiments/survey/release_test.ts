@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { KubeObject } from "../../api/meta.ts";
 import { manifestText, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { withMetadata } from "../model/helm/testing.ts";
 import { objectsOf } from "../model/remark.ts";
@@ -28,19 +29,19 @@ Deno.test("plain manifests delete nothing, and get a remark only if their own po
 Deno.test("pods are not said not to fit for lack of the quota that a scale-down may free", async () => {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const path = await Deno.makeTempFile({ suffix: ".yaml" });
-  async function remarksFor(whenScaled: string): Promise<string[]> {
+  async function remarksFor(whenScaled: string, added?: KubeObject): Promise<string[]> {
     const setOf = (name: string, replicas: number) =>
       workload("StatefulSet", name, replicas, requesting(1), {
         volumeClaimTemplates: [{ metadata: { name: "d" }, spec }],
         persistentVolumeClaimRetentionPolicy: { whenScaled },
       });
     const dump = await clusterOf([
-      objectOf("v1", "ResourceQuota", "q", { spec: { hard: { persistentvolumeclaims: "3" } } }),
+      objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "persistentvolumeclaims": "3", "requests.cpu": "4" } } }),
       setOf("db", 3),
       ...podsOf("StatefulSet", "db", ["n0", "n1", "n2"], requesting(1)),
       ...[0, 1, 2].map((i) => objectOf("v1", "PersistentVolumeClaim", `d-db-${i}`, { spec })),
     ]);
-    await Deno.writeTextFile(path, manifestText([setOf("db", 1), setOf("cache", 2)]));
+    await Deno.writeTextFile(path, manifestText([setOf("db", 1), added ?? setOf("cache", 2)]));
     const { remarks = [] } = await readForCluster(dump, { add: [path] });
     return remarks.filter(({ code }) => code === "pods-do-not-fit" || code === "claim-quota-kept")
       .map(({ verdict, code }) => `${verdict}: ${code}`);
@@ -48,6 +49,8 @@ Deno.test("pods are not said not to fit for lack of the quota that a scale-down 
   try {
     assert.deepEqual(await remarksFor("Delete"), ["unknown: pods-do-not-fit", "unknown: claim-quota-kept"]);
     assert.deepEqual(await remarksFor("Retain"), ["does not fit: pods-do-not-fit"]);
+    const withoutClaims = workload("Deployment", "large", 1, requesting(6));
+    assert.deepEqual(await remarksFor("Delete", withoutClaims), ["does not fit: pods-do-not-fit"]);
   } finally {
     await Deno.remove(path);
   }
