@@ -18,7 +18,7 @@ import { gapsOfKinds, linkGaps, podGap, someDefinitionsGap, someNamespacesGap, s
 import { clusterInfoLayout, type DumpLayout, type DumpPlace, type FoundDump } from "./layouts.ts";
 import { maskStandIn, redactionMask, replaceMaskedLabels } from "./redaction_mask.ts";
 
-/** These resources are most of a dump's bytes, or are secret, and no answer about a running cluster depends on them. */
+/** These resources are most of a dump's bytes, or are secret, and only an added application may depend on them. */
 const unneededResources =
   /^(events|secrets|configmaps|customresourcedefinitions|endpoints|endpointslices|leases|apiservices|certificatesigningrequests|serviceaccounts|(cluster)?role(binding)?s|controllerrevisions|flowschemas|prioritylevelconfigurations)$/;
 
@@ -120,7 +120,9 @@ class TreeReading {
     };
     const onArray = () => hasList = info !== undefined;
     try {
-      for (const each of parse(join(this.#listing.name, path), file, onList, onArray)) {
+      const parsed = parse(join(this.#listing.name, path), file, onList, onArray);
+      // A damaged file is skipped as a whole, because its first objects could pass for the complete list.
+      for (const each of file.isOptional ? [...parsed] : parsed) {
         // Discovery documents and settings have a kind too, but no name.
         if (info === undefined && textOf(getPath(each.object, "metadata", "name")) === "") continue;
         hasObjects = true;

@@ -63,6 +63,7 @@ export interface ApiRequest {
     | "unlisted"
     | "namespace"
     | "account"
+    | "unlisted account"
     | "revision"
     | "scale";
 }
@@ -75,6 +76,8 @@ export interface InstalledObjects {
   readonly newPods: ReadonlyMap<string, readonly Pod[]>;
   /** The cluster's objects by name. */
   readonly present: ReadonlyMap<string, KubeObject>;
+  /** The names of the objects that the cluster's pods show to exist. */
+  readonly inUse: ReadonlySet<string>;
   /** The manifests that the cluster has or may have. */
   readonly updated: ReadonlySet<KubeObject>;
   /** The names of the workloads whose templates do not change. */
@@ -157,17 +160,20 @@ function revisionRequestsIn(namespace: string): ApiRequest[] {
 }
 
 /** A controller gives each new namespace this account, and a policy may have kept an older one from ever getting it. */
-function defaultAccountRequestsOf({ newNamespaces, newPods, present }: InstalledObjects): ApiRequest[] {
+function defaultAccountRequestsOf({ newNamespaces, newPods, present, inUse }: InstalledObjects): ApiRequest[] {
   const users = [...newPods.values()].flat().filter(({ spec }) =>
     (spec?.serviceAccountName || "default") === "default"
   );
+  // A pod may have outlived its account, so a list of the accounts is better evidence.
+  const isListed = ofKind([...present.values()], "ServiceAccount").length > 0;
+  const known = isListed ? present : inUse;
   const lacking = [...new Set(users.map(namespaceOf))]
-    .filter((namespace) => !present.has(objectText("serviceaccount", { namespace, name: "default" })));
+    .filter((namespace) => !known.has(objectText("serviceaccount", { namespace, name: "default" })));
   const created = new Set(newNamespaces);
   return [...new Set([...created, ...lacking])].map((namespace) => ({
     ...requestOf("CREATE", serviceAccounts, namespace),
     name: "default",
-    unsent: created.has(namespace) ? "namespace" : "account",
+    unsent: created.has(namespace) ? "namespace" : isListed ? "account" : "unlisted account",
   }));
 }
 

@@ -235,6 +235,7 @@ export async function installApplication(
         given: written,
         newPods,
         present: new Map(present.map((each) => [nameOf(each), each])),
+        inUse: namesInUse(contents.pods),
         updated: new Set(written.filter(isUpdated)),
         unchanged,
         newNamespaces: [...new Set(namespaceNames)].filter((name) => name !== undefined).filter(lacksNamespace),

@@ -362,6 +362,23 @@ Deno.test("a binding may have denied the account default of a namespace, if the 
   assert.match(await add([...cluster, own], [withAccount]), /^fits/);
 });
 
+Deno.test("a running pod shows that the account default exists, unless the input has the accounts", async () => {
+  const cluster = [namespace, ...policyOn(rulesFor("serviceaccounts", ["CREATE"]), { expression: "false" })];
+  const runningAs = (serviceAccountName: string) =>
+    podsOf("ReplicaSet", "a", ["n0"], requesting(1, { serviceAccountName }));
+  assert.match(await add([...cluster, ...runningAs("default")], [web]), /^fits/);
+  assert.match(await add([...cluster, ...runningAs("own")], [web]), /^unknown.*add sa to the dump/);
+  const annotations = { "kubernetes.io/config.mirror": "1" };
+  const mirror = objectOf("v1", "Pod", "static", {
+    metadata: { annotations },
+    spec: requesting(1, { nodeName: "n0" }),
+  });
+  assert.match(await add([...cluster, mirror], [web]), /^unknown.*add sa to the dump/);
+  const listed = await add([...cluster, ...runningAs("default"), objectOf("v1", "ServiceAccount", "own")], [web]);
+  assert.match(listed, /^unknown.*ServiceAccount default/);
+  assert.doesNotMatch(listed, /add sa/);
+});
+
 Deno.test("a policy on new claims judges an ephemeral claim that is made again, and no claim that stays", async () => {
   const policy = policyOn(rulesFor("persistentvolumeclaims", ["CREATE"]), { expression: "false" });
   const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];

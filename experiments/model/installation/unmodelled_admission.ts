@@ -42,6 +42,7 @@ const unsentReasons = {
   unlisted: "the release may have an object that the input lacks, and that Helm deletes",
   namespace: "no policy is asked about a new namespace, or about the objects that controllers create in it",
   account: "the input lacks the ServiceAccount default, which the pods need and a controller must create",
+  "unlisted account": "the input does not show the ServiceAccount default, which the pods need; add sa to the dump",
   revision: "no policy is asked about the Secret in which Helm records the release",
   scale: "no policy is asked about the request of an autoscaler",
 } satisfies Record<NonNullable<ApiRequest["unsent"]>, string>;
