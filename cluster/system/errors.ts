@@ -36,6 +36,13 @@ export class CliError extends Error {
   }
 }
 
+/** A fault cannot hit a component, because that has no process. */
+export class NotRunningError extends CliError {
+  constructor(component: string) {
+    super(exitCode.notReady, `${component} is not running`);
+  }
+}
+
 /** The command was used wrongly, or its input is invalid. */
 export const usageError = errorWith(exitCode.usage);
 export const failedError = errorWith(exitCode.failed);

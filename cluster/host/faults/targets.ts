@@ -3,7 +3,7 @@ import type { Node, Pod } from "../../../api/gen/types.ts";
 import { isMirrorPod } from "../../../api/pods.ts";
 import { closestSpelling } from "../../../base/values/mod.ts";
 import { requireScheduler } from "../../options/portable.ts";
-import { type CliError, notReadyError, usageError } from "../../system/portable.ts";
+import { type CliError, notReadyError, NotRunningError, usageError } from "../../system/portable.ts";
 import {
   type ClusterSpec,
   components,
@@ -338,7 +338,7 @@ async function componentTargets(word: string, cluster: FaultableCluster, options
   }
   const running = eligible.filter(({ pid }) => pid !== null);
   const chosen = running.find(({ state }) => state !== "paused") ?? running[0];
-  if (chosen === undefined) throw notReadyError(`${word} is not running`);
+  if (chosen === undefined) throw new NotRunningError(word);
   return candidates.filter(({ name }) => name === chosen.name).map(targetOf);
 }
 

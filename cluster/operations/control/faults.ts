@@ -14,7 +14,7 @@ import {
 import { type ComponentStatus, isPaused, pauseProcess, resumeProcess } from "../../host/supervisor/mod.ts";
 import { createVolumePowerControl, listServedVolumes } from "../../host/volumes/mod.ts";
 import { type ClusterSpec, instancesOf, processesOf } from "../../model/mod.ts";
-import { type CliError, notReadyError, signalProcess } from "../../system/mod.ts";
+import { type CliError, notReadyError, NotRunningError, signalProcess } from "../../system/mod.ts";
 import { withLeaders } from "./component_statuses.ts";
 import { requestFaultChange, requireRunning } from "./processes.ts";
 import { objectListers } from "./object_listers.ts";
@@ -80,7 +80,7 @@ async function injectAsEarlierRelease(faults: readonly Fault[], cluster: Faultab
       (outage.state === "killed"
         ? signalProcess(pid, "SIGKILL")
         : pauseProcess({ directory: dataDirectory(name), name: outage.name, pid }));
-    if (!isHit) throw notReadyError(`${outage.name} is not running`);
+    if (!isHit) throw new NotRunningError(outage.name);
   }
 }
 

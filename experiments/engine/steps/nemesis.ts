@@ -3,7 +3,7 @@ import { must } from "../../../base/assert.ts";
 import type { Prng } from "../../../base/prng.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import { disarmNoSpaceAlarms } from "../../../cluster/operations/reshape/portable.ts";
-import { CliError } from "../../../cluster/system/portable.ts";
+import { NotRunningError } from "../../../cluster/system/portable.ts";
 import { firstOf } from "../clients/store_users.ts";
 import { PeriodicWork } from "../observers/periodic.ts";
 import { awaitRecovery, storeStates } from "../observers/recovery.ts";
@@ -79,7 +79,7 @@ export async function runNemesis(forMs: number, context: NemesisContext): Promis
       if (isLasting) await sleepWithin(faultMs);
     } catch (error) {
       // The target may have died since it was chosen. The next fault finds another.
-      if (!(error instanceof CliError && error.message.endsWith("is not running"))) throw error;
+      if (!(error instanceof NotRunningError)) throw error;
     } finally {
       await journal.record(
         isLasting ? [{ heal: target.name }] : [],

@@ -3,7 +3,7 @@ import { errorMessage } from "../../../base/errors.ts";
 import { prng } from "../../../base/prng.ts";
 import { VirtualTime } from "../../../client/testing.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
-import { notReadyError } from "../../../cluster/system/portable.ts";
+import { notReadyError, NotRunningError } from "../../../cluster/system/portable.ts";
 import { type NemesisContext, nemesisKinds, runNemesis } from "./nemesis.ts";
 
 /** The member store-0 leads, and store-2 has no process. */
@@ -61,8 +61,8 @@ Deno.test("the nemesis strikes running members with every kind of fault, heals t
 });
 
 Deno.test("the nemesis goes on after a refusal only if its target is not running", async () => {
-  equal((await strikeFor(10_000, notReadyError("store-1 is not running"))).outcome, "ended after 10000 ms");
-  for (const error of [notReadyError("refused"), new Error("a bug is not running")]) {
+  equal((await strikeFor(10_000, new NotRunningError("store-1"))).outcome, "ended after 10000 ms");
+  for (const error of [notReadyError("the cluster is not running"), new Error("a bug is not running")]) {
     equal((await strikeFor(10_000, error)).outcome, error.message);
   }
 });
