@@ -44,6 +44,9 @@ export function isDetaching({ metadata }: Readonly<PersistentVolume>): boolean {
   return metadata?.annotations?.[diskDetachingAnnotation] === "true";
 }
 
+/** Begins the message of a mount that fails because the machine lacks something. An Event has no other field for that. */
+export const crashTestNeedText = "crash-test volumes need ";
+
 export function isCrashTestVolume({ metadata }: Readonly<PersistentVolume>): boolean {
   return metadata?.annotations?.[crashTestParameter] === "true";
 }

@@ -4,7 +4,13 @@
  */
 import type { PersistentVolume, Pod } from "../../api/gen/types.ts";
 import { persistentVolumes } from "../../api/resources.ts";
-import { isCrashTestVolume, strictSyncParameter, uniqueDiskName, whyNotAttached } from "../../api/volume_binding.ts";
+import {
+  crashTestNeedText,
+  isCrashTestVolume,
+  strictSyncParameter,
+  uniqueDiskName,
+  whyNotAttached,
+} from "../../api/volume_binding.ts";
 import type { RestClient } from "../../client/mod.ts";
 import { KeyedMutex } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
@@ -128,7 +134,7 @@ export class NodeDisks {
   async #mount(volume: Readonly<PersistentVolume>, backingDirectory: string): Promise<string> {
     const { name = "", annotations } = volume.metadata ?? {};
     const { disk, mounts, crashTestServers: servers } = this.#deps;
-    if (mounts === undefined || servers === undefined) throw new Error("crash-test volumes need --runtime container");
+    if (mounts === undefined || servers === undefined) throw new Error(`${crashTestNeedText}--runtime container`);
     const directory = `${this.#root}/${name}`;
     const mountPoint = `${directory}/${diskPaths.mount}`;
     if (await this.isServed(volume)) return mountPoint;

@@ -1,4 +1,5 @@
 /** Starts and ends the servers of crash-test volumes. Like a container, a server outlives its kubelet. */
+import { crashTestNeedText } from "../../../api/volume_binding.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import type { CrashTestServers } from "../../../kubelet/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
@@ -66,7 +67,7 @@ export function createCrashTestServers(
 
 async function requireFuse(): Promise<void> {
   const problem = await findFuseProblem();
-  if (problem !== null) throw new Error(`crash-test volumes need FUSE: ${problem.says}; ${problem.way}`);
+  if (problem !== null) throw new Error(`${crashTestNeedText}FUSE: ${problem.says}; ${problem.way}`);
 }
 
 /** Returns why this user cannot serve crash-test volumes, with the remedy, or null if they can. */

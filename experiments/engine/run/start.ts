@@ -1,4 +1,5 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
+import { crashTestNeedText } from "../../../api/volume_binding.ts";
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName } from "../experiment_file/types.ts";
@@ -10,8 +11,6 @@ import type { Subject } from "../subjects/subject.ts";
 /** An obstacle that two checks this far apart both find does not go away by itself among simulated pods. */
 const checkMs = 10_000;
 const namedMax = 10;
-/** No Job or operator can give a machine what it lacks. */
-const incurable = /crash-test volumes need /;
 
 interface StartContext {
   readonly subject: Subject;
@@ -35,9 +34,9 @@ export async function awaitStart(
       if (!(error instanceof CliError)) throw error;
       const isLast = waitedMs >= timeoutMs;
       const obstacles = await obstaclesOf(workloads, context);
-      // With real containers, a Job or an operator may still create what is missing.
+      // With real containers, a Job or an operator may still create what is missing, unless the machine lacks it.
       const lasting = [...obstacles].filter(([name, why]) =>
-        isLast || incurable.test(why) || subject.dial === null && earlier.get(name) === why
+        isLast || why.includes(crashTestNeedText) || subject.dial === null && earlier.get(name) === why
       );
       earlier = obstacles;
       if (lasting.length > 0) {
