@@ -86,7 +86,20 @@ export const requestErrors = {
   refused: "connection refused",
   starting: "connection refused: the container does not serve yet",
   stopped: "connection refused: the container has stopped",
+  notSent: "not sent: too many in flight",
 } as const;
+
+const statusLead = "status ";
+
+/** Returns the error of a response with this status, which is "" for a success. */
+export function errorOfStatus(code: number): string {
+  return code < 400 ? "" : `${statusLead}${code}`;
+}
+
+/** Returns whether the server has refused the request with a status from 400 to 499. */
+export function isClientError(error: string): boolean {
+  return error.startsWith(`${statusLead}4`);
+}
 
 export type EventName =
   | "fault"

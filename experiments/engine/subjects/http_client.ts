@@ -6,7 +6,7 @@ import { connect as connectTls } from "node:tls";
 import { abortAfter } from "../../../platform/async/mod.ts";
 import type { ByteConnection, Timers } from "../../../platform/mod.ts";
 import type { ApplicationTraffic } from "../experiment_file/types.ts";
-import { requestErrors, type RequestRow } from "../recording/rows.ts";
+import { errorOfStatus, requestErrors, type RequestRow } from "../recording/rows.ts";
 import { describeFailure, headersOf, methodOf } from "./http_messages.ts";
 import type { Destination, Dial } from "./subject.ts";
 
@@ -80,7 +80,7 @@ export class HttpClient {
       const { statusCode = 0, headers: { "x-pod": pod = "" } } = response;
       response.on("error", reject).on(
         "end",
-        () => resolve({ pod: `${pod}`, error: statusCode < 400 ? "" : `status ${statusCode}` }),
+        () => resolve({ pod: `${pod}`, error: errorOfStatus(statusCode) }),
       );
       response.resume();
     });

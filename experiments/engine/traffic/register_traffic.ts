@@ -156,7 +156,7 @@ export function startLoggedLoad(
     const error = record.error ?? (latencyMs > traffic.timeoutMs ? requestErrors.timeout : "");
     log.add({ dueMs: record.dueAt, latencyMs, pod: "", error, ...action.kind === "get" && { isRead: true } });
   }
-  const onShed = (dueMs: number) => log.add({ dueMs, latencyMs: 0, pod: "", error: "not sent: too many in flight" });
+  const onShed = (dueMs: number) => log.add({ dueMs, latencyMs: 0, pod: "", error: requestErrors.notSent });
   const pace = paceOf(traffic.rate, subject.system);
   return startLoad({ ...config, pace, onOwnRecord, onShed }, clients, subject.platform);
 }

@@ -10,7 +10,7 @@ import type { ApplicationTraffic, ObjectName, Traffic } from "../experiment_file
 import * as limits from "../limits.ts";
 import { startOpenLoop } from "../measurement/open_loop.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
-import { requestErrors, type TrafficRecording } from "../recording/rows.ts";
+import { isClientError, requestErrors, type TrafficRecording } from "../recording/rows.ts";
 import type { Destination, Subject } from "../subjects/subject.ts";
 import { CutOffClients } from "./cut_off_clients.ts";
 import { backendsVia } from "./modelled_clients.ts";
@@ -125,9 +125,7 @@ export function startApplicationTraffic(
     kept.delete(connection);
     const destination = destinationOf(route, backend);
     if (typeof destination === "string") return failure(destination);
-    return inFlight.size < limits.maxInFlight
-      ? client.send(destination, connection)
-      : failure("not sent: too many in flight");
+    return inFlight.size < limits.maxInFlight ? client.send(destination, connection) : failure(requestErrors.notSent);
   }
 
   /** The retries of a modelled request follow at once, so they meet the cluster as the first attempt did. */
@@ -289,5 +287,5 @@ function controllerOf(view: ClusterView, { namespace, target }: ApplicationTraff
 
 /** Whether `retries` applies to a request with this error. A client does not repeat one that the server has refused. */
 export function isWorthRetrying(error: string): boolean {
-  return error !== "" && !/^(status 4|not sent)/.test(error);
+  return error !== "" && error !== requestErrors.notSent && !isClientError(error);
 }
