@@ -5,6 +5,7 @@ import { scenarioReportOf } from "../../experiments/chaos/scenario_json.ts";
 import type { Scenario } from "../../experiments/chaos/scenarios.ts";
 import { isAckedWrite } from "../../experiments/engine/clients/load.ts";
 import { type ExperimentProgress, runPipeline } from "../../experiments/engine/pipeline.ts";
+import { hasBecomeLeader } from "../../experiments/engine/recording/rows.ts";
 import { experimentText } from "../../experiments/engine/report/text.ts";
 import type { Platform } from "../../platform/mod.ts";
 import type { ClusterSpec } from "../../cluster/model/mod.ts";
@@ -67,7 +68,7 @@ export function startChaosRun(spec: ClusterSpec, scenario: Scenario, platform: P
     if (timeline?.firstAckMs) mark("write", faultAt + timeline.firstAckMs);
     if (timeline?.watchesResumedMs) mark("watches", faultAt + timeline.watchesResumedMs);
     // The new leader's log has an earlier, more accurate election time than the supervisor.
-    const electionNote = timeline?.notes.find(({ what }) => what.startsWith("leads"));
+    const electionNote = timeline?.notes.find(hasBecomeLeader);
     if (electionNote !== undefined) mark("leader", faultAt + electionNote.atMs, electionNote.member);
     return {
       conclusion: report.conclusion,

@@ -3,7 +3,7 @@ import { type Percentiles, percentiles } from "../../report/statistics.ts";
 import * as limits from "../clients/limits.ts";
 import { isAckedWrite, type LoadRecord, timeToFirstAck } from "../clients/load.ts";
 import type { ProbeRecord } from "../clients/probe_series.ts";
-import type { FaultRecord, History, MemberLogEvent, Span } from "../recording/rows.ts";
+import { type FaultRecord, hasBecomeLeader, type History, type MemberLogEvent, type Span } from "../recording/rows.ts";
 import { waitsOf } from "./gaps.ts";
 
 /** One fault's timeline, in milliseconds since the fault. Null means the event did not occur during the experiment. */
@@ -86,7 +86,7 @@ function timeline(fault: FaultRecord, until: number, history: History, waits: re
   const probed = probes.filter((each) => each.dueAt >= fault.at && each.dueAt < until);
   const leaderAt = fault.newLeader?.at ?? null;
   const pause = longestWait(waits, fault.at, Math.min(until, fault.at + limits.faultWindowMs));
-  const leaderNoteIndex = fault.notes.findIndex((note) => note.what.startsWith("leads"));
+  const leaderNoteIndex = fault.notes.findIndex(hasBecomeLeader);
   return {
     target: fault.target,
     newLeader: fault.newLeader?.name ?? null,

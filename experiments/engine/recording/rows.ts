@@ -344,6 +344,13 @@ export interface MemberLogEvent {
   readonly what: string;
 }
 
+/** Begins the `what` of a member that has become the leader. Result files have no other field for the role. */
+export const leadsText = "leads";
+
+export function hasBecomeLeader({ what }: Pick<MemberLogEvent, "what">): boolean {
+  return what.startsWith(leadsText);
+}
+
 /** A fault that a step injected. Its times are those of the monotonic clock, like those of a history. */
 export interface FaultRecord {
   readonly target: string;

@@ -4,12 +4,12 @@ import { readTextIfPresent } from "../../../cluster/system/files.ts";
 import { processesOf } from "../../../cluster/model/topology.ts";
 import type { ClusterSpec } from "../../../cluster/model/spec.ts";
 import * as limits from "../clients/limits.ts";
-import type { MemberLogEvent } from "../recording/rows.ts";
+import { leadsText, type MemberLogEvent } from "../recording/rows.ts";
 
 const roles: Readonly<Record<string, string>> = {
   preCandidate: "suspects the leader, asks for pre-votes",
   candidate: "asks for votes",
-  leader: "leads",
+  leader: leadsText,
   follower: "follows",
 };
 

@@ -15,7 +15,7 @@ import { failedError } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { apiUsers } from "../clients/api_users.ts";
 import { requestTimeoutMs } from "../clients/limits.ts";
-import type { MemberLogEvent } from "../recording/rows.ts";
+import { hasBecomeLeader, type MemberLogEvent } from "../recording/rows.ts";
 import { apiPort, type Machine, MachineNetwork, removeMachines } from "./machines.ts";
 import { readMemberLogEvents } from "./member_log.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
@@ -74,7 +74,7 @@ export async function machinesSubject(
     states: () =>
       Promise.all(members.map(async ({ name, machine, log }): Promise<ComponentState> => {
         if (power.isOff(machine)) return { name, pid: null, role: "", state: "off" };
-        const leads = (await log(0)).at(-1)?.what.startsWith("leads");
+        const leads = (await log(0)).slice(-1).some(hasBecomeLeader);
         return { name, pid: 0, role: leads ? "leader" : "", state: "ready" };
       })),
     ...objectListers(client),
