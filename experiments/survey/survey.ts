@@ -8,7 +8,7 @@ import type { VirtualPool } from "../engine/run/virtual_pool.ts";
 import type { Assumption } from "../input/mod.ts";
 import { nameOf } from "../input/portable.ts";
 import { podPartOf } from "../objects/objects.ts";
-import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
+import { ignoredSettingsOf, withoutHeadlessService } from "../engine/traffic/service_notes.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
@@ -421,8 +421,7 @@ function shownNames({ application: { budgets }, isRunning }: SurveyInput): (name
 
 /** Gives the notes that differ only in their Service one line. */
 function mergedNotes(notes: readonly string[]): string[] {
-  const restOf = (note: string) => note.replace(/^service\/\S+(?= is headless)/, "");
-  return [...Map.groupBy(new Set(notes), restOf)].map(([rest, own]) =>
+  return [...Map.groupBy(new Set(notes), withoutHeadlessService)].map(([rest, own]) =>
     own.length === 1 ? own.join() : `Each of ${namesText(own.map((note) => note.slice(0, -rest.length)))}${rest}`
   );
 }

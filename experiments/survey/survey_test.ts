@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { objectOf, requesting } from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
-import { ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
+import { headlessNoteOf, ignoredSettingsOf } from "../engine/traffic/service_notes.ts";
 import { parseAccepted } from "./accepted.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { surveyText } from "./report/text.ts";
@@ -184,8 +184,8 @@ Deno.test("a report merges the notes about headless Services, and drops one that
     service({ selector: { app: "none" } }, "empty"),
   ]);
   const notes = [
-    "service/a is headless.",
-    "service/b is headless.",
+    headlessNoteOf("service/a", "5 s"),
+    headlessNoteOf("service/b", "5 s"),
     "service/empty has hints.",
     ...ignoredSettingsOf(service({ internalTrafficPolicy: "Local" }), {}),
   ];
@@ -194,7 +194,7 @@ Deno.test("a report merges the notes about headless Services, and drops one that
   Runner.prototype.run = async () => ({ evidence: [], missed: [], notes, problem: undefined });
   try {
     const report = await judged(input, { only: ["installation", "loss of n2"], fullSimulation: true, accepted });
-    assert.match(report.notes.join("\n"), /^Each of service\/a.* service\/b is headless.\nservice\/empty has hints.$/);
+    assert.match(report.notes.join("\n"), /^Each of service\/a.* service\/b is headless.*\nservice\/empty has hints.$/);
   } finally {
     Runner.prototype.run = run;
   }

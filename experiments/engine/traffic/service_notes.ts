@@ -36,3 +36,16 @@ export function ignoredSettingsOf(service: Readonly<Service>, { via }: Pick<Appl
     `${objectText("service", service.metadata)} has ${setting.text}, which was not measured: ${reasons[setting.via]}.`
   );
 }
+
+const headlessText = " is headless.";
+
+/** @param service such as `service/db` @param ttl the TTL of its DNS answers, as text */
+export function headlessNoteOf(service: string, ttl: string): string {
+  return `${service}${headlessText} Its clients are taken to cache DNS answers for their TTL of ${ttl}, and no longer.`;
+}
+
+/** Returns a note of `headlessNoteOf` without its Service, and any other note as it is. Result files hold notes as text. */
+export function withoutHeadlessService(note: string): string {
+  const rest = note.replace(/^\S+/, "");
+  return rest.startsWith(headlessText) ? rest : note;
+}

@@ -16,7 +16,7 @@ import { CutOffClients } from "./cut_off_clients.ts";
 import { backendsVia } from "./modelled_clients.ts";
 import { RequestLog } from "./request_log.ts";
 import type { Backend, Frontend, RequestOutcome, ServiceModel } from "./service_model.ts";
-import { ignoredSettingsOf } from "./service_notes.ts";
+import { headlessNoteOf, ignoredSettingsOf } from "./service_notes.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
 /**
@@ -162,10 +162,7 @@ export function startApplicationTraffic(
     const shown = objectText("service", service.metadata);
     const notes = ignoredSettingsOf(service, traffic);
     if (service.spec?.clusterIP === "None") {
-      const ttl = timerText(model.dnsTtlMs);
-      notes.push(
-        `${shown} is headless. Its clients are taken to cache DNS answers for their TTL of ${ttl}, and no longer.`,
-      );
+      notes.push(headlessNoteOf(shown, timerText(model.dnsTtlMs)));
     } else if (service.spec?.sessionAffinity === "ClientIP" && isModelled) {
       const clients = traffic.keepAlive ? limits.keptConnections : limits.affinityClients;
       notes.push(`${shown} has sessionAffinity. Its requests are modelled as those of ${clients} clients.`);
