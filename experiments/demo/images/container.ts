@@ -12,7 +12,7 @@ import {
 import { containerNamed } from "./coverage.ts";
 import type { Image } from "./images.ts";
 import { ContainerLog } from "./log.ts";
-import { sentenceOf } from "./not_modelled.ts";
+import { sentenceOf, UnmodelledRequest } from "./not_modelled.ts";
 import { type ProcessDeps, Processes } from "./processes.ts";
 import type { Server, SocketOwner } from "./sockets.ts";
 import { tarOf } from "./tar.ts";
@@ -200,7 +200,7 @@ export class ContainerInstance implements ModelledContainer, ContainerHandle, So
 
   #runningProcesses(): Processes {
     if (!this.isRunning) throw new Error("container is not running");
-    if (this.#processes === undefined) throw new Error(sentenceOf(`the container ${this.launch.name}`));
+    if (this.#processes === undefined) throw new UnmodelledRequest(`the container ${this.launch.name}`);
     return this.#processes;
   }
 }

@@ -7,3 +7,10 @@ export class NotModelled extends Error {
 export function sentenceOf(what: string): string {
   return `${what.replace(/^(the|an?) /, (word) => word.charAt(0).toUpperCase() + word.slice(1))} is not modelled.`;
 }
+
+/** Refuses a request to a container, such as an exec, before any program runs. The message is a whole sentence. */
+export class UnmodelledRequest extends Error {
+  constructor(what: string) {
+    super(sentenceOf(what));
+  }
+}

@@ -9,7 +9,7 @@ import { type Host, interruptedCode, type Process, type ShellStreams } from "../
 import type { ContainerFiles } from "./files.ts";
 import type { Image } from "./images.ts";
 import type { ModelledNetwork } from "./network.ts";
-import { NotModelled, sentenceOf } from "./not_modelled.ts";
+import { NotModelled, sentenceOf, UnmodelledRequest } from "./not_modelled.ts";
 import { isSystemAccount } from "./programs/identity.ts";
 import { bindPrograms, type ProgramSystem } from "./programs/system.ts";
 import { clusterDomain } from "./resolver.ts";
@@ -168,7 +168,7 @@ export class Processes implements ProgramSystem {
   openShell(name: string, onClose: (exitCode: number) => void): ContainerShell {
     const container = this.#container;
     const loaded = container.deps.shell();
-    if (loaded === undefined) throw new Error(sentenceOf("a shell outside the terminal"));
+    if (loaded === undefined) throw new UnmodelledRequest("a shell outside the terminal");
     const dialect = name.endsWith("bash") ? "bash" : this.image.sh;
     let current: ShellStreams | undefined;
     let exitCode = 0;

@@ -22,7 +22,8 @@ export interface ContainerHandle {
   follow(onLine: (line: ContainerLogLine) => void, signal: AbortSignal): Promise<void>;
   /**
    * Runs a command in the container, and returns its exit code.
-   * @throws Error with the runtime's message if the executable is missing, or if the container is not modelled
+   * @throws Error with the runtime's message if the executable is missing
+   * @throws UnmodelledRequest if the container is not modelled
    */
   exec(command: readonly string[], streams: ProgramStreams, options?: { readonly hasTty?: boolean }): Promise<number>;
   /** Starts an interactive shell, such as `sh` or `/bin/bash`. @throws Error as `exec` does */

@@ -1,3 +1,4 @@
+import { UnmodelledRequest } from "../../../images/not_modelled.ts";
 import { CommandError } from "../../types.ts";
 import { kubectlError } from "../errors.ts";
 import type { KubectlCommand } from "../session.ts";
@@ -33,7 +34,7 @@ export const exec: KubectlCommand = {
     } catch (error) {
       if (error instanceof CommandError || !(error instanceof Error)) throw error;
       throw kubectlError(
-        `${error.message.includes("not modelled") ? "" : "Internal error occurred: "}${error.message}`,
+        `${error instanceof UnmodelledRequest ? "" : "Internal error occurred: "}${error.message}`,
       );
     }
   },

@@ -104,6 +104,12 @@ for (const isAbridged of [true, false]) {
   );
 }
 
+shopTest("exec reports a container that is not modelled as no error of the runtime", async (shell) => {
+  await shell.ok("kubectl run db --image=postgres; sleep 5");
+  equal(await shell.text("kubectl exec db -- id"), "error: The container db is not modelled.");
+  match(await shell.text("kubectl exec $POD -- /tmp"), /^error: Internal error occurred: /);
+});
+
 shopTest("each command that writes a pod template warns of what is not modelled", async (shell) => {
   for (
     const line of [
