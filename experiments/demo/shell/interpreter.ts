@@ -6,7 +6,7 @@ import { serveAmbientFrom } from "../../../platform/sim/portable.ts";
 import { decodeBytes, redirectionMark, shellFiles, withSystemErrorTexts } from "./files.ts";
 import { bytesPerCommand, maxBackgroundJobs, maxBytes, maxCommandsPerSecond, maxOutputDelayMs } from "./limits.ts";
 import { notModelledCode, type Run } from "./programs.ts";
-import { type BackgroundJob, internalCommands, Rewriter, type Spawn } from "./rewrite.ts";
+import { type BackgroundJob, internalCommands, quoteTargets, Rewriter, type Spawn } from "./rewrite.ts";
 import { builtIns, copiesInputToFile, enablesTrace, unsupportedSyntax } from "./support.ts";
 import { commandOf, type FunctionDefinition, literalOf, nodesOf, type Script, statementOf, wordOf } from "./syntax.ts";
 import { type Dialect, type FileSystem, interruptedCode, type Process } from "./types.ts";
@@ -239,6 +239,7 @@ export class Interpreter {
     if (!execsLast && this.#process.stdin === "" && copiesInputToFile(script)) {
       this.#giveUp("the keyboard as the input of cat (use cat > FILE <<EOF, or vi FILE outside a pod)");
     }
+    if (dialect !== "bash") quoteTargets(script);
     this.#rewriter.rewrite(script, { ...routing, execsLast });
     if (settings !== undefined) script.statements.unshift(statementOf(commandOf("set", ...settings.map(wordOf))));
     const lastCode = this.#options.state.variables["?"] ?? "0";

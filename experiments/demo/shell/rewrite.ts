@@ -16,6 +16,7 @@ import {
   statementsIn,
   substitutedStatements,
   variableOf,
+  type Word,
   wordOf,
 } from "./syntax.ts";
 
@@ -116,6 +117,20 @@ export class Rewriter {
     const spawning = { ...command, name: wordOf(internalCommands.spawn), args };
     if (!isExec) return spawning;
     return { type: "Group", body: [spawning, commandOf("exit")].map(statementOf), redirections: [] };
+  }
+}
+
+/** Quotes the targets of a script's redirections, which sh neither matches against files nor splits into words. */
+export function quoteTargets(script: Script): void {
+  for (const node of nodesOf(script)) {
+    if (node.type !== "Redirection" || node.target.type !== "Word") continue;
+    node.target.parts = node.target.parts.flatMap((part): Word["parts"] => {
+      if (part.type === "Glob") return wordOf(part.pattern).parts;
+      // Quotes would keep the tilde of `${name:-~/file}` from being expanded.
+      const needsQuotes = part.type === "CommandSubstitution" ||
+        part.type === "ParameterExpansion" && !nodesOf(part).some(({ type }) => type === "TildeExpansion");
+      return [needsQuotes ? { type: "DoubleQuoted", parts: [part] } : part];
+    });
   }
 }
 
