@@ -233,13 +233,13 @@ export async function judge(
   const unjudgedDrains = plainDrains.filter(({ mayBeDeniedBy }) => mayBeDeniedBy.length > 0);
   // An error is a verdict, even if it has kept every workload from being judged.
   const hasError = findings.some((each) => isFailing(each, "error"));
+  // Only a finding shows that an object without pods was examined, because `checks` follows the workloads.
+  const hasVerdictWithoutPods = findings.length > 0 && !selectsPods(input, selection);
   const whyIncomplete = [
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
     ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
     ...problems,
-    ...hasError || signal.aborted || !selectsPods(input, selection)
-      ? []
-      : nothingJudgedTexts(isAnyJudged, losses, drains),
+    ...hasError || signal.aborted || hasVerdictWithoutPods ? [] : nothingJudgedTexts(isAnyJudged, losses, drains),
   ];
   const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
     (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);

@@ -217,6 +217,18 @@ Deno.test("--only may select a budget or a Service that has no workload", async 
   ]);
 });
 
+Deno.test("a survey is incomplete if --only selects an object that has no pods and is not examined", async () => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const input = await inputOf([
+    app(),
+    objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", { spec: { scaleTargetRef, maxReplicas: 3 } }),
+    objectOf("v1", "ConfigMap", "settings"),
+  ]);
+  for (const word of ["horizontalpodautoscaler/web", "configmap/settings"]) {
+    assert.deepEqual((await judged(input, { only: [word] })).whyIncomplete, ["No workload was judged."]);
+  }
+});
+
 Deno.test("a survey is incomplete if --only selects nothing but a Job or an operator's resource in manifests", async () => {
   const input = await manifestInputOf([
     app(),
