@@ -79,7 +79,7 @@ const supportBundle: DumpLayout = {
   what: "The support bundle",
   advice: "Collect clusterResources without a list of namespaces.",
   objectDirectories: /^cluster-resources(\/[^/]+)?$/,
-  resourcesForInstallation: /^(customresourcedefinitions|clusterrole(binding)?s|serviceaccounts)$/,
+  resourcesForInstallation: /^(customresourcedefinitions|clusterrole(binding)?s)$/,
   rootOf: (path) =>
     /^((?:[^/]+\/)*?)cluster-resources\/(nodes|namespaces|pods-errors|pods\/[^/]+)\.json$/.exec(path)?.[1],
   placeOf(path) {

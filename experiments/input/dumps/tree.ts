@@ -120,9 +120,7 @@ class TreeReading {
     };
     const onArray = () => hasList = info !== undefined;
     try {
-      const parsed = parse(join(this.#listing.name, path), file, onList, onArray);
-      // A damaged file is skipped as a whole, because its first objects could pass for the complete list.
-      for (const each of file.isOptional ? [...parsed] : parsed) {
+      for (const each of parse(join(this.#listing.name, path), file, onList, onArray)) {
         // Discovery documents and settings have a kind too, but no name.
         if (info === undefined && textOf(getPath(each.object, "metadata", "name")) === "") continue;
         hasObjects = true;

@@ -67,19 +67,6 @@ Deno.test("a bundle's ClusterRoles are read only for an installation, and may be
   await assert.rejects(read({ "nodes.json": "[" }, true), /Cannot use .*nodes/);
 });
 
-Deno.test("a bundle's ServiceAccounts are read for an installation, and a damaged list is skipped as a whole", async () => {
-  const items = ["default", "web"].map((name) => objectOf("v1", "ServiceAccount", name));
-  const list = JSON.stringify({ kind: "ServiceAccountList", apiVersion: "v1", items }, null, 2);
-  const namesIn = async (text: unknown, isForInstallation: boolean) =>
-    (await read({ "serviceaccounts/default.json": text }, isForInstallation)).names;
-  assert.deepEqual(await namesIn(list, true), ["serviceaccount/default", "serviceaccount/web"]);
-  assert.deepEqual(await namesIn(list, false), []);
-  // The account default alone would show that the namespace has no other.
-  for (const damaged of [list.slice(0, list.indexOf("web")), [items[0], 1]]) {
-    assert.deepEqual(await namesIn(damaged, true), []);
-  }
-});
-
 Deno.test("a bundle's pods may be an array, a list without a kind or one object, but nothing else", async () => {
   const { metadata } = pod;
   for (const value of [[pod, pod], { items: [{ metadata }] }, { metadata }]) {
