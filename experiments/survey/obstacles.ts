@@ -1,5 +1,6 @@
 /** Classifies what keeps a pod from starting. */
 import { type MessageKind, messageKindsOf } from "../model/message_kinds.ts";
+import type { Loss } from "./losses.ts";
 
 export type ObstacleKind =
   | MessageKind
@@ -42,3 +43,35 @@ export const standingObstacles = {
   revision: { kind: "revision", text: "its replacement has the new template, of which no pod is ready now." },
   controlPlane: { kind: "control plane", text: "the control plane is lost too." },
 } as const satisfies Record<string, Obstacle>;
+
+type Tiers = readonly (readonly ObstacleKind[])[];
+
+/** After a lost pod, errors come first, then warnings, and then what an excuse may cover or what only waits its turn. */
+const afterLoss: Tiers = [
+  ["admission", "no controller"],
+  ["room"],
+  ["claim", "webhook", "other"],
+  ["quota", "spread", "exclusion", "toleration", "job", "revision"],
+  ["no node", "control plane"],
+  ["attachment"],
+  ["volume"],
+  ["terminating"],
+  ["own node"],
+  ["ordinal"],
+];
+
+/** In a rollout or a scaling, the obstacles that further nodes would not remove come first. */
+const inStep: Tiers = [
+  ["quota", "webhook", "attachment"],
+  ["admission", "no controller", "claim", "other", "toleration", "job", "revision"],
+  ["volume", "spread", "exclusion", "no node"],
+  ["room"],
+  ["control plane", "terminating", "own node", "ordinal"],
+];
+
+/** Orders obstacles by severity. A workload is judged by one obstacle, so a mild one must not hide a severe one. */
+export function severeFirst({ kind }: Pick<Loss, "kind">): (a: Obstacle, b: Obstacle) => number {
+  const tiers = kind === "scale" || kind === "rollout" || kind === "webhook" ? inStep : afterLoss;
+  const rankOf = (obstacle: Obstacle) => tiers.findIndex((tier) => tier.includes(obstacle.kind));
+  return (a, b) => rankOf(a) - rankOf(b);
+}

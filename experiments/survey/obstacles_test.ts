@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { formatFitError, noNodesMessage } from "../../scheduler/core/diagnosis.ts";
 import { claimRejections, rejections } from "../../scheduler/core/reasons.ts";
-import { type ObstacleKind, obstacleOfMessage } from "./obstacles.ts";
+import { type ObstacleKind, obstacleOfMessage, severeFirst } from "./obstacles.ts";
 
 const taint = `${rejections.taint} {zone: a}`;
 const cpu = `${rejections.insufficient} cpu`;
@@ -45,4 +45,19 @@ Deno.test("obstacleOfMessage() does not take a refusal's words for a lack of roo
     kind: "admission",
     text: "its pods are forbidden: Insufficient rights.",
   });
+});
+
+Deno.test("severeFirst() puts the obstacle first that is an error in that loss", () => {
+  const cases: [loss: "node" | "scale" | "rollout", mild: ObstacleKind, severe: ObstacleKind][] = [
+    ["scale", "room", "quota"],
+    ["scale", "spread", "attachment"],
+    ["rollout", "room", "exclusion"],
+    ["node", "quota", "room"],
+    ["node", "spread", "admission"],
+    ["node", "quota", "claim"],
+    ["node", "no node", "spread"],
+  ];
+  for (const [kind, mild, severe] of cases) {
+    assert.ok(severeFirst({ kind })({ kind: severe, text: "" }, { kind: mild, text: "" }) < 0, `${kind} ${severe}`);
+  }
 });

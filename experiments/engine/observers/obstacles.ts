@@ -21,17 +21,17 @@ function obstacleOf(pod: Readonly<Pod>, mountFailure: string | undefined): strin
   return why === undefined ? [] : [`${nameOf(pod)}: ${why}`];
 }
 
-/** Returns what keeps a pod of each workload from starting, by the workload's name. */
+/** Returns the different reasons that keep the pods of each workload from starting, by the workload's name. */
 export async function obstaclesOf(
   workloads: readonly ObjectName[],
   { subject, view }: { readonly subject: Subject; readonly view: ClusterView },
-): Promise<Map<string, string>> {
+): Promise<Map<string, string[]>> {
   const { items: warnings } = await subject.client.list<CoreV1Event>(eventResource, { fieldSelector: "type=Warning" });
   const byReason = Map.groupBy(warnings, ({ reason, involvedObject }) => `${reason} ${involvedObject.namespace}`);
   const lastWarning = (reason: string, namespace: string, test: (object: ObjectReference) => boolean) =>
     byReason.get(`${reason} ${namespace}`)?.findLast(({ involvedObject }) => test(involvedObject))
       ?.message;
-  const obstacles = new Map<string, string>();
+  const obstacles = new Map<string, string[]>();
   for (const workload of workloads) {
     const { namespace } = workload;
     const pods = view.podsOf(workload);
@@ -41,14 +41,23 @@ export async function obstaclesOf(
     const owners = view.ownerUidsOf(workload);
     // The cast is safe, because every workload's conditions have a type and a status.
     const failure = findCondition((view.get(workload) ?? {}) as Deployment, "ReplicaFailure");
-    // A rollout that cannot create its first pod still has all the old ones.
-    const lacksPods = pods.length < view.replicasOf(workload) ||
-      failure?.status === "True";
-    const why = unready.values().flatMap((pod) => obstacleOf(pod, mountFailure(pod))).next().value ??
-      (lacksPods ? lastWarning("FailedCreate", namespace, ({ uid = "" }) => owners.includes(uid)) : undefined);
+    const isFailing = failure?.status === "True";
+    const lacksPods = pods.length < view.replicasOf(workload);
+    const ofPods = unready.flatMap((pod) => obstacleOf(pod, mountFailure(pod)));
+    const reasons = [...Map.groupBy(ofPods, (text) => text.replace(/^\S*: /, "")).values()].flatMap((own) =>
+      own.slice(0, 1)
+    );
+    const refusal = lastWarning("FailedCreate", namespace, ({ uid = "" }) => owners.includes(uid));
+    // An event outlasts its cause. A StatefulSet has no condition for it, but gives the refused pod the same name again.
+    const isPresent = workload.resource === "statefulsets"
+      ? !pods.some(({ metadata }) => refusal?.includes(`"${metadata?.name}"`))
+      : isFailing;
+    // A rollout that cannot create its first pod still has all the old ones. One that has a new pod waits for that.
+    const isRefused = reasons.length === 0 ? lacksPods || isFailing : lacksPods && isPresent;
+    if (refusal !== undefined && isRefused) reasons.push(refusal);
     // The API names the pod that it refuses, which is another one at each attempt.
-    const text = why?.replace(/^.*?pods? "[^"]*" is forbidden: /, "its pods are forbidden: ");
-    if (text !== undefined) obstacles.set(objectText(workload.resource.slice(0, -1), workload), text);
+    const texts = reasons.map((why) => why.replace(/^.*?pods? "[^"]*" is forbidden: /, "its pods are forbidden: "));
+    if (texts.length > 0) obstacles.set(objectText(workload.resource.slice(0, -1), workload), texts);
   }
   return obstacles;
 }

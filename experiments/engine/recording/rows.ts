@@ -322,6 +322,8 @@ export interface Replicas {
   readonly isRolledOut: boolean;
   /** The reason why a pod could not start at the end, or "". */
   readonly obstacle: string;
+  /** It is present if other pods are blocked for other reasons. */
+  readonly otherObstacles?: readonly string[];
 }
 
 /** A history is what the clients of the API or the store saw. Its times are those of the monotonic clock. */

@@ -33,7 +33,8 @@ export async function awaitStart(
     } catch (error) {
       if (!(error instanceof CliError)) throw error;
       const isLast = waitedMs >= timeoutMs;
-      const obstacles = await obstaclesOf(workloads, context);
+      // Any obstacle fails the start, so one for each workload is enough.
+      const obstacles = new Map([...await obstaclesOf(workloads, context)].map(([name, [why = ""]]) => [name, why]));
       // With real containers, a Job or an operator may still create what is missing, unless the machine lacks it.
       const lasting = [...obstacles].filter(([name, why]) =>
         isLast || why.includes(crashTestNeedText) || subject.dial === null && earlier.get(name) === why

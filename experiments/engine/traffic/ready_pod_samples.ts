@@ -80,11 +80,18 @@ export function startWorkloadTraffic(
       const isRolledOut = present !== undefined && parseTarget(`${object.resource}/${object.name}`).isReady(present);
       // The API may be down at the end of a run, and then nothing is known about an obstacle.
       const obstacles = isRolledOut ? undefined : await obstaclesOf([object], { subject, view }).catch(() => undefined);
-      const [obstacle = ""] = obstacles?.values() ?? [];
+      const [[obstacle = "", ...otherObstacles] = []] = obstacles?.values() ?? [];
       return {
         requests,
         isHeldByPod: true,
-        replicas: { counts, pods: [...pods], endMs: stoppedAtMs, isRolledOut, obstacle },
+        replicas: {
+          counts,
+          pods: [...pods],
+          endMs: stoppedAtMs,
+          isRolledOut,
+          obstacle,
+          ...otherObstacles.length > 0 && { otherObstacles },
+        },
       };
     },
   };

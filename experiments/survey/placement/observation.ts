@@ -10,7 +10,7 @@ import type { Evidence, LossEnding, RefusedEviction } from "../evidence.ts";
 import { type Budget, selectorOfService, type Workload } from "../input/application.ts";
 import { statedLabelsOf } from "../input/workloads.ts";
 import type { Loss } from "../losses.ts";
-import { attachedElsewhere, type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
+import { attachedElsewhere, type Obstacle, obstacleOfMessage, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest, PartialService } from "./model.ts";
 
 interface Dip {
@@ -92,7 +92,7 @@ export class Observation {
         lowest,
         isServed,
         after,
-        obstacle: after < before ? this.#firstObstacleOf(own, newNodesFor) : null,
+        obstacle: after < before ? this.worstObstacleOf(own, newNodesFor) : null,
         preemptedBy: preemption && model.workloadOf(preemption.by),
         refusals: refused.get(workload)?.map((each) => this.#describe(each)) ?? [],
         emptied: [...emptied],
@@ -125,15 +125,13 @@ export class Observation {
       : { kind: "volume", text: `${stranded}.` };
   }
 
-  /** An obstacle that no excuse covers must come first. A later pod of a StatefulSet only waits its turn. */
-  #firstObstacleOf(
+  worstObstacleOf(
     pods: readonly PodState[],
     newNodesFor?: (pod: PodState) => Obstacle["newNodes"],
   ): LossEnding["obstacle"] {
-    const mild: readonly Obstacle["kind"][] = ["attachment", "volume", "terminating", "own node", "ordinal"];
-    const rankOf = ({ kind }: Obstacle) => kind === "room" ? -2 : mild.indexOf(kind);
+    const compare = severeFirst(this.#loss);
     const [first] = pods.map((pod) => ({ pod, obstacle: this.obstacleOf(pod) }))
-      .sort((a, b) => rankOf(a.obstacle) - rankOf(b.obstacle));
+      .sort((a, b) => compare(a.obstacle, b.obstacle));
     const newNodes = first && newNodesFor?.(first.pod);
     return first === undefined ? null : { ...first.obstacle, ...newNodes && { newNodes } };
   }
@@ -191,7 +189,7 @@ export class Observation {
     if (reason === "uncountable") return budget?.failure ?? "";
     if (reason !== "awaits replacement" || budget === undefined) return "";
     if (!budget.pods.every((pod) => stillSelects(budget, pod))) return "its replacement lacks a label of the selector.";
-    return this.#firstObstacleOf(this.#missing.filter((pod) => this.#model.budgets.get(pod)?.includes(budget)))?.text ??
+    return this.worstObstacleOf(this.#missing.filter((pod) => this.#model.budgets.get(pod)?.includes(budget)))?.text ??
       "";
   }
 }

@@ -12,7 +12,7 @@ import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveyNode } from "../input/nodes.ts";
 import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
-import { type Obstacle, standingObstacles } from "../obstacles.ts";
+import { type Obstacle, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest } from "./model.ts";
 import { Observation } from "./observation.ts";
 import { withoutOwnClaims } from "./worst_cases.ts";
@@ -196,7 +196,7 @@ export class Placer {
     const waiting = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
     const before = ready.length;
     const after = before + added.length - waiting.length;
-    const obstacle = waiting[0] === undefined ? null : observation.obstacleOf(waiting[0]);
+    const obstacle = observation.worstObstacleOf(waiting);
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
     return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null }, ...victims];
   }
@@ -214,9 +214,8 @@ export class Placer {
 }
 
 function worseFirst(a: Evidence, b: Evidence): number {
-  const lacksRoom = ({ obstacle }: Evidence) => Number(obstacle?.kind === "room");
-  return a.lowest - b.lowest ||
-    lacksRoom(b) - lacksRoom(a) || a.after - b.after;
+  const bySeverity = a.obstacle && b.obstacle ? severeFirst(a.loss)(a.obstacle, b.obstacle) : 0;
+  return a.lowest - b.lowest || bySeverity || a.after - b.after;
 }
 
 /** Joins what a machine that hangs does to each workload with what a terminated one does. Either may spare it. */

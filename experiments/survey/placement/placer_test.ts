@@ -111,3 +111,11 @@ Deno.test("Placer counts a preemption that happens only once the Node is deleted
   const { web } = await (await fixture([node("n0"), node("n1", { cpu: 7 }), app(), db])).place();
   assert.partialDeepStrictEqual(web, { lowest: 0, isServed: false, after: 2, ifDeleted: { after: 0 } });
 });
+
+Deno.test("Placer names the quota that stops a scaling, although earlier pods lack a node", async () => {
+  const hard = { pods: "7" };
+  const quota = objectOf("v1", "ResourceQuota", "pods", { spec: { hard }, status: { hard, used: { pods: "2" } } });
+  const cluster = await fixture([app({ cpu: 4 }), autoscaler(8), quota]);
+  const { web } = await cluster.place(lossOf("scale", { workloads: ["deployment/web"] }));
+  assert.deepEqual([web?.after, web?.obstacle?.kind], [6, "quota"]);
+});

@@ -13,7 +13,7 @@ import type { Evidence, LossFailure, Requests, Times } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import { hasRollout } from "../input/workloads.ts";
 import { isOutage, type Loss, maximumOf, replacementSecondsOf } from "../losses.ts";
-import { type Obstacle, obstacleOfMessage, standingObstacles } from "../obstacles.ts";
+import { type Obstacle, obstacleOfMessage, severeFirst, standingObstacles } from "../obstacles.ts";
 
 export interface RunEvidence extends Evidence {
   readonly times: Times;
@@ -99,13 +99,15 @@ function isAlwaysServed(family: readonly Replicas[]): boolean {
 
 function obstacleOf(
   workload: Workload,
-  { obstacle }: Replicas,
+  { obstacle, otherObstacles = [] }: Replicas,
   remaining: readonly PodRow[],
   { loss, losesControlPlane }: Recorded,
 ): Obstacle | null {
   if (losesControlPlane) return standingObstacles.controlPlane;
   if (workload.replicas === null && isOutage(loss)) return standingObstacles.ownNode;
-  if (obstacle !== "") return obstacleOfMessage(obstacle);
+  if (obstacle !== "") {
+    return [obstacle, ...otherObstacles].map((each) => obstacleOfMessage(each)).sort(severeFirst(loss))[0] ?? null;
+  }
   if (remaining.length === 0 || !isOutage(loss)) return null;
   if (workload.object.kind === "StatefulSet") return standingObstacles.terminating;
   return outstaysLoss(workload.template) ? standingObstacles.toleration : null;

@@ -1,6 +1,6 @@
 /** Manifests on a cluster's nodes meet that cluster's rules, Services and pods, and update what it has. */
 import assert from "node:assert/strict";
-import { app, budget, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { app, autoscaler, budget, type Objects, service } from "../../../experiments/survey/testing.ts";
 import { objectOf, zonedNodes } from "../../kit/objects.ts";
 import { surveyOf } from "./manifests.ts";
 
@@ -36,4 +36,11 @@ Deno.test("a cluster's Service is judged with the workload that the manifests up
 Deno.test("a manifest removes the fields of the cluster's object that it leaves out", async () => {
   const manifests = [app({ spec: { strategy: { type: "Recreate" } } }), budget({ maxUnavailable: 1 })];
   assert.deepEqual(await findingsOf(manifests, [app(), budget({ minAvailable: 2 })], "drain"), []);
+});
+
+Deno.test("a pod without a node does not hide the quota that stops a scaling", async () => {
+  const quota = objectOf("v1", "ResourceQuota", "pods", { spec: { hard: { pods: "4" } } });
+  assert.deepEqual(await findingsOf([app({ cpu: 5 }), autoscaler(5)], [quota], "scale"), [
+    "error deployment/web: quota blocks. Raise the quota, or lower maxReplicas.",
+  ]);
 });
