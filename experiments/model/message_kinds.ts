@@ -11,7 +11,7 @@ const messageKinds = [
   "claim",
   "webhook",
   "attachment",
-  // A node that has no room would otherwise have taken the pod, whatever excludes it from the others.
+  // A node that has no room may otherwise have taken the pod. Only `Simulation.reasonDespiteRoom` can tell.
   "room",
   "volume",
   "spread",
@@ -76,6 +76,13 @@ export function messageKindsOf(text: string): MessageKind[] {
     return found.length > 0 ? found : ["other"];
   });
   return messageKinds.filter((kind) => kinds.includes(kind));
+}
+
+const roomPhrases = phraseKinds.filter(([, kind]) => kind === "room").map(([phrase]) => phrase);
+
+/** @param reason what one filter says about one node */
+export function isLackOfRoom(reason: string): boolean {
+  return roomPhrases.some((phrase) => reason.startsWith(phrase));
 }
 
 /** Empties the quotes of a message, so that it can be compared with a phrase. */

@@ -331,6 +331,13 @@ class Examiner {
       this.#unfinished.push(...cutShort.map(({ workload }) => ({ loss, workload, sentence })));
     }
     this.#remarks.notes.push(...notes);
-    return isRefused ? evidence.map((each) => ({ ...each, refusals: [] })) : evidence;
+    return evidence.map((each) => this.#withPlacedObstacle(isRefused ? { ...each, refusals: [] } : each));
+  }
+
+  /** A run has only the scheduler's message, in which a lack of room may hide the rule that placement has found. */
+  #withPlacedObstacle(evidence: Evidence): Evidence {
+    if (evidence.obstacle?.kind !== "room") return evidence;
+    const { obstacle } = this.#placed.get(evidence.loss)?.find(({ workload }) => workload === evidence.workload) ?? {};
+    return obstacle && ["volume", "spread", "exclusion"].includes(obstacle.kind) ? { ...evidence, obstacle } : evidence;
   }
 }

@@ -88,7 +88,7 @@ const excuses: readonly Excuse[] = [
   {
     text: "A StatefulSet's replica waits until its node or its volume returns, while the others serve.",
     "short": ({ workload, after, obstacle, evidence }) =>
-      workload.object.kind === "StatefulSet" && (after > 0 || evidence.isServed) &&
+      workload.object.kind === "StatefulSet" && (after > 0 || evidence.isServed) && !obstacle?.isVolumeInReach &&
       (obstacle?.kind === "terminating" || obstacle?.kind === "volume" || obstacle?.kind === "attachment"),
   },
   {

@@ -20,6 +20,8 @@ export type ObstacleKind =
 export interface Obstacle {
   readonly kind: ObstacleKind;
   readonly text: string;
+  /** Whether real nodes that can reach the pod's volume are left, and the pod may run on none of them. */
+  readonly isVolumeInReach?: boolean;
   /** The number of nodes by pool that the cluster's autoscaler must add for this pod and the others of its loss. */
   readonly newNodes?: ReadonlyMap<string, number>;
 }
@@ -72,6 +74,8 @@ const inStep: Tiers = [
 /** Orders obstacles by severity. A workload is judged by one obstacle, so a mild one must not hide a severe one. */
 export function severeFirst({ kind }: Pick<Loss, "kind">): (a: Obstacle, b: Obstacle) => number {
   const tiers = kind === "scale" || kind === "rollout" || kind === "webhook" ? inStep : afterLoss;
-  const rankOf = (obstacle: Obstacle) => tiers.findIndex((tier) => tier.includes(obstacle.kind));
+  // No excuse covers a volume that is in reach, so that is a warning like a spread constraint.
+  const rankOf = (obstacle: Obstacle) =>
+    tiers.findIndex((tier) => tier.includes(obstacle.isVolumeInReach ? "spread" : obstacle.kind));
   return (a, b) => rankOf(a) - rankOf(b);
 }

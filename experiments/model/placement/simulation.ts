@@ -8,12 +8,15 @@ import { type Prng, prng } from "../../../base/prng.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
+import { formatFitError } from "../../../scheduler/core/diagnosis.ts";
+import { FilterRunner } from "../../../scheduler/core/filter_runner.ts";
 import { InstantScheduler } from "../../../scheduler/core/instant_scheduler.ts";
 import { type PodInfo, podInfo } from "../../../scheduler/core/node_info.ts";
 import type { Evaluator } from "../../../scheduler/core/profile.ts";
 import { pinnedTo } from "../../objects/node_pods.ts";
 import type { PodOwner } from "../../objects/owners.ts";
 import { belongsToNode, type ClusterPod, isEnding, isFailing, isNodeUnready } from "../contents.ts";
+import { isLackOfRoom } from "../message_kinds.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import type { Replacements } from "../replacements.ts";
 import { createClaims, type KnownObjects } from "../volumes.ts";
@@ -295,6 +298,28 @@ export class Simulation {
   /** Returns the reason why a pod has no node, and names a volume that no node can reach. */
   explain(state: PodState): string | null {
     return this.strandedVolumeOf(state) ?? state.reason;
+  }
+
+  /**
+   * Returns the message that a waiting pod would get if every node had room, or null if a node would then take it. The
+   * scheduler's own message has only the first filter that refuses each node, and room is checked before most rules.
+   */
+  reasonDespiteRoom(state: PodState): string | null {
+    const pod = this.#scheduled.get(state);
+    const profile = pod && this.#scheduler.profileOf(pod);
+    if (pod === undefined || profile === undefined) return null;
+    const { snapshot } = this.#scheduler.view;
+    const filters = new FilterRunner(profile, snapshot, profile.complete(pod, snapshot));
+    const counts = new Map<string, number>();
+    for (const node of snapshot.nodes) {
+      const code = filters.code(node);
+      if (code === 0) return null;
+      const reason = filters.texts(code, node).find((each) => !isLackOfRoom(each)) ??
+        filters.objections(node).flatMap(({ reasons }) => reasons).find((each) => !isLackOfRoom(each));
+      if (reason === undefined) return null;
+      counts.set(reason, (counts.get(reason) ?? 0) + 1);
+    }
+    return formatFitError(snapshot.nodes.length, counts);
   }
 
   /** Returns a sentence about a waiting pod's volume that no ready and uncordoned node can reach, or null. */

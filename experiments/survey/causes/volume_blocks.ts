@@ -29,7 +29,11 @@ export const volumeBlocks: Cause = {
         };
       }
       if (obstacle?.kind !== "attachment" && obstacle?.kind !== "volume") return undefined;
-      const remedy = advice("Use a volume that other nodes and zones can mount, or replicas with a volume each.");
+      const remedy = advice(
+        obstacle.isVolumeInReach
+          ? "Add a node that it may run on and that can reach its volume, or use a volume that other zones can mount."
+          : "Use a volume that other nodes and zones can mount, or replicas with a volume each.",
+      );
       return { severity: "warning", explanation: shortText(damage), remedy, isInformational };
     },
   },

@@ -109,6 +109,7 @@ export class Observation {
     });
   }
 
+  /** Takes the scheduler's message at its word, so a lack of room may hide a rule. */
   obstacleOf(pod: PodState): Obstacle {
     const { state, heldBy, reason, source } = pod;
     if (state === "lost") return { kind: "no controller", text: `${reason}.` };
@@ -121,8 +122,15 @@ export class Observation {
     }
     const stranded = this.#model.simulation.strandedVolumeOf(pod);
     return stranded === null
-      ? obstacleOfMessage(reason ?? "", heldBy ?? "other")
+      ? this.#obstacleOfReason(reason ?? "", heldBy ?? "other")
       : { kind: "volume", text: `${stranded}.` };
+  }
+
+  /** The pod's volumes must not be stranded. */
+  #obstacleOfReason(reason: string, otherwise?: Obstacle["kind"]): Obstacle {
+    const obstacle = obstacleOfMessage(reason, otherwise);
+    const isVolumeInReach = obstacle.kind === "volume" && this.#model.scene.subject.hasRealNodes;
+    return { ...obstacle, ...isVolumeInReach && { isVolumeInReach } };
   }
 
   worstObstacleOf(
@@ -130,8 +138,15 @@ export class Observation {
     newNodesFor?: (pod: PodState) => Obstacle["newNodes"],
   ): LossEnding["obstacle"] {
     const compare = severeFirst(this.#loss);
-    const [first] = pods.map((pod) => ({ pod, obstacle: this.obstacleOf(pod) }))
-      .sort((a, b) => compare(a.obstacle, b.obstacle));
+    let first: { readonly pod: PodState; readonly obstacle: Obstacle } | undefined;
+    for (const pod of pods) {
+      const stated = this.obstacleOf(pod);
+      // The question costs a pass over the nodes, so it is not asked again once a pod is known to lack room.
+      const isInDoubt = stated.kind === "room" && first?.obstacle.kind !== "room";
+      const rule = isInDoubt ? this.#model.simulation.reasonDespiteRoom(pod) : null;
+      const obstacle = rule === null ? stated : this.#obstacleOfReason(`even with room on every node, ${rule}`);
+      if (first === undefined || compare(obstacle, first.obstacle) < 0) first = { pod, obstacle };
+    }
     const newNodes = first && newNodesFor?.(first.pod);
     return first === undefined ? null : { ...first.obstacle, ...newNodes && { newNodes } };
   }

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import { apart, node, objectOf, zonedNodes } from "../../../tests/kit/objects.ts";
-import { hostLabel } from "../../objects/shapes.ts";
+import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
+import { volumeBlocks } from "../causes/volume_blocks.ts";
+import { excuseFor } from "../excuses.ts";
 import { app, autoscaler, budget, disk, fixture, lossOf, type Objects, withDisk } from "../testing.ts";
 import { Placer } from "./placer.ts";
 
@@ -118,4 +120,29 @@ Deno.test("Placer names the quota that stops a scaling, although earlier pods la
   const cluster = await fixture([app({ cpu: 4 }), autoscaler(8), quota]);
   const { web } = await cluster.place(lossOf("scale", { workloads: ["deployment/web"] }));
   assert.deepEqual([web?.after, web?.obstacle?.kind], [6, "quota"]);
+});
+
+Deno.test("Placer blames a lack of room only on a node that would otherwise take the pod", async () => {
+  const kindWith = async (zone: string) => {
+    const nodes = [node("n0"), node("n1", { zone: "b" }), node("small", { zone, cpu: 1 })];
+    const cluster = await fixture([nodes, app({ cpu: 2, pod: apart("web", zoneLabel) })]);
+    return (await cluster.place(lossOf("drain")))["web"]?.obstacle?.kind;
+  };
+  assert.deepEqual([await kindWith("a"), await kindWith("b")], ["room", "exclusion"]);
+});
+
+Deno.test("a replica that may use no node of its volume's zone is a warning, whatever room other zones have", async () => {
+  const term = { matchExpressions: [{ key: zoneLabel, operator: "In", values: ["a"] }] };
+  for (const cpu of [1, 8]) {
+    const cluster = await fixture([
+      node("n0"),
+      node("n1", { zone: "b", cpu }),
+      node("tainted", { spec: { taints: [{ key: "pool", effect: "NoSchedule" }] } }),
+      app({ ...withDisk, kind: "StatefulSet" }),
+      disk("ReadWriteMany", { nodeAffinity: { required: { nodeSelectorTerms: [term] } } }),
+    ]);
+    const { web } = await cluster.place(lossOf("drain"));
+    assert.match(cluster.claim(volumeBlocks, "short", web), /^warning.*node affinity.*Add a node/);
+    assert.equal(excuseFor(cluster.damage("short", web), cluster.input), undefined);
+  }
 });
