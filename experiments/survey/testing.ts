@@ -1,6 +1,6 @@
 /** Builds small dumps, and evidence about them by hand, for the tests that need no simulated cluster. */
 import type { Container, Pod, PodSpec, ServiceSpec } from "../../api/gen/types.ts";
-import { getPath } from "../../api/json_value.ts";
+import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { must } from "../../base/assert.ts";
 import {
@@ -10,6 +10,7 @@ import {
   requesting,
   workload as workloadObject,
   zonedNodes,
+  zoneLabel,
 } from "../../tests/kit/objects.ts";
 import { VirtualPool } from "../engine/run/virtual_pool.ts";
 import { type Input, readCluster } from "../input/mod.ts";
@@ -101,19 +102,42 @@ export function autoscaler(maxReplicas: number): KubeObject {
   return objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", { spec: { scaleTargetRef, maxReplicas } });
 }
 
-/** Returns the claim `data` and its volume. */
-export function disk(mode = "ReadWriteOnce", volume: object = {}): KubeObject[] {
+/** Returns a claim and its volume. */
+export function disk(mode = "ReadWriteOnce", volume: object = {}, name = "data"): KubeObject[] {
   const size = { storage: "1Gi" };
-  const claimRef = { namespace: "default", name: "data" };
-  const csi = { driver: "disk.example.com", volumeHandle: "1" };
+  const claimRef = { namespace: "default", name };
+  const csi = { driver: "disk.example.com", volumeHandle: name };
   return [
-    objectOf("v1", "PersistentVolumeClaim", "data", {
-      spec: { accessModes: [mode], volumeName: "data", resources: { requests: size } },
+    objectOf("v1", "PersistentVolumeClaim", name, {
+      spec: { accessModes: [mode], volumeName: name, resources: { requests: size } },
     }),
-    objectOf("v1", "PersistentVolume", "data", {
+    objectOf("v1", "PersistentVolume", name, {
       spec: { accessModes: [mode], capacity: size, claimRef, csi, ...volume },
     }),
   ];
+}
+
+/** Gives each pod of the StatefulSet `web` the claim `data-web-N`, from a volumeClaimTemplate. */
+export function withOwnDisks([set = {}, ...pods]: readonly KubeObject[]): KubeObject[] {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const withFields = (object: KubeObject, fields: object) => ({
+    ...object,
+    spec: { ...asRecord(getPath(object, "spec")), ...fields },
+  });
+  return [
+    withFields(set, { volumeClaimTemplates: [{ metadata: { name: "data" }, spec }] }),
+    ...pods.map((pod, i) =>
+      withFields(pod, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: `data-web-${i}` } }] })
+    ),
+  ];
+}
+
+/** Returns the claims of `withOwnDisks`, each with a volume in its zone. */
+export function disksInZones(zones: readonly string[]): KubeObject[] {
+  return zones.flatMap((zone, i) => {
+    const term = { matchExpressions: [{ key: zoneLabel, operator: "In", values: [zone] }] };
+    return disk("ReadWriteOnce", { nodeAffinity: { required: { nodeSelectorTerms: [term] } } }, `data-web-${i}`);
+  });
 }
 
 export function ingress(name: string, port: object): KubeObject {

@@ -1,10 +1,12 @@
 /** Chooses the losses that depend on where the pods are: the worst placements, and the worst order of an upgrade. */
-import type { Pod, StatefulSet } from "../../../api/gen/types.ts";
+import type { PersistentVolumeClaim, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { requestsOf, resourcesOf, sumOf } from "../../model/amounts.ts";
 import { cordoned } from "../../model/placement/drain.ts";
 import type { Evidence } from "../evidence.ts";
-import type { Workload } from "../input/application.ts";
+import { namedOfKind, type Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
 import { type SurveyNode, zonesOf } from "../input/nodes.ts";
 import { isJob, whyQuorum } from "../input/workloads.ts";
 import type { Loss } from "../losses.ts";
@@ -61,6 +63,7 @@ export function worstPlacementsOf(model: ClusterAtRest, workloads: readonly Work
 export function gather(model: ClusterAtRest, losses: readonly Loss[]): Promise<Map<Loss, Evidence[]>> {
   const { simulation, scene: { nodes } } = model;
   const byName = new Map(model.workloads.map((each) => [each.name, each]));
+  const boundClaims = boundClaimsOf(model.scene.subject);
   const originals = new Map(simulation.nodes);
   return simulation.trial(async () => {
     const results = new Map<Loss, Evidence[]>();
@@ -70,7 +73,9 @@ export function gather(model: ClusterAtRest, losses: readonly Loss[]): Promise<M
       await simulation.trial(async () => {
         for (const name of inside) simulation.changeNode(name, () => must(originals.get(name), "it is a node"));
         for (const workload of loss.workloads?.flatMap((name) => byName.get(name) ?? []) ?? []) {
-          results.getOrInsert(loss, []).push(await simulation.trial(() => gatherOne(model, loss, workload, inside)));
+          results.getOrInsert(loss, []).push(
+            await simulation.trial(() => gatherOne(model, loss, workload, { inside, boundClaims })),
+          );
         }
       });
     }
@@ -78,19 +83,31 @@ export function gather(model: ClusterAtRest, losses: readonly Loss[]): Promise<M
   });
 }
 
+/** Returns the keys of the claims that have a volume before the manifests are installed. */
+function boundClaimsOf({ given, updates }: SurveySubject): Set<string> {
+  const claims = namedOfKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim")
+    .filter(({ object }) => object.spec?.volumeName);
+  // A dump may lack the claims of its running pods.
+  const running = [...updates?.values() ?? []].flatMap(({ pods }) => pods).filter(({ spec }) => spec?.nodeName);
+  return new Set([
+    ...claims.map(({ namespace, object }) => `${namespace}/${object.metadata?.name}`),
+    ...running.flatMap(claimKeysOf),
+  ]);
+}
+
 async function gatherOne(
   model: ClusterAtRest,
   loss: Loss,
   workload: Workload,
-  inside: ReadonlySet<string | null>,
+  { inside, boundClaims }: { readonly inside: ReadonlySet<string | null>; readonly boundClaims: ReadonlySet<string> },
 ): Promise<Evidence> {
   const { simulation, scene: { subject } } = model;
   const [own = [], ...ofStandbys] = [workload, ...workload.standbys].map((member) =>
     model.podsOf(member).filter((pod) => model.ready.has(pod)).map((state) => {
       if (inside.has(state.node)) return state;
       simulation.end(state);
-      // The volumes of manifests are not made yet, and so follow their pods.
-      const pod = subject.isRunning ? state.pod : withoutOwnClaims(state.pod, member);
+      // The volumes that the manifests add are not made yet, and so follow their pods.
+      const pod = subject.isRunning ? state.pod : withoutOwnClaims(state.pod, member, boundClaims);
       return simulation.addWaiting({ ...state.source, pod });
     })
   );
@@ -112,11 +129,14 @@ function hasZoneRule({ template }: Workload): boolean {
   return /"topologyKey":"[^"]*\/zone"/.test(JSON.stringify(template.spec));
 }
 
-/** Returns a StatefulSet's pod without the volumes that each replica gets for itself. */
-export function withoutOwnClaims(pod: Readonly<Pod>, { object }: Workload): Pod {
+/** Returns a StatefulSet's pod without the volumes that each replica gets for itself. @param kept the keys of claims that stay */
+export function withoutOwnClaims(pod: Readonly<Pod>, { object, namespace }: Workload, kept?: ReadonlySet<string>): Pod {
   // The cast is safe, because the other kinds lack the field.
   const names = new Set((object as StatefulSet).spec?.volumeClaimTemplates?.map(({ metadata }) => metadata?.name));
-  const volumes = pod.spec?.volumes?.filter(({ name, ephemeral }) => !names.has(name) && !ephemeral) ?? [];
+  const volumes =
+    pod.spec?.volumes?.filter(({ name, ephemeral, persistentVolumeClaim: claim }) =>
+      !ephemeral && (!names.has(name) || kept?.has(`${namespace}/${claim?.claimName}`))
+    ) ?? [];
   return { ...pod, spec: { containers: [], ...pod.spec, volumes } };
 }
 

@@ -1,6 +1,15 @@
 /** Manifests on a cluster's nodes meet that cluster's rules, Services and pods, and update what it has. */
 import assert from "node:assert/strict";
-import { app, autoscaler, budget, type Objects, service } from "../../../experiments/survey/testing.ts";
+import {
+  app,
+  autoscaler,
+  budget,
+  disksInZones,
+  type Objects,
+  quorum,
+  service,
+  withOwnDisks,
+} from "../../../experiments/survey/testing.ts";
 import { objectOf, zonedNodes } from "../../kit/objects.ts";
 import { surveyOf } from "./manifests.ts";
 
@@ -43,4 +52,9 @@ Deno.test("a pod without a node does not hide the quota that stops a scaling", a
   assert.deepEqual(await findingsOf([app({ cpu: 5 }), autoscaler(5)], [quota], "scale"), [
     "error deployment/web: quota blocks. Raise the quota, or lower maxReplicas.",
   ]);
+});
+
+Deno.test("the worst placement of an update leaves each replica in the zone of its volume", async () => {
+  const set = withOwnDisks(app(quorum));
+  assert.deepEqual(await findingsOf([set], [set, disksInZones(["a", "b", "c"])], "zone"), []);
 });

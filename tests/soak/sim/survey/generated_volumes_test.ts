@@ -1,0 +1,27 @@
+/** The zones of a StatefulSet's volumes say how many replicas the loss of a zone can take, in any placement. */
+import assert from "node:assert/strict";
+import fc from "fast-check";
+import { app, disksInZones, withOwnDisks } from "../../../../experiments/survey/testing.ts";
+import { zonedNodes } from "../../../kit/objects.ts";
+import { numberVariable } from "../../../kit/seeds.ts";
+import { surveyOf } from "../../../sim/survey/manifests.ts";
+
+const sets = fc.record({
+  hosts: fc.array(fc.integer({ min: 0, max: 5 }), { minLength: 2, maxLength: 4 }),
+  update: fc.constantFrom("none", "same template", "new template"),
+});
+
+Deno.test("no placement moves a replica out of the zone of its volume", async () => {
+  const property = fc.asyncProperty(sets, async ({ hosts, update }) => {
+    const zones = hosts.map((host) => "abc".charAt(host % 3));
+    const setWith = (cpu: number) => withOwnDisks(app({ kind: "StatefulSet", on: hosts.map((i) => `n${i}`), cpu }));
+    const manifests = update === "none" ? [] : setWith(update === "new template" ? 2 : 1).slice(0, 1);
+    const dump = [...zonedNodes(6), ...setWith(1), ...disksInZones(zones)];
+    const { impacts } = await surveyOf(manifests, { dump, only: ["zone", "no-room"] });
+    const most = Math.max(...zones.map((zone) => zones.filter((each) => each === zone).length));
+    // A rollout takes a further pod.
+    const single = impacts.filter(({ loss }) => !loss.endsWith("in a rollout"));
+    assert.equal(Math.min(...single.map(({ lowest }) => lowest)), hosts.length - most);
+  });
+  await fc.assert(property, { seed: 1, numRuns: numberVariable("SURVEY_CASES", 12), endOnFailure: true });
+});
