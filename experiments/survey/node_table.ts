@@ -18,6 +18,8 @@ export interface NodeRow {
   readonly mayBeDeniedBy?: readonly string[];
   /** The budgets that refuse an eviction, and the pods without a controller. */
   readonly blockedBy: readonly string[];
+  /** It is present if some of those keep only pods that the survey does not judge, and so have no finding. */
+  readonly unjudgedBlockers?: readonly string[];
   /** The workloads that have no ready pod for some time when the node is lost, and when it is drained. A standby may serve for one. */
   readonly takesDown: readonly string[];
   readonly drainTakesDown: readonly string[];
@@ -40,23 +42,29 @@ export function nodeRowsOf({ trials, model }: Examination): NodeRow[] {
   const downIn = (all: readonly Evidence[] = []) => all.filter(isDown).map(({ workload }) => workload.name).sort();
   return nodes.map(({ name, zone, object }) => {
     const lost = byPlace.get(`node ${name}`);
-    const drained = byPlace.get(`drain ${name}`)?.placed;
-    const refusals = drained?.flatMap((each) => each.refusals) ?? [];
-    const blockers = refusals.flatMap(({ pod, budgets }) =>
-      budgets.length === 0 ? [pod] : budgets.map((each) => each.name)
-    );
+    const { placed: drained, evidence: judged } = byPlace.get(`drain ${name}`) ?? {};
+    const blockers = blockersIn(drained);
+    const unjudged = blockers.difference(blockersIn(judged));
     const bindings = bindingsByNode.get(name) ?? [];
     return {
       name,
       zone,
       isReady: !isNodeUnready(object),
-      canDrain: drained === undefined || bindings.length > 0 ? null : refusals.length === 0,
+      canDrain: drained === undefined || bindings.length > 0 ? null : blockers.size === 0,
       ...bindings.length > 0 && { mayBeDeniedBy: bindings },
-      blockedBy: [...new Set(blockers)].sort(),
+      blockedBy: [...blockers].sort(),
+      ...unjudged.size > 0 && { unjudgedBlockers: [...unjudged].sort() },
       takesDown: downIn(lost?.placed),
       drainTakesDown: downIn(drained),
       isLossTried: lost?.placed !== undefined,
       losesControlPlane: lost?.damages.some(({ kind }) => kind === "control plane lost") ?? false,
     };
   });
+}
+
+function blockersIn(all: readonly Evidence[] = []): Set<string> {
+  return new Set(
+    all.flatMap(({ refusals }) => refusals)
+      .flatMap(({ pod, budgets }) => budgets.length === 0 ? [pod] : budgets.map(({ name }) => name)),
+  );
 }

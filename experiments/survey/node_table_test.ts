@@ -43,3 +43,11 @@ Deno.test("a node does not take a Job down if one of its pods finds room elsewhe
   const objects = [node("n0"), node("n1", { cpu: 2 }), app({ kind: "Job", on: ["n0", "n0"], cpu: 2 })];
   assert.deepEqual(nodeRowsOf((await examined(objects, ["n0"])).examination)[0]?.takesDown, []);
 });
+
+Deno.test("nodeRowsOf() marks the blockers that --only leaves out", async () => {
+  const objects = [app({ on: ["n0"] }), budget({ minAvailable: 1 }), app({ name: "other" })];
+  const outside = async (word: string) =>
+    nodeRowsOf((await examined(objects, ["drain", word])).examination)[0]?.unjudgedBlockers;
+  assert.deepEqual(await outside("deployment/other"), ["poddisruptionbudget/web"]);
+  assert.equal(await outside("deployment/web"), undefined);
+});

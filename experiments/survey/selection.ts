@@ -129,7 +129,7 @@ function inAnyNamespace(word: string, known: ReadonlySet<string>, namespace: str
   }
   throw usageError(`--only ${word} names nothing in this survey`, {
     hint: "give a node, a zone, namespace/NAME, a workload such as deployment/NAME or deployment/NAMESPACE/NAME, " +
-      `a cause, or one of ${lossKinds.join(", ")}`,
+      `service/NAME, pdb/NAME, a cause, or one of ${lossKinds.join(", ")}`,
   });
 }
 

@@ -87,5 +87,7 @@ Deno.test("a pod is selected by a kind of loss beside a named one, but not by a 
   ) {
     assert.equal(selectionOf(words, input).hasPod(pod), expected, words.join());
   }
-  assert.throws(() => selectionOf(["nonsense"], input), { hint: /give a node.*a cause, or one of/ });
+  assert.throws(() => selectionOf(["nonsense"], input), {
+    hint: /give a node.*service\/NAME, pdb\/NAME.*a cause, or one of/,
+  });
 });

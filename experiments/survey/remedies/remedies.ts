@@ -11,6 +11,7 @@ import { podNameLabels, servingContainer, takesRequests } from "../input/workloa
 import { mayBunchInRollout } from "../preferences.ts";
 import type { Scene } from "../scene.ts";
 import type { Suggestion } from "../weakness.ts";
+import { onlyVolumeZoneOf } from "./volume_zones.ts";
 
 const legacyZoneLabel = "failure-domain.beta.kubernetes.io/zone";
 
@@ -123,7 +124,13 @@ export function spread(workload: Workload, scene: Scene): Suggestion {
       "Its pods share a ReadWriteOnce claim. Give them a ReadWriteMany volume or one each, and then spread them.",
     );
   }
-  return { advice: spreadAdvice(workload, scene), patches: [podPatch(workload, spreadFields(workload, scene))] };
+  const zone = onlyVolumeZoneOf(workload, scene);
+  const volumes = zone === undefined ? "" : ` Its volumes are all in ${zone}, so no replacement can leave that zone. ` +
+    "Move the data of some replicas to new volumes in other zones.";
+  return {
+    advice: spreadAdvice(workload, scene) + volumes,
+    patches: [podPatch(workload, spreadFields(workload, scene))],
+  };
 }
 
 /** Asks only for what the workload's constraints lack. */
@@ -145,7 +152,9 @@ function spreadAdvice(workload: Workload, scene: Scene): string {
   if (![...zoneKeys, hostLabel].every((key) => effective.some(({ topologyKey }) => topologyKey === key))) {
     return `Let its topologySpreadConstraints cover ${domains}, with maxSkew 1 and a selector of its own pods${restrictions}.`;
   }
-  if (restrictions !== "") return `Keep its topologySpreadConstraints${restrictions}.`;
+  if (restrictions !== "" || onlyVolumeZoneOf(workload, scene) !== undefined) {
+    return `Keep its topologySpreadConstraints${restrictions}.`;
+  }
   if (scene.subject.updates?.has(workload.name) && mayBunchInRollout(workload, scene.nodes)) {
     return "Add matchLabelKeys: [pod-template-hash] to its topologySpreadConstraints, so that old pods do not count in a rollout.";
   }

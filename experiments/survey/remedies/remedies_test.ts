@@ -2,7 +2,17 @@ import assert from "node:assert/strict";
 import { getPath } from "../../../api/json_value.ts";
 import { node } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
-import { app, type AppShape, budget, disk, fixture, service, withDisk } from "../testing.ts";
+import {
+  app,
+  type AppShape,
+  budget,
+  disk,
+  disksInZones,
+  fixture,
+  service,
+  withDisk,
+  withOwnDisks,
+} from "../testing.ts";
 import {
   addPreStop,
   allowOneEviction,
@@ -195,4 +205,15 @@ Deno.test("a container's patch goes into the list that has that container", asyn
     listOf("b", "c").map((each) => getPath(containerPatch(workload, each, {}), "spec", "template", "spec")),
     [{ containers: [{ name: "b" }] }, { initContainers: [{ name: "c" }] }],
   );
+});
+
+Deno.test("the advice to spread does not ask to replace pods that their volumes keep in one zone", async () => {
+  const topologySpreadConstraints = [overZones, { ...overNodes, whenUnsatisfiable: "ScheduleAnyway" }];
+  const set = withOwnDisks(app({ kind: "StatefulSet", on: ["n0", "n0"], pod: { topologySpreadConstraints } }));
+  const adviceWith = async (zones: string[]) => {
+    const { workload, scene } = await fixture([set, disksInZones(zones)]);
+    return spread(workload, scene).advice;
+  };
+  assert.match(await adviceWith(["a", "a"]), /^Keep its topologySpreadConstraints\. Its volumes are all in a,/);
+  assert.match(await adviceWith([]), /replace its pods/);
 });

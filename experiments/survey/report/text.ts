@@ -100,10 +100,14 @@ function nodesText(nodes: readonly NodeRow[] | undefined): string {
     const names = nodes.filter(test).map(({ name }) => name);
     return names.length === 0 ? [] : [`${lead} ${listText(names)}`];
   };
+  const unjudged = [...new Set(nodes.flatMap(({ unjudgedBlockers = [] }) => unjudgedBlockers))];
   const bindings = [...new Set(nodes.flatMap(({ mayBeDeniedBy = [] }) => mayBeDeniedBy))];
   return [
     nodesSummaryOf(nodes),
     ...listed("The drain is blocked on", ({ canDrain }) => canDrain === false),
+    ...unjudged.length > 0
+      ? [`These blockers are outside the surveyed workloads, and do not count in the verdict: ${listText(unjudged)}`]
+      : [],
     ...listed(
       `An admission policy (${fewOf(bindings, namesShown)}) may refuse the drain of`,
       ({ mayBeDeniedBy }) => mayBeDeniedBy !== undefined,

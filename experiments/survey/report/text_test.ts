@@ -122,3 +122,8 @@ Deno.test("without a directory, the text has the patch itself and names no file"
   assert.match(text, /tested this patch:\n {4}kind: A\n/);
   assert.doesNotMatch(text, /chaos run|remedies|report\.html/);
 });
+
+Deno.test("the text says that the blocker of a drain is outside the selection", () => {
+  const nodes = [node("a", { canDrain: false, unjudgedBlockers: ["pod/bare"] })];
+  assert.match(log({ nodes }, {}, unwrapped), /blocked on a\. .* outside the surveyed workloads.*: pod\/bare\./);
+});
