@@ -164,7 +164,7 @@ export const plainSentences = {
     "StatefulSets that grow below their partition, where new pods use an earlier template that is not checked",
   ),
   "ordinals-exchanged": listing(
-    "StatefulSets that lose some ordinals and gain others, so that they need room for new pods before the old ones end",
+    "StatefulSets that may need room for their new or pending pods before they delete the pods whose ordinals they lose",
   ),
   "paused": listing("Paused Deployments, which do not run the manifest's template until you resume them"),
   "rollout-unchecked": listing(
