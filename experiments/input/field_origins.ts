@@ -19,6 +19,7 @@ import { markPodEdits } from "./pod_edits.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
+const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 export const editsAnnotation = "sauropod.dev/edited-fields";
 /** The API assigns these fields or `kubectl rollout restart` sets them, so they are no sign of an edit. */
 const unstatedFields: ReadonlySet<string> = new Set([
@@ -69,15 +70,34 @@ export function followsManifest(object: KubeObject): boolean {
   ) && isBuiltIn(object);
 }
 
+/** Returns whether an object of a cluster may have been edited, and has no record that would show it. */
+export function mayHideEdits(object: KubeObject): boolean {
+  const { uid, generation, managedFields, annotations = {} } = object.metadata ?? {};
+  const hasRecord = items(managedFields).length > 0 || lastAppliedAnnotation in annotations ||
+    editsAnnotation in annotations;
+  return uid !== undefined && generation !== 1 && !hasRecord && hasSpecOfManifest(object);
+}
+
+/** Whether only manifests, edits and defaults make the spec, whereas controllers fill in that of a claim or a Job. */
+export function hasSpecOfManifest(object: KubeObject): boolean {
+  return followsManifest(object) ||
+    /^(CronJob|HorizontalPodAutoscaler|Ingress|LimitRange|NetworkPolicy|ReplicationController)$/.test(
+        object.kind ?? "",
+      ) &&
+      isBuiltIn(object);
+}
+
 function markEdits(object: KubeObject): void {
   const { metadata = {} } = object;
   const managers = items(metadata.managedFields);
   const helm = managers.filter((each) => getPath(each, "manager") === "helm");
-  if (helm.length === 0 && !followsManifest(object)) return;
+  if (helm.length === 0 && !hasSpecOfManifest(object)) return;
   const isApply = (entry: unknown) => getPath(entry, "operation") === "Apply";
-  // A manifest has a selector or a quota's limits, whereas a controller applies single fields.
+  // A manifest has one of these required fields, whereas a controller applies single fields.
   const isWhole = (entry: unknown) =>
-    ["f:selector", "f:hard"].some((name) => getPath(entry, "fieldsV1", "f:spec", name));
+    ["f:selector", "f:hard", "f:jobTemplate", "f:scaleTargetRef"].some((name) =>
+      getPath(entry, "fieldsV1", "f:spec", name)
+    );
   const own = helm.length > 0 ? helm : managers.filter((each) => isApply(each) && isWhole(each));
   const sets = own.length > 0
     ? managers.filter((each) => !own.includes(each)).map((each) => getPath(each, "fieldsV1"))
@@ -95,7 +115,7 @@ function markEdits(object: KubeObject): void {
 
 /** Returns the fields that come neither from the manifest of the last `kubectl apply` nor from the API. */
 function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
-  const text = object.metadata?.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
+  const text = object.metadata?.annotations?.[lastAppliedAnnotation];
   const spec = typeof text === "string" ? getPath(tryParseJson(text), "spec") : undefined;
   if (spec === undefined) return undefined;
   const rules = defaultRules();
@@ -119,7 +139,7 @@ function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
 }
 
 function markClassOrigin({ metadata = {} }: KubeObject): void {
-  const applied = metadata.annotations?.["kubectl.kubernetes.io/last-applied-configuration"];
+  const applied = metadata.annotations?.[lastAppliedAnnotation];
   // Every manifest of a claim has access modes, whereas a controller that assigns a class later does not own them.
   const manifests = items(metadata.managedFields).map((each) => getPath(each, "fieldsV1", "f:spec"))
     .filter((spec) => getPath(spec, "f:accessModes") !== undefined);

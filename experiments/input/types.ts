@@ -25,6 +25,8 @@ export interface Input {
   readonly arePoliciesListed?: boolean;
   /** Only a cluster has these, by the name of each Job, and of each other workload or pod that has no owner. */
   readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
+  /** Only a cluster has these names, of the objects that may have been edited although the dump has no record of that. */
+  readonly mayHideEdits?: ReadonlySet<string>;
 }
 
 /** These facts about a cluster cannot be told from its objects, so a written dump states them. */

@@ -19,6 +19,7 @@ export interface Mention {
 const namesShown = 3;
 const onlyMirrored =
   "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
+const removeKeptField = "Undo that edit with kubectl edit first, or make the manifests agree with it.";
 const bindingsLead = "Bindings of admission policies that may";
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;
@@ -155,6 +156,20 @@ export const plainSentences = {
   "fields-added-by-others": withAdvice(
     listing("Others may have added these fields, which an update keeps although this answer leaves them out"),
     "State them in the manifests, or remove them from the cluster.",
+  ),
+  "kept-field-refused": withAdvice(
+    listing("The API would refuse these updates, because a field that somebody has set in the cluster stays"),
+    removeKeptField,
+  ),
+  "kept-field-perhaps-refused": withAdvice(
+    listing(
+      "The API refuses these updates if a field that somebody has set in the cluster stays, which depends on the tool",
+    ),
+    removeKeptField,
+  ),
+  "omitted-field-perhaps-refused": withAdvice(
+    listing("The API refuses these updates if a field that the manifests leave out was set by hand, and so stays"),
+    "Take the dump with --show-managed-fields, which shows who set it.",
   ),
   "pod-not-replaced": withAdvice(
     listing("The update does not replace these pending or unready pods, and may wait for them"),

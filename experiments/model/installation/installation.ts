@@ -27,6 +27,7 @@ import { conflictsOf, objectUpdatesOf, updateRemarks } from "../writes/conflicts
 import { customResourceRemarks } from "../writes/custom_resources.ts";
 import { keptReplicasRemarks } from "../writes/kept_fields.ts";
 import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
+import { mergeRemarks } from "../writes/merge_refusals.ts";
 import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
 import { customResourcesInPolicies } from "./api_requests.ts";
@@ -121,6 +122,7 @@ export async function installApplication(
   const { refused, immutable } = await send();
   const needingHelm = [...withKubectl?.refused.keys() ?? []]
     .filter((name) => !refused.has(name));
+  const onMerges = await mergeRemarks(api.server, objectUpdates);
   const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
   const whole = await withSteps(
     { ...contents, assumptions },
@@ -214,6 +216,7 @@ export async function installApplication(
         mayExist,
         optionalSecret: release.isRendered ? undefined : nameOf(secret.object),
       }),
+      ...onMerges,
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "refused-without-helm", needingHelm),

@@ -6,6 +6,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
+import { hasSpecOfManifest } from "../../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
@@ -83,6 +84,7 @@ export function resourcesDecidingOn(
 ): Set<string> {
   const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
   const accounts = byKey(ofKind(given, "ServiceAccount"));
+  const isUpdate = given.some((each) => owners.has(nameOf(each)));
   function* decidingOn(object: KubeObject): Generator<string> {
     const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
     if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
@@ -95,6 +97,8 @@ export function resourcesDecidingOn(
     }
     // An update may change an immutable field.
     if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
+    // An edited field may stay, and make the update invalid.
+    if (isUpdate && hasSpecOfManifest(object)) yield infoOfObject(object)?.resource ?? "";
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
     if (fixedKinds.includes(object.kind ?? "")) yield infoOfObject(object)?.resource ?? "";
   }

@@ -39,7 +39,8 @@ export function objectUpdatesOf(manifests: Input, cluster: Input, keepsEdits: bo
     if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) return [];
     // `custom_resources.ts` knows which CRDs are updated.
     if (object.kind === "CustomResourceDefinition") return [];
-    return [[object, updateOf(object, before, { keepsEdits, written })] as const];
+    const mayHideEdits = cluster.mayHideEdits?.has(nameOf(object));
+    return [[object, updateOf(object, before, { keepsEdits, written, mayHideEdits })] as const];
   }));
 }
 

@@ -5,7 +5,7 @@ import { markFieldOrigins } from "../../input/field_origins.ts";
 import { droppedFieldRemarks } from "./kept_fields.ts";
 
 const remarksOn = (object: KubeObject, before: KubeObject) =>
-  droppedFieldRemarks([{ object, before, kept: [], unsure: [], overwritten: [] }]);
+  droppedFieldRemarks([{ object, before, kept: [], unsure: [], overwritten: [], merges: [] }]);
 const claimOf = (spec: object, annotations = {}) =>
   objectOf("v1", "PersistentVolumeClaim", "a", { spec, metadata: { annotations } });
 

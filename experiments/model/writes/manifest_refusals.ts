@@ -69,7 +69,7 @@ function textOf(object: KubeObject, refusal: Status): string {
 }
 
 /** A claim has no free text, and an old one has its class in an annotation. */
-function sendable(object: KubeObject): KubeObject {
+export function sendable(object: KubeObject): KubeObject {
   return object.kind === "PersistentVolumeClaim" ? object : comparable(object);
 }
 

@@ -3,14 +3,14 @@ import { difference, type FieldSet, formatPaths, intersection, union } from "../
 import { removePaths } from "../../../api/apply/merge.ts";
 import type { ApplyType } from "../../../api/apply/mod.ts";
 import { childType, fieldSetOf, isLeaf, itemsByKey } from "../../../api/apply/walk.ts";
-import { asRecord, clone, getPath, setOwnProperty } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath, items, setOwnProperty } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { defaultRules } from "../../input/api_rules.ts";
 import { compareKeys } from "../../input/atomic_maps.ts";
 import { editsOf, followsManifest } from "../../input/field_origins.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
-import { isBuiltIn, nameOf } from "../../objects/objects.ts";
+import { isBuiltIn, nameOf, podPartOf } from "../../objects/objects.ts";
 
 export interface ObjectUpdate {
   readonly before: KubeObject;
@@ -22,6 +22,8 @@ export interface ObjectUpdate {
   readonly unsure: readonly string[];
   /** The paths of the fields that others have set, and to which `object` gives other values. */
   readonly overwritten: readonly string[];
+  /** The objects that the API may get instead of the manifest, one for each way of applying. It is empty without edits. */
+  readonly merges: readonly KubeObject[];
 }
 
 export interface UpdateOptions {
@@ -29,6 +31,15 @@ export interface UpdateOptions {
   readonly keepsEdits: boolean;
   /** The manifest without the API's defaults, if that is known. */
   readonly written?: KubeObject | undefined;
+  /** Whether the cluster's object may have edits that the dump does not show. */
+  readonly mayHideEdits?: boolean | undefined;
+}
+
+interface MergeRules {
+  /** Whether a map such as `nodeSelector` is replaced as a whole, as by server-side apply. */
+  readonly replacesAtomicMaps: boolean;
+  /** Whether a field stays although the manifest removes its parent, as with server-side apply. */
+  readonly keepsOrphans?: boolean;
 }
 
 /** These fields change neither where a pod fits, nor when it serves, nor how it is rolled out. */
@@ -46,9 +57,10 @@ export function effectOf(path: string): "nothing" | "serving" | "placement" {
 export function updateOf(
   manifest: KubeObject,
   before: KubeObject,
-  { keepsEdits, written }: UpdateOptions,
+  { keepsEdits, written, mayHideEdits = false }: UpdateOptions,
 ): ObjectUpdate {
   const fields = editedFieldsOf(before);
+  const merges = mergesOf(manifest, before, written, mayHideEdits);
   if (fields === undefined) {
     return {
       before,
@@ -56,6 +68,7 @@ export function updateOf(
       kept: [],
       unsure: defaultedStrategyOf(manifest, before, written),
       overwritten: [],
+      merges,
     };
   }
   const isMerged = keepsEdits && followsManifest(manifest);
@@ -77,14 +90,60 @@ export function updateOf(
     kept: outermostPathsOf(union(changes.added, changes.modified)),
     unsure: [...new Set(unsure)],
     overwritten: pathsOf(intersection(editsOf(before)?.fields ?? fields, modified)),
+    merges,
   };
+}
+
+/** The fields are merged before the API's defaults are added, because those depend on them. */
+function mergesOf(
+  manifest: KubeObject,
+  before: KubeObject,
+  written: KubeObject | undefined,
+  mayHideEdits: boolean,
+): KubeObject[] {
+  const edits = editsOf(before);
+  if (edits === null && !mayHideEdits) return [];
+  const rules = defaultRules();
+  const type = rules.applyTypeOf(manifest);
+  const stated = { ...written ?? manifest, metadata: manifest.metadata ?? {} };
+  const fields = edits?.fields ?? withoutListItems(fieldSetOf({ spec: getPath(before, "spec") ?? {} }, type));
+  const byClient = clone(stated);
+  copyMissing(before, byClient, fields, type, { replacesAtomicMaps: false });
+  retainStatedKeys(byClient, stated);
+  const byServer = clone(stated);
+  copyMissing(before, byServer, fields, type, { replacesAtomicMaps: true, keepsOrphans: true });
+  // Without a record, the stricter merge would doubt ordinary upgrades, such as one that changes a volume's source.
+  return (edits === null ? [byClient] : [byClient, byServer]).map((each) => rules.decode(each).object);
+}
+
+/** Returns a set that has every field with its parents, but no list and no item of one, which upgrades often remove. */
+function withoutListItems({ children }: FieldSet, key = ""): FieldSet {
+  return {
+    member: key.startsWith("f:") && children.keys().every((each) => each.startsWith("f:")),
+    children: new Map([...children].map(([name, child]) => [name, withoutListItems(child, name)])),
+  };
+}
+
+/** A client's patch clears the other keys of a volume and of a Deployment's strategy (`retainKeys`), in place. */
+function retainStatedKeys(merged: KubeObject, stated: KubeObject): void {
+  const partsOf = (object: KubeObject) => [
+    object.kind === "Deployment" ? getPath(object, "spec", "strategy") : undefined,
+    ...items(podPartOf(object)?.pod.spec?.volumes),
+  ];
+  // The merge appends the volumes that it keeps, so the stated ones have their indexes.
+  const parts = partsOf(merged).map(asRecord);
+  for (const [i, own] of partsOf(stated).entries()) {
+    const part = parts[i];
+    if (part === undefined || own === undefined) continue;
+    for (const key of Object.keys(part)) if (getPath(own, key) === undefined) delete part[key];
+  }
 }
 
 function withEdits(manifest: KubeObject, before: KubeObject, fields: FieldSet, written?: KubeObject): KubeObject {
   const rules = defaultRules();
   const type = rules.applyTypeOf(manifest);
   const object = clone(manifest);
-  copyMissing(before, object, fields, type, editsOf(before)?.isApplied ?? false);
+  copyMissing(before, object, fields, type, { replacesAtomicMaps: editsOf(before)?.isApplied ?? false });
   if (written !== undefined) {
     const differing = intersection(fields, rules.compare(before, object).modified);
     overwrite(before, object, difference(differing, fieldSetOf(written, type)), type);
@@ -150,15 +209,15 @@ function editedFieldsOf(before: KubeObject): FieldSet | undefined {
   return sets.length === 0 ? undefined : difference(sets.reduce(union), fieldsOf({ replicas: 1 }));
 }
 
-/** A field whose parent the manifest removes is not copied, because only server-side apply would keep it. */
-function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyType, isApplied: boolean): void {
-  if (type.kind === "map" && type.atomic && !isApplied) return copyMissingKeys(from, to, fields);
+/** Copies those of the fields that `to` lacks. */
+function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyType, rules: MergeRules): void {
+  if (type.kind === "map" && type.atomic && !rules.replacesAtomicMaps) return copyMissingKeys(from, to, fields);
   if (isLeaf(type, from) || isLeaf(type, to)) return;
   if (type.kind === "list") {
     const present = itemsByKey(type, to);
     for (const [key, item] of itemsByKey(type, from)) {
       const inner = fields.children.get(key);
-      if (inner !== undefined && present.has(key)) copyMissing(item, present.get(key), inner, type.of, isApplied);
+      if (inner !== undefined && present.has(key)) copyMissing(item, present.get(key), inner, type.of, rules);
       else if (inner?.member && Array.isArray(to)) to.push(clone(item));
     }
     return;
@@ -167,8 +226,13 @@ function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyTy
     const inner = fields.children.get(`f:${name}`);
     const innerType = childType(type, name);
     if (inner === undefined || innerType === undefined) continue;
-    if (getPath(to, name) !== undefined) copyMissing(value, getPath(to, name), inner, innerType, isApplied);
+    if (getPath(to, name) !== undefined) copyMissing(value, getPath(to, name), inner, innerType, rules);
     else if (inner.member) setOwnProperty(asRecord(to), name, clone(value));
+    else if (rules.keepsOrphans) {
+      const parent = Array.isArray(value) ? [] : {};
+      copyMissing(value, parent, inner, innerType, rules);
+      if (Object.keys(parent).length > 0) setOwnProperty(asRecord(to), name, parent);
+    }
   }
 }
 
