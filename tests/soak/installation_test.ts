@@ -19,6 +19,7 @@ import {
   firstUnevaluatedSeed,
   randomAdmission,
 } from "../long/capacity/random_admission.ts";
+import { firstEditSeed, randomEdit } from "../long/capacity/random_edits.ts";
 import {
   type Installation,
   newVersion,
@@ -41,8 +42,9 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
- * fields, ordinals and later requests, and those from 20,001 on finished pods and terminating claims. Without
- * `INSTALLATION_SEED`, a half, a fifth, a fifth and a tenth as many of these follow the others.
+ * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, and those from
+ * 25,001 on upgrades of patched objects. Without `INSTALLATION_SEED`, a half, a fifth, a fifth, a tenth and a fifth as
+ * many of these follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -120,6 +122,10 @@ class Batch {
     await cluster.settle();
     const rules = cases.flatMap((each) => each.rules);
     if (rules.length > 0) assert.equal(await this.#apply(rules), null);
+    for (const { object, patch } of cases.flatMap(({ patches = [] }) => patches)) {
+      const { name = "", namespace = "" } = object.metadata ?? {};
+      await cluster.kubectl("patch", `${object.kind}/${name}`, "-n", namespace, "-p", JSON.stringify(patch));
+    }
     const upgrades = cases.flatMap(({ loss }) => loss?.applied ?? []);
     if (upgrades.length > 0) await this.#apply(upgrades);
     for (const each of cases.flatMap(({ loss }) => loss?.deleted ?? [])) {
@@ -166,7 +172,7 @@ class Batch {
   /** Returns a text for each wrong answer, and the number of the cases that fit. */
   async judge(cases: readonly Installation[]): Promise<{ wrong: string[]; fitting: number }> {
     const further = Object.values(optionalKinds).map(({ resource }) => resource);
-    const dump = await this.#cluster.dump("json", ...further, "validatingadmissionpolicybindings");
+    const dump = await this.#cluster.dump("json", ...further, "cronjobs", "validatingadmissionpolicybindings");
     const dumped: readonly KubeObject[] = JSON.parse(dump).items;
     const errors: (string | null)[] = [];
     this.#podsBefore = await this.#cluster.pods();
@@ -221,6 +227,8 @@ class Batch {
       if (!isRight()) report("", answer);
       if (failure === null) fitting++;
       if (failure === null || answer.verdict === "fits" || each.loss !== undefined) continue;
+      // The API lists managed fields for every user.
+      if (each.lacksManagedFields) continue;
       for (const { kind, resource } of hiddenResourcesOf(each, objects)) {
         const named = optionalKinds[kind]?.named;
         const gaps = named === undefined ? [{ text: `No ${resource}.`, resource, isForbidden: true }] : [];
@@ -249,7 +257,7 @@ function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
 }
 
 /** Leaves out the objects of the other cases, each of which has its namespace in its name. Some stay, to show that their kinds were listed. */
-function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): KubeObject[] {
+function objectsAbout({ namespace, lacksManagedFields }: Installation, all: readonly KubeObject[]): KubeObject[] {
   const isOwn = (each: KubeObject) => {
     const found = /case-\d+/.exec(JSON.stringify(each))?.[0];
     return found === undefined ? each.kind !== "ClusterRole" : found === namespace;
@@ -258,7 +266,13 @@ function objectsAbout({ namespace }: Installation, all: readonly KubeObject[]): 
     all.find((each) => each.kind === kind && !isOwn(each) && (kind !== "Pod" || getPath(each, "spec", "nodeName"))) ??
       []
   );
-  return [...all.filter(isOwn), ...others];
+  const objects = [...all.filter(isOwn), ...others];
+  return lacksManagedFields ? objects.map(withoutManagedFields) : objects;
+}
+
+function withoutManagedFields(object: KubeObject): KubeObject {
+  const { managedFields: _managedFields, ...metadata } = object.metadata ?? {};
+  return { ...object, metadata };
 }
 
 /** Returns the resources of the objects that a user can do without. */
@@ -279,6 +293,7 @@ function isAdmissionCase({ namespace }: Installation): boolean {
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstEditSeed) return randomEdit(seed);
   if (seed >= firstLeftoverSeed) return randomLeftovers(seed);
   if (seed >= firstAdmissionSeed) return randomAdmission(seed);
   return seed % chartPeriod === 0 ? randomRelease(seed) : randomInstallation(seed);
@@ -302,6 +317,7 @@ testWith(
       seedRange(firstUnevaluatedSeed, Math.floor(seeds / 5)),
       seedRange(firstImplicitSeed, Math.floor(seeds / 5)),
       seedRange(firstLeftoverSeed, Math.floor(seeds / 10)),
+      seedRange(firstEditSeed, Math.floor(seeds / 5)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;

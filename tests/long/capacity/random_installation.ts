@@ -17,6 +17,10 @@ export interface Installation {
   /** The objects of an earlier version of the application, which is installed before the rules come. */
   readonly earlier: readonly KubeObject[];
   readonly rules: readonly KubeObject[];
+  /** The strategic merge patches that somebody sends to objects of the earlier version. */
+  readonly patches?: readonly { readonly object: KubeObject; readonly patch: object }[];
+  /** Whether the dump is made without `--show-managed-fields`. */
+  readonly lacksManagedFields?: boolean;
   readonly isNamespaceDeleted: boolean;
   readonly application: readonly KubeObject[];
   /** If this is set, the question is whether the earlier version survives the loss of those nodes. */
