@@ -4,6 +4,7 @@ import {
   type FieldSet,
   type FieldsV1,
   fromFieldsV1,
+  intersection,
   toFieldsV1,
   union,
 } from "../../api/apply/field_set.ts";
@@ -130,12 +131,22 @@ function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
     const applied = comparable(spec);
     const live = comparable(getPath(object, "spec"));
     const { modified } = rules.compare(applied, live);
-    const added = withEnclosingMaps(compareKeys(applied, live).added, modified);
-    return toFieldsV1(union(added, difference(modified, fieldSetOf({ spec }, rules.applyTypeOf(object)))));
+    const stated = fieldSetOf({ spec }, rules.applyTypeOf(object));
+    const { added } = compareKeys(applied, live);
+    // Decoding drops an empty value, but kubectl still removes that field when a later manifest leaves it out.
+    const unstated = difference(added, intersection(leavesOf(added), stated));
+    return toFieldsV1(union(withEnclosingMaps(unstated, modified), difference(modified, stated)));
   } catch (error) {
     if (error instanceof ValueError) return undefined;
     throw error;
   }
+}
+
+function leavesOf({ member, children }: FieldSet): FieldSet {
+  return {
+    member: member && children.size === 0,
+    children: new Map([...children].map(([key, child]) => [key, leavesOf(child)])),
+  };
 }
 
 function markClassOrigin({ metadata = {} }: KubeObject): void {

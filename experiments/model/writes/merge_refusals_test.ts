@@ -71,3 +71,19 @@ Deno.test("a field that the manifest replaces is doubted only if the dump may hi
   const listening = (containerPort: number) => withContainer({ ports: [{ name: "http", containerPort }] });
   assert.match(await update(listening(80), ofRelease, listening(81)), /^fits/);
 });
+
+Deno.test("a field that the last apply stated as empty is the manifest's, although somebody has filled it in", async () => {
+  const variable = (source: object) => withContainer({ env: [{ name: "X", ...source }] });
+  const fromField = variable({ valueFrom: { fieldRef: { fieldPath: "metadata.name" } } });
+  assert.match(await update(variable({ value: "a" }), lastApplied(variable({ value: "" })), fromField), /^fits/);
+});
+
+Deno.test("a CronJob's edited start time does not make the verdict unknown", async () => {
+  const template = { spec: { restartPolicy: "Never", containers: [{ name: "c", image: "a" }] } };
+  const cronJob = (spec: object) =>
+    objectOf("batch/v1", "CronJob", "web", {
+      spec: { schedule: "0 0 * * *", jobTemplate: { spec: { template } }, ...spec },
+    });
+  const edited = cronJob({ startingDeadlineSeconds: 30, timeZone: "Etc/UTC" });
+  assert.match(await update(edited, lastApplied(cronJob({})), cronJob({})), /^fits/);
+});

@@ -44,7 +44,7 @@ interface MergeRules {
 
 /** These fields change neither where a pod fits, nor when it serves, nor how it is rolled out. */
 const inertPaths =
-  /^spec\.(progressDeadlineSeconds|revisionHistoryLimit)$|\.imagePullSecrets\b|\]\.(env|command|args|image|imagePullPolicy|nodePort)\b/;
+  /^spec\.(progressDeadlineSeconds|revisionHistoryLimit|startingDeadlineSeconds|timeZone)$|\.imagePullSecrets\b|\]\.(env|command|args|image|imagePullPolicy|nodePort)\b/;
 /** These may change when a pod serves, but not the room that it or its rollout needs. */
 const servingPaths = /^spec\.(suspend|minReadySeconds)$|\]\.(envFrom|lifecycle|\w+Probe)\b/;
 
