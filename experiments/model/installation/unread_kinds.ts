@@ -80,11 +80,12 @@ export function unreadKindsOf(
 export function resourcesDecidingOn(
   given: readonly KubeObject[],
   release: Release,
-  { pods }: ClusterContents,
+  { pods, objects }: ClusterContents,
 ): Set<string> {
   const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
+  const workloads = new Set(objects.filter((each) => podPartOf(each) !== undefined).map(nameOf));
   const accounts = byKey(ofKind(given, "ServiceAccount"));
-  const isUpdate = given.some((each) => owners.has(nameOf(each)));
+  const isUpdate = given.map(nameOf).some((name) => owners.has(name) || workloads.has(name));
   function* decidingOn(object: KubeObject): Generator<string> {
     const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
     if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
