@@ -1,5 +1,5 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
-import type { Job, Pod, StatefulSet } from "../../api/gen/types.ts";
+import type { Job, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { persistentVolumeClaims, pods } from "../../api/resources.ts";
@@ -12,6 +12,7 @@ import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { withoutEdits } from "./unedited_pods.ts";
+import { classDefaulterOf } from "./volumes.ts";
 import type { AdmittedPod } from "./writes/admission.ts";
 import { Readmission } from "./writes/readmission.ts";
 
@@ -23,6 +24,7 @@ export class Replacements {
   readonly #features: Features;
   readonly #quotas: Quotas;
   readonly #admission: Readmission;
+  readonly #withClass: ReturnType<typeof classDefaulterOf>;
   /** The pods that count against the quotas. */
   readonly #charged: Set<ClusterPod>;
   /** The number of evicted pods of each Job, by its name. */
@@ -32,6 +34,7 @@ export class Replacements {
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#features = features;
+    this.#withClass = classDefaulterOf(objects);
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
     this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
     const present = [...this.#charged].map(({ pod }) => pod);
@@ -58,7 +61,22 @@ export class Replacements {
   /** Gives back the quota of a pod that ends. @param pod the source's present pod, which may be a replacement */
   release(source: ClusterPod, pod: Readonly<Pod>): void {
     if (!this.#charged.delete(source)) return;
-    for (const each of [pod, ...ephemeralClaimsOf(pod)]) this.#quotas.release(each);
+    for (const each of [pod, ...ephemeralClaimsOf(pod).map((claim) => this.#withClass(claim))]) {
+      this.#quotas.release(each);
+    }
+  }
+
+  /** Whether the cluster has a claim of this name. */
+  hasClaim(claim: Readonly<PersistentVolumeClaim>): boolean {
+    return this.#objects.has(nameOf(claim));
+  }
+
+  /** Admits new claims and charges them to the quotas. Returns the API's message about the first that it refuses. */
+  admitClaims(claims: readonly PersistentVolumeClaim[]): string | undefined {
+    return claims.values().map((each) => this.#withClass(each))
+      .map((each) => this.#admission.refusalOf(each) ?? this.#quotas.charge(persistentVolumeClaims, each)).find(
+        Boolean,
+      );
   }
 
   /**
@@ -80,9 +98,7 @@ export class Replacements {
       ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
       : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller)));
     const refusal = next.refusal ??
-      ephemeralClaimsOf(next.pod).values().map((each) =>
-        this.#admission.refusalOf(each) ?? this.#quotas.charge(persistentVolumeClaims, each)
-      ).find(Boolean) ??
+      this.admitClaims(ephemeralClaimsOf(next.pod)) ??
       this.#quotas.charge(pods, next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);

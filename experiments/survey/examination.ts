@@ -219,7 +219,7 @@ class Examiner {
     ].filter(this.#options.selection.hasLoss);
   }
 
-  /** The scaling of manifests is run, because only then do its pods get their own claims. */
+  /** The scaling of manifests is run in the cluster that has installed them. */
   #isPlaced({ kind, isInRollout }: Loss): boolean {
     return !isInRollout && ["node", "zone", "drain", "upgrade"].includes(kind) ||
       kind === "scale" && this.#subject.isRunning;

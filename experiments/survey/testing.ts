@@ -97,9 +97,24 @@ export function budget(spec: object = { maxUnavailable: 1 }, name = "web", statu
   });
 }
 
-export function autoscaler(maxReplicas: number): KubeObject {
-  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
-  return objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", { spec: { scaleTargetRef, maxReplicas } });
+export function autoscaler(maxReplicas: number, kind = "Deployment", name = "web"): KubeObject {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind, name };
+  return objectOf("autoscaling/v2", "HorizontalPodAutoscaler", name, { spec: { scaleTargetRef, maxReplicas } });
+}
+
+/** Returns a quota on one resource, with its status. */
+export function quotaOn(resource: string, limit: number | string, used: number | string): KubeObject {
+  const hard = { [resource]: `${limit}` };
+  return objectOf("v1", "ResourceQuota", "quota", {
+    spec: { hard },
+    status: { hard, used: { [resource]: `${used}` } },
+  });
+}
+
+/** Returns the default StorageClass `fast`. */
+export function defaultClass(): KubeObject {
+  const metadata = { name: "fast", annotations: { "storageclass.kubernetes.io/is-default-class": "true" } };
+  return { ...objectOf("storage.k8s.io/v1", "StorageClass", "fast", { provisioner: "disk.example.com" }), metadata };
 }
 
 /** Returns a claim and its volume. */

@@ -1,5 +1,5 @@
 /** Places a cluster's pods with the scheduler's core, and replaces those that are evicted, as their controllers would. */
-import type { CSINode, Node, Pod } from "../../../api/gen/types.ts";
+import type { CSINode, Node, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { isAccessibleFromNode } from "../../../api/volume_binding.ts";
@@ -51,6 +51,12 @@ export interface PodState {
   isEvicted: boolean;
   /** Whether it has run to its end on its node, and takes no room there any more. */
   hasFinished?: boolean;
+}
+
+export interface NewReplica {
+  readonly source: ClusterPod;
+  /** The claims that its StatefulSet creates before the pod, unless they remain from an earlier one. */
+  readonly claims: readonly PersistentVolumeClaim[];
 }
 
 export interface Victim {
@@ -239,11 +245,22 @@ export class Simulation {
     Object.assign(state, { node, hasFinished: true });
   }
 
-  /** Adds a further pod like this one, as a scaling would. */
-  addReplica(source: ClusterPod): PodState {
-    const state = this.#add(source);
-    this.#evict(state);
-    return state;
+  /** Adds further pods and their claims, as a scaling would. */
+  addReplicas(replicas: readonly NewReplica[]): PodState[] {
+    const admitted: PersistentVolumeClaim[] = [];
+    const states = replicas.map(({ source, claims }) => {
+      const state = this.#add(source);
+      const missing = claims.filter((each) => !this.replacements?.hasClaim(each));
+      const refusal = this.replacements?.admitClaims(missing);
+      if (refusal === undefined) {
+        admitted.push(...missing);
+        this.#evict(state);
+      } else Object.assign(state, { reason: refusal, heldBy: "admission" });
+      return state;
+    });
+    // The claims are created together, so that no two get the same free volume.
+    if (admitted.length > 0) createClaims(admitted, this.#objects).objects.forEach(this.#store.set);
+    return states;
   }
 
   /** Ends pods at once. Their replacements arrive in this order. */

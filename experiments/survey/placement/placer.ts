@@ -1,5 +1,6 @@
 /** Answers at once what a loss does to the pods, by the scheduler's core and the rules of the budgets. */
 import { must } from "../../../base/assert.ts";
+import { isEnding } from "../../model/contents.ts";
 import { type Order, ordersOf } from "../../model/placement/arrival_orders.ts";
 import { controlPlaneOf, judgeControlPlane } from "../../model/placement/control_plane.ts";
 import { drain, type Refusal } from "../../model/placement/drain.ts";
@@ -11,11 +12,11 @@ import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveyNode } from "../input/nodes.ts";
-import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
+import { isOutage, losesControlPlane, type Loss } from "../losses.ts";
 import { type Obstacle, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest } from "./model.ts";
+import { newReplicasOf } from "./new_replicas.ts";
 import { Observation } from "./observation.ts";
-import { withoutOwnClaims } from "./worst_cases.ts";
 
 /** Pods do not compete for the room of stand-in nodes, so a few orders show what their rules allow. */
 const standInOrders = 4;
@@ -182,12 +183,8 @@ export class Placer {
     const { simulation } = model;
     const ready = model.podsOf(workload).filter((pod) => model.ready.has(pod));
     const first = must(ready[0], "only a workload with a ready pod is scaled");
-    const pod = withoutOwnClaims(first.pod, workload);
-    if (!workload.template.spec?.nodeName) delete pod.spec?.nodeName;
-    const added = Array.from({ length: maximumOf(workload) - (workload.replicas ?? 0) }, (_, i) => {
-      const metadata = { ...pod.metadata, name: `${workload.object.metadata?.name}-${(workload.replicas ?? 0) + i}` };
-      return simulation.addReplica({ ...first.source, pod: { ...pod, metadata }, from: null, isNew: true });
-    });
+    const present = model.podsOf(workload).filter(({ source }) => !isEnding(source));
+    const added = simulation.addReplicas(newReplicasOf(workload, first, present));
     const observation = new Observation(model, loss, []);
     await simulation.settle({ keepsOrdinals: false });
     observation.wave(observation.victims.map(({ victim }) => victim));

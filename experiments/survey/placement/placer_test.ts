@@ -3,7 +3,20 @@ import { apart, node, objectOf, zonedNodes } from "../../../tests/kit/objects.ts
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { volumeBlocks } from "../causes/volume_blocks.ts";
 import { excuseFor } from "../excuses.ts";
-import { app, autoscaler, budget, disk, fixture, lossOf, type Objects, withDisk } from "../testing.ts";
+import {
+  app,
+  autoscaler,
+  budget,
+  defaultClass,
+  disk,
+  disksInZones,
+  fixture,
+  lossOf,
+  type Objects,
+  quotaOn,
+  withDisk,
+  withOwnDisks,
+} from "../testing.ts";
 import { Placer } from "./placer.ts";
 
 Deno.test("Placer takes the pods of a node or a zone at once, and those of a drain as their budget allows", async () => {
@@ -145,4 +158,36 @@ Deno.test("a replica that may use no node of its volume's zone is a warning, wha
     assert.match(cluster.claim(volumeBlocks, "short", web), /^warning.*node affinity.*Add a node/);
     assert.equal(excuseFor(cluster.damage("short", web), cluster.input), undefined);
   }
+});
+
+Deno.test("Placer admits the claims of a StatefulSet's new replicas, and reuses those that remain", async () => {
+  const limits = [{ type: "PersistentVolumeClaim", min: { storage: "2Gi" } }];
+  const otherClass = objectOf("storage.k8s.io/v1", "StorageClass", "other", { provisioner: "disk.example.com" });
+  const cases: [Objects, after: number, obstacle?: string][] = [
+    [[quotaOn("requests.storage", "5Gi", "2Gi")], 5],
+    [[quotaOn("requests.storage", "4Gi", "2Gi")], 4, "quota"],
+    [[quotaOn("persistentvolumeclaims", 3, 2)], 3, "quota"],
+    [[quotaOn("persistentvolumeclaims", 5, 3), disk("ReadWriteOnce", {}, "data-web-2")], 5],
+    [[defaultClass(), quotaOn("fast.storageclass.storage.k8s.io/requests.storage", "4Gi", "2Gi")], 4, "quota"],
+    [[objectOf("v1", "LimitRange", "sizes", { spec: { limits } })], 2, "admission"],
+    [[otherClass], 2, "no node"],
+  ];
+  for (const [objects, after, obstacle] of cases) {
+    const set = withOwnDisks(app({ kind: "StatefulSet" }));
+    const cluster = await fixture([set, disksInZones(["a", "b"]), autoscaler(5, "StatefulSet"), ...objects]);
+    // The second trial shows that the first has given its quota back.
+    for (const _ of [1, 2]) {
+      const { web } = await cluster.place(lossOf("scale", { workloads: ["statefulset/web"] }));
+      assert.deepEqual([web?.after, web?.obstacle?.kind], [after, obstacle]);
+    }
+  }
+});
+
+Deno.test("Placer charges the ephemeral volumes of new replicas to the quota of the default class", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const pod = { volumes: [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec } } }] };
+  const quota = quotaOn("fast.storageclass.storage.k8s.io/persistentvolumeclaims", 4, 2);
+  const cluster = await fixture([app({ pod }), autoscaler(5), defaultClass(), quota]);
+  const { web } = await cluster.place(lossOf("scale", { workloads: ["deployment/web"] }));
+  assert.deepEqual([web?.after, web?.obstacle?.kind], [4, "quota"]);
 });
