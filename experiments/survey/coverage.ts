@@ -14,7 +14,7 @@ import type { SurveyInput } from "./input/input.ts";
 import { zonesOf } from "./input/nodes.ts";
 import { routesOf, webhooksOf } from "./input/routes.ts";
 import { hasRollout, isJob, whyQuorum } from "./input/workloads.ts";
-import { type Loss, scaleMax } from "./losses.ts";
+import { type Loss, maximumOf, scaleMax } from "./losses.ts";
 import { pendingMax } from "./placement/model.ts";
 import { upgradedMax, upgradeWidth } from "./placement/worst_cases.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
@@ -91,9 +91,10 @@ export function coverageOf(
   const judgeable = new Set(examination.judged.map(({ name }) => name)).difference(
     new Set([...missing, ...unjudgeable, ...drains.map(({ workload }) => workload.name)]),
   );
-  const judged = judgeable.difference(slow);
-  const hasFinishedLoss = evidence.some(({ loss, workload: { name } }) =>
-    judgeable.has(name) && !slow.get(name)?.some((each) => each.loss === loss)
+  const inconclusive = evidence.filter(({ isInconclusive }) => isInconclusive).map(({ workload }) => workload.name);
+  const judged = judgeable.difference(slow).difference(new Set(inconclusive));
+  const hasFinishedLoss = evidence.some(({ loss, workload: { name }, isInconclusive }) =>
+    judgeable.has(name) && !isInconclusive && !slow.get(name)?.some((each) => each.loss === loss)
   );
   // A workload that is meant to have no pod has nothing to lose, and neither has a Job that has yet to start.
   const stopped = examination.workloads.filter((each) =>
@@ -140,6 +141,21 @@ export function coverageOf(
       topic: "the end of slow rollouts",
       sentence,
     })),
+    ...about(
+      inconclusive,
+      "the scaling of workloads that lack pods",
+      (text) =>
+        `These have fewer ready pods than they want for no known reason, so their scaling was not judged: ${text}.`,
+    ),
+    ...about(
+      examination.trials.length > 0
+        ? []
+        : examination.judged.filter((each) =>
+          each.autoscaler !== undefined && examination.model.readyCountOf(each) >= maximumOf(each)
+        ).map(({ name }) => name),
+      "the scaling of workloads at their maximum",
+      (text) => `These have their autoscaler's maximum already, so they were not scaled: ${text}.`,
+    ),
     ...about(
       drains.flatMap(({ bindings }) => bindings),
       "admission policies that may refuse a drain",

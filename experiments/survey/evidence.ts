@@ -70,6 +70,8 @@ export interface Evidence extends LossEnding {
   readonly refusals: readonly RefusedEviction[];
   /** Whether its rollout or scaling has stopped short of its end. */
   readonly isStuck?: boolean;
+  /** Whether it lacks ready pods before its scaling for no known reason, which may hold back further pods too. */
+  readonly isInconclusive?: boolean;
   /** Whether the replacement of an evicted pod is on the drained node again. */
   readonly isBackOnNode?: boolean;
   /** The Services that select only some of its pods, and have lost all their endpoints. */

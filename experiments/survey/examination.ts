@@ -211,7 +211,10 @@ class Examiner {
     return [
       ...singles.filter(({ isInRollout }) => !isInRollout),
       ...worstPlacementsOf(this.#model, judged),
-      ...scalingsOf(judged.filter((each) => each.autoscaler !== undefined && mayNotScale(each, subject, this.#state))),
+      ...scalingsOf(
+        judged.filter((each) => each.autoscaler !== undefined && mayNotScale(each, subject, this.#state)),
+        subject.isRunning ? (each) => this.#model.readyCountOf(each) : undefined,
+      ),
       ...subject.isRunning ? [] : movingRolloutsOf(judged),
       ...webhookLossesOf(subject, judged),
       ...upgradesOf(this.#model, judged),

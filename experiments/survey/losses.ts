@@ -76,9 +76,14 @@ export function singleLossesOf(subject: SurveySubject, nodes: readonly SurveyNod
   ];
 }
 
-/** Returns a loss for each workload that an autoscaler can scale up. */
-export function scalingsOf(workloads: readonly Workload[]): Loss[] {
-  return workloads.filter((each) => (each.replicas ?? Infinity) < maximumOf(each)).map((each) => ({
+/** Returns a loss for each workload that an autoscaler can scale up, or that wants its maximum and has not reached it. */
+export function scalingsOf(
+  workloads: readonly Workload[],
+  readyCountOf: (workload: Workload) => number = () => Infinity,
+): Loss[] {
+  return workloads.filter((each) =>
+    each.replicas !== null && Math.min(each.replicas, readyCountOf(each)) < maximumOf(each)
+  ).map((each) => ({
     name: `scaling of ${each.name} to ${maximumOf(each)}`,
     kind: "scale",
     place: "",

@@ -15,7 +15,7 @@ import { unjudgeableOf } from "./causes/not_judged.ts";
 import { checksOf, type Coverage, type CoverageCheck, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
 import type { DamageKind } from "./damage.ts";
 import { isPlainDrain, type TriedDrain, triedDrainsOf } from "./eviction_policies.ts";
-import { type Examination, examine } from "./examination.ts";
+import { type Examination, examine, type LossTrial } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
 import { type ExperimentFile, experimentFileOf, newFileName } from "./experiment_file.ts";
 import {
@@ -32,7 +32,7 @@ import {
 import { named, namedOfKind } from "./input/application.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { missingWorkloadsOf } from "./input/missing_workloads.ts";
-import { drainsNodes, installation, type Loss } from "./losses.ts";
+import { drainsNodes, installation } from "./losses.ts";
 import { type NodeRow, nodeRowsOf } from "./node_table.ts";
 import type { ModelOptions } from "./placement/model.ts";
 import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
@@ -239,10 +239,15 @@ export async function judge(
     ...input.gaps.filter(({ resource = "" }) => neededResources.test(resource)).map(({ text }) => text),
     ...missing.length > 0 ? [`The dump has the pods of ${namesText(missing)}, but no such StatefulSet.`] : [],
     ...problems,
-    ...hasError || signal.aborted || hasVerdictWithoutPods ? [] : nothingJudgedTexts(isAnyJudged, losses, drains),
+    ...hasError || signal.aborted || hasVerdictWithoutPods ? [] : nothingJudgedTexts(isAnyJudged, trials, drains),
   ];
-  const isComplete = !signal.aborted && whyIncomplete.length === 0 &&
-    (only.length > 0 ? losses.length > 0 || selection.hasLoss(installation) : coverage.workloads.length > 0);
+  const isAnyTried = only.length > 0
+    ? losses.length > 0 || selection.hasLoss(installation)
+    : coverage.workloads.length > 0;
+  if (!isAnyTried && !signal.aborted && whyIncomplete.length === 0) {
+    whyIncomplete.push(only.length > 0 ? "--only selected no loss." : "No loss touched a workload.");
+  }
+  const isComplete = !signal.aborted && whyIncomplete.length === 0;
   const unused = only.length > 0 || signal.aborted ? [] : [...new Set(accepted).difference(new Set(entries.values()))];
   // The installation has shown what such a policy does, so its requests need not follow it.
   const judgedOtherwise = new Set(
@@ -318,12 +323,21 @@ function selectsPods(input: SurveyInput, { hasWorkload, hasObjectOf }: Selection
 }
 
 /** Returns a sentence if the survey has judged nothing. */
-function nothingJudgedTexts(isAnyJudged: boolean, losses: readonly Loss[], drains: readonly TriedDrain[]): string[] {
+function nothingJudgedTexts(
+  isAnyJudged: boolean,
+  trials: readonly LossTrial[],
+  drains: readonly TriedDrain[],
+): string[] {
   if (!isAnyJudged) return ["No workload was judged."];
+  if (trials.length > 0 && trials.every(({ evidence }) => evidence.some(({ isInconclusive }) => isInconclusive))) {
+    return ["No scaling was judged, and no other loss was tried."];
+  }
   // A DaemonSet counts as judged even then, because no drain evicts its pods.
   const isNoDrainJudged = drains.some(({ mayBeDeniedBy }) => mayBeDeniedBy.length > 0) &&
     !drains.some(({ evicts, mayBeDeniedBy }) => evicts && mayBeDeniedBy.length === 0);
-  return isNoDrainJudged && losses.every(drainsNodes) ? ["No drain was judged, and no other loss was tried."] : [];
+  return isNoDrainJudged && trials.every(({ loss }) => drainsNodes(loss))
+    ? ["No drain was judged, and no other loss was tried."]
+    : [];
 }
 
 /** @throws CliError that names the custom resources, if the input has nothing else */

@@ -7,7 +7,7 @@ import type { SurveyInput } from "./input/input.ts";
 import { surveyText } from "./report/text.ts";
 import { Runner } from "./runs/runner.ts";
 import { judge, type JudgeOptions, type SurveyResult } from "./survey.ts";
-import { app, budget, inputOf, manifestInputOf, service } from "./testing.ts";
+import { app, autoscaler, budget, inputOf, manifestInputOf, quotaOn, service } from "./testing.ts";
 
 /** Surveys by placement alone, with a pool that skips every run. */
 function judged(input: SurveyInput, options: Partial<JudgeOptions> = {}): Promise<SurveyResult> {
@@ -300,4 +300,33 @@ Deno.test("the first line of a partial survey counts the workloads and drains th
   const binding = objectOf("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "keep", { spec });
   const report = await judged(await inputOf([app(), elsewhere, budget(), binding]), { only: ["drain", "not judged"] });
   assert.match(surveyText(report, { out: null }), /^Passed.* 1 of 2 workloads judged.* 2 of 3 drains not\sjudged\./s);
+});
+
+Deno.test("a scaling counts from the pods that exist, although the workload wants its maximum already", async () => {
+  const causesOf = async (...objects: Parameters<typeof inputOf>[0]) =>
+    (await judged(await inputOf(objects), { only: ["scale"] })).findings.map(({ cause }) => cause);
+  assert.deepEqual(await causesOf(app({ spec: { replicas: 3 } }), autoscaler(3), quotaOn("pods", 2, 2)), [
+    "quota blocks",
+  ]);
+  assert.deepEqual(await causesOf(app({ spec: { replicas: 3 } }), autoscaler(4), quotaOn("pods", 3, 2)), [
+    "quota blocks",
+  ]);
+  assert.deepEqual(await causesOf(app({ cpu: 5, on: ["n0", "n1", "n2", ""] }), autoscaler(4)), ["cannot scale"]);
+});
+
+Deno.test("a scaling is not judged if the workload lacks ready pods for an unknown reason", async () => {
+  for (const shape of [{ spec: { replicas: 3 } }, { on: ["n0", "n1", "n2"], unready: 1 }]) {
+    const input = await inputOf([app(shape), autoscaler(3), app({ name: "other" })]);
+    const { coverage, whyIncomplete } = await judged(input, { only: ["scale"] });
+    assert.deepEqual(coverage.unjudged, ["deployment/web"]);
+    assert.match(coverage.notCovered.join(), /scaling was not judged: deployment.web/);
+    assert.deepEqual(whyIncomplete, ["No scaling was judged, and no other loss was tried."]);
+    assert.equal((await judged(input, { only: ["scale", "drain", "deployment/web"] })).isComplete, true);
+  }
+});
+
+Deno.test("a survey says why it is incomplete if every workload has its autoscaler's maximum", async () => {
+  const { coverage, whyIncomplete } = await judged(await inputOf([app(), autoscaler(2)]), { only: ["scale"] });
+  assert.deepEqual(whyIncomplete, ["--only selected no loss."]);
+  assert.match(coverage.notCovered.join(), /maximum already.*deployment.web/);
 });

@@ -12,7 +12,7 @@ import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveyNode } from "../input/nodes.ts";
-import { isOutage, losesControlPlane, type Loss } from "../losses.ts";
+import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
 import { type Obstacle, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest } from "./model.ts";
 import { newReplicasOf } from "./new_replicas.ts";
@@ -190,12 +190,18 @@ export class Placer {
     observation.wave(observation.victims.map(({ victim }) => victim));
     const victims = observation.finish().map((each) => ({ ...each, preemptedBy: workload }));
     const sharesDisk = workload.object.kind !== "StatefulSet" && model.disks.has(first);
-    const waiting = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
+    const pending = present.filter((each) => !model.ready.has(each) && each.state === "waiting");
+    const blocked = added.filter((each) => !simulation.isReady(each) || sharesDisk && each.node !== first.node);
+    const waiting = [...pending, ...blocked];
     const before = ready.length;
-    const after = before + added.length - waiting.length;
+    const started = present.filter((each) => !model.ready.has(each) && simulation.isReady(each));
+    const after = before + started.length + added.length - blocked.length;
+    const wanted = Math.min(workload.replicas ?? 0, maximumOf(workload));
+    const absent = added.slice(0, Math.max(0, wanted - present.length));
+    const isInconclusive = before < wanted && pending.length === 0 && !absent.some((each) => blocked.includes(each));
     const obstacle = observation.worstObstacleOf(waiting);
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
-    return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null }, ...victims];
+    return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null, isInconclusive }, ...victims];
   }
 
   async #newNodesFor(loss: Loss, observation: Observation): Promise<(pod: PodState) => Obstacle["newNodes"]> {
