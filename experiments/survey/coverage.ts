@@ -324,6 +324,11 @@ function limitsOfLosses(
       (text) => `These were scaled to at most ${scaleMax} replicas: ${text}.`,
     ),
     ...when(
+      model.workloads.filter(({ autoscaler, scaledObject }) => autoscaler ?? scaledObject).length > 1,
+      "several autoscalers at once",
+      "Autoscalers are tried one at a time. Workloads that share a quota or nodes may not reach their maximums together.",
+    ),
+    ...when(
       elects,
       "the time of leader elections",
       "A workload that elects a leader through a Lease was judged by its ready pods. A standby takes over only when the Lease expires, which the figures leave out.",

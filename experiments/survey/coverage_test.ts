@@ -96,6 +96,7 @@ Deno.test("coverageOf() states a limit from the first case that passes it", asyn
   const cases: [RegExp, within: Objects, beyond: Objects][] = [
     [/at most 12 nodes/, [zonedNodes(12)], [zonedNodes(13)]],
     [/at most 200 replicas/, [autoscaler(200)], [autoscaler(201)]],
+    [/one at a time/, [autoscaler(3)], [autoscaler(3), app({ name: "shop" }), autoscaler(3, "Deployment", "shop")]],
     [/no Gateway routes/, [route], []],
     [/through a Lease/, [], [objectOf("coordination.k8s.io/v1", "Lease", "leader")]],
     [/needing no majority/, [app({ name: "db", kind: "StatefulSet" })], [
