@@ -1,7 +1,7 @@
 /** Arithmetic says whether a quota or the nodes keep a workload from its autoscaler's maximum. */
 import assert from "node:assert/strict";
 import fc from "fast-check";
-import { app, autoscaler } from "../../../../experiments/survey/testing.ts";
+import { app, autoscaler, defaultClass, disk, quotaOn, withOwnDisks } from "../../../../experiments/survey/testing.ts";
 import { objectOf, zonedNodes } from "../../../kit/objects.ts";
 import { numberVariable } from "../../../kit/seeds.ts";
 import { surveyOf } from "../../../sim/survey/manifests.ts";
@@ -31,4 +31,46 @@ Deno.test("a quota below an autoscaler's maximum is an error, however soon the n
     );
   });
   await fc.assert(property, { seed: 1, numRuns: numberVariable("SURVEY_CASES", 24), endOnFailure: true });
+});
+
+const runningSets = fc.record({
+  resource: fc.constantFrom(
+    "pods",
+    "persistentvolumeclaims",
+    "requests.storage",
+    "fast.storageclass.storage.k8s.io/requests.storage",
+  ),
+  /** The claims that remain from a scale-down, and the further replicas for which the quota has room. */
+  remaining: fc.integer({ min: 0, max: 2 }),
+  spare: fc.integer({ min: 0, max: 3 }),
+  maximum: fc.integer({ min: 3, max: 7 }),
+  wantsMaximum: fc.boolean(),
+});
+
+Deno.test("a running StatefulSet grows as far as its quota and its remaining claims allow", async () => {
+  const property = fc.asyncProperty(runningSets, async ({ resource, remaining, spare, maximum, wantsMaximum }) => {
+    const used = resource === "pods" ? 2 : 2 + remaining;
+    // Each claim has 1Gi.
+    const unit = resource.endsWith("storage") ? "Gi" : "";
+    const { findings, green } = await surveyOf([], {
+      dump: [
+        ...zonedNodes(3),
+        defaultClass(),
+        quotaOn(resource, `${used + spare}${unit}`, `${used}${unit}`),
+        autoscaler(maximum, "StatefulSet"),
+        ...withOwnDisks(app({ kind: "StatefulSet", spec: { replicas: wantsMaximum ? maximum : 2 } })),
+        ...Array.from({ length: 2 + remaining }, (_, i) => disk("ReadWriteOnce", {}, `data-web-${i}`)).flat(),
+      ],
+      only: ["scale"],
+    });
+    const isBlocked = maximum > used + spare;
+    assert.deepEqual(
+      findings.map(({ cause, explanation }) => `${cause} at ${/reaches (\d+)/.exec(explanation)?.[1]}`),
+      isBlocked ? [`quota blocks at ${used + spare}`] : [],
+    );
+    // A workload that lacks pods although its quota has room gets no verdict.
+    assert.equal(green, !isBlocked && !wantsMaximum);
+  });
+  const seed = numberVariable("SURVEY_SEED", 1);
+  await fc.assert(property, { seed, numRuns: numberVariable("SURVEY_CASES", 24), endOnFailure: true });
 });
