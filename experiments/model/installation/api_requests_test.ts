@@ -12,6 +12,7 @@ function requestsFor(object: KubeObject, spec?: PodSpec, cluster: KubeObject[] =
     [objectOf("v1", "ServiceAccount", "default"), ...cluster].map((each) => [nameOf(each), each]),
   );
   const requests = neededRequestsOf({
+    inUse: new Set(),
     all: [...cluster, object],
     given: [object],
     present,
