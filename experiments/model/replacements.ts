@@ -2,6 +2,8 @@
 import type { Job, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
 import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { podLimits } from "../../api/pods.ts";
+import { compareQuantities } from "../../api/quantity.ts";
 import { persistentVolumeClaims, pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../controllers/core/job_failures.ts";
@@ -139,7 +141,7 @@ export class Replacements {
     const bare = withoutDefaultResources(pod);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
-    return needsMore(defaulted.pod, same.pod) ? defaulted : same;
+    return needsMore(defaulted.pod, same.pod) || hasLargerLimit(defaulted.pod, same.pod) ? defaulted : same;
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
@@ -159,6 +161,12 @@ export class Replacements {
     const isOver = (job.status?.failed ?? 0) + evicted > backoffLimit;
     return isOver ? `its Job fails, because the lost pods exceed its backoffLimit of ${backoffLimit}` : undefined;
   }
+}
+
+/** A quota may count limits too. */
+function hasLargerLimit(next: Readonly<Pod>, present: Readonly<Pod>): boolean {
+  const before = podLimits(present);
+  return podLimits(next).entries().some(([name, limit]) => compareQuantities(limit, before.get(name) ?? limit) > 0);
 }
 
 /** The input may lack the RuntimeClass from which a pod has its overhead. */
