@@ -143,9 +143,9 @@ export function coverageOf(
     })),
     ...about(
       inconclusive,
-      "the scaling of workloads that lack pods",
+      "the scaling of workloads that lack pods or are in a rollout",
       (text) =>
-        `These have fewer ready pods than they want for no known reason, so their scaling was not judged: ${text}.`,
+        `These are in a rollout, or have fewer ready pods than they want for no known reason, so their scaling was not judged: ${text}.`,
     ),
     ...about(
       examination.trials.length > 0

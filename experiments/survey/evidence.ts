@@ -70,7 +70,7 @@ export interface Evidence extends LossEnding {
   readonly refusals: readonly RefusedEviction[];
   /** Whether its rollout or scaling has stopped short of its end. */
   readonly isStuck?: boolean;
-  /** Whether it lacks ready pods before its scaling for no known reason, which may hold back further pods too. */
+  /** Whether its scaling shows nothing, because it is in a rollout or lacks ready pods for no known reason. */
   readonly isInconclusive?: boolean;
   /** Whether the replacement of an evicted pod is on the drained node again. */
   readonly isBackOnNode?: boolean;

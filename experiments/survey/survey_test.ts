@@ -330,3 +330,30 @@ Deno.test("a survey says why it is incomplete if every workload has its autoscal
   assert.deepEqual(whyIncomplete, ["--only selected no loss."]);
   assert.match(coverage.notCovered.join(), /maximum already.*deployment.web/);
 });
+
+Deno.test("a scaling is not judged during a rollout, also if that has no new pod yet", async () => {
+  const unjudgedWith = async (status: object) => {
+    const [deployment = {}, ...pods] = app();
+    const input = await inputOf([{ ...deployment, status }, pods, autoscaler(3)]);
+    return (await judged(input, { only: ["scale"] })).coverage.unjudged;
+  };
+  const status = { observedGeneration: 1, replicas: 2 };
+  assert.deepEqual(await unjudgedWith(status), ["deployment/web"]);
+  assert.deepEqual(await unjudgedWith({ ...status, updatedReplicas: 1 }), ["deployment/web"]);
+  assert.deepEqual(await unjudgedWith({ ...status, updatedReplicas: 2 }), []);
+});
+
+Deno.test("the new pods of a scaling get a LimitRange's raised default limit", async () => {
+  const requests = { cpu: "1" };
+  const [deployment = {}] = app({ container: { name: "c", resources: { requests } } });
+  const pods = app({
+    annotations: { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" },
+    container: { name: "c", resources: { requests, limits: { cpu: "1" } } },
+  }).slice(1);
+  const causesWith = async (cpu: string) => {
+    const range = objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", default: { cpu } }] } });
+    const input = await inputOf([deployment, pods, range, autoscaler(3), quotaOn("limits.cpu", 3, 2)]);
+    return (await judged(input, { only: ["scale"] })).findings.map(({ cause }) => cause);
+  };
+  assert.deepEqual([await causesWith("1"), await causesWith("2")], [[], ["quota blocks"]]);
+});

@@ -12,6 +12,7 @@ import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveyNode } from "../input/nodes.ts";
+import { hasUnfinishedRollout } from "../input/workloads.ts";
 import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
 import { type Obstacle, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest } from "./model.ts";
@@ -198,8 +199,10 @@ export class Placer {
     const after = before + started.length + added.length - blocked.length;
     const wanted = Math.min(workload.replicas ?? 0, maximumOf(workload));
     const absent = added.slice(0, Math.max(0, wanted - present.length));
-    const isInconclusive = before < wanted && pending.length === 0 && !absent.some((each) => blocked.includes(each));
+    const lacksPods = before < wanted && pending.length === 0 && !absent.some((each) => blocked.includes(each));
     const obstacle = observation.worstObstacleOf(waiting);
+    // In a rollout, some of the new pods would have another template than the copied pod.
+    const isInconclusive = lacksPods || obstacle === null && hasUnfinishedRollout(workload);
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
     return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null, isInconclusive }, ...victims];
   }

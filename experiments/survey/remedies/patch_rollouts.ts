@@ -13,7 +13,7 @@ import type { PodState } from "../../model/placement/simulation.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf } from "../../objects/objects.ts";
 import { selectorOfService, type Workload } from "../input/application.ts";
-import { hasRollout, podNameLabels } from "../input/workloads.ts";
+import { hasRollout, hasUnfinishedRollout, podNameLabels } from "../input/workloads.ts";
 import type { ClusterAtRest } from "../placement/model.ts";
 import { patchedContents } from "./patched_subject.ts";
 
@@ -49,11 +49,9 @@ export async function unsafeRolloutsOf(
 }
 
 function whyUnsafe(workload: Workload, model: ClusterAtRest): string | undefined {
-  // The cast is safe, because the other kinds have these fields too or lack them.
-  const { replicas = 0, updatedReplicas = replicas } = (workload.object as Deployment).status ?? {};
   const ready = model.readyCountOf(workload);
   if (!hasRollout(workload)) return "the workload is paused, partitioned or updated by hand";
-  if (updatedReplicas < replicas) return "the workload's last rollout has not finished";
+  if (hasUnfinishedRollout(workload)) return "the workload's last rollout has not finished";
   if (ready < (workload.replicas ?? 0)) return "its rollout would begin while some pods are not ready";
   if (model.podsOf(workload).some(({ pod }) => hasEditedImage(pod, workload.template))) {
     return "its rollout would undo the change of a pod's image";

@@ -74,3 +74,41 @@ Deno.test("a running StatefulSet grows as far as its quota and its remaining cla
   const seed = numberVariable("SURVEY_SEED", 1);
   await fc.assert(property, { seed, numRuns: numberVariable("SURVEY_CASES", 24), endOnFailure: true });
 });
+
+const changedDeployments = fc.record({
+  /** The two running pods have got a memory limit of 1Gi from the LimitRange, whose default is now this many. */
+  limit: fc.integer({ min: 1, max: 3 }),
+  quota: fc.integer({ min: 2, max: 12 }),
+  maximum: fc.integer({ min: 3, max: 6 }),
+  isInRollout: fc.boolean(),
+});
+
+Deno.test("a scale-up has a LimitRange's raised default limit, and never passes during a rollout", async () => {
+  const property = fc.asyncProperty(changedDeployments, async ({ limit, quota, maximum, isInRollout }) => {
+    const requests = { cpu: "1", memory: "1Gi" };
+    const [deployment = {}] = app({ container: { name: "c", resources: { requests } } });
+    const pods = app({
+      annotations: { "kubernetes.io/limit-ranger": "LimitRanger plugin set: memory limit for container c" },
+      container: { name: "c", resources: { requests, limits: { memory: "1Gi" } } },
+    }).slice(1);
+    // The API leaves out an updatedReplicas of 0.
+    const status = { observedGeneration: 1, replicas: 2, ...!isInRollout && { updatedReplicas: 2 } };
+    const limits = [{ type: "Container", default: { memory: `${limit}Gi` } }];
+    const { findings, green } = await surveyOf([], {
+      dump: [
+        ...zonedNodes(3),
+        objectOf("v1", "LimitRange", "defaults", { spec: { limits } }),
+        quotaOn("limits.memory", `${quota}Gi`, "2Gi"),
+        autoscaler(maximum),
+        { ...deployment, status },
+        ...pods,
+      ],
+      only: ["scale"],
+    });
+    const isBlocked = 2 + (maximum - 2) * limit > quota;
+    assert.deepEqual(findings.map(({ cause }) => cause), isBlocked ? ["quota blocks"] : []);
+    assert.equal(green, !isBlocked && !isInRollout);
+  });
+  const seed = numberVariable("SURVEY_SEED", 1);
+  await fc.assert(property, { seed, numRuns: numberVariable("SURVEY_CASES", 24), endOnFailure: true });
+});
