@@ -64,5 +64,5 @@ Deno.test("each note on jobs stands only where it applies", () => {
     [{ recorded: recorded(1) }, undefined, /\nOnly some jobs have a recorded wait/],
   ];
   for (const [fields, queue, notes] of cases) match(notesOf(fields, queue), notes);
-  match(jobNotes(summariesOf({ tooLarge: 1 }), []).join(), /leave out 1 job that/);
+  match(jobNotes(summariesOf({ tooLarge: 1 }), []).join(), /leave out 1 job for which/);
 });

@@ -9,7 +9,7 @@ Deno.test("noRoom is an error on real nodes, and names the nodes that an autosca
     /^error: It stays at 1 of 2 ready pods: room\. Add nodes, lower/,
   );
   assert.match(web.claim(noRoom, "short", blocked("room", "upgrade")), /^warning/);
-  assert.match(web.claim(noRoom, "short", blocked("no node")), /^warning.*outside the place/);
+  assert.match(web.claim(noRoom, "short", blocked("no node")), /^warning.*Add a spare node/);
   assert.match((await fixture([app()], asManifests)).claim(noRoom, "short", blocked("room")), /^warning/);
   assert.match(
     web.claim(noRoom, "short", { obstacle: { kind: "room", text: "", newNodes: new Map([["main", 2]]) } }),

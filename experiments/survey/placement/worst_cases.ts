@@ -130,7 +130,7 @@ function hasZoneRule({ template }: Workload): boolean {
 }
 
 /** Returns a StatefulSet's pod without the volumes that each replica gets for itself. @param kept the keys of claims that stay */
-function withoutOwnClaims(pod: Readonly<Pod>, { object, namespace }: Workload, kept?: ReadonlySet<string>): Pod {
+export function withoutOwnClaims(pod: Readonly<Pod>, { object, namespace }: Workload, kept?: ReadonlySet<string>): Pod {
   // The cast is safe, because the other kinds lack the field.
   const names = new Set((object as StatefulSet).spec?.volumeClaimTemplates?.map(({ metadata }) => metadata?.name));
   const volumes =
