@@ -82,10 +82,12 @@ export function resourcesDecidingOn(
   release: Release,
   { pods, objects }: ClusterContents,
 ): Set<string> {
-  const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
-  const workloads = new Set(objects.filter((each) => podPartOf(each) !== undefined).map(nameOf));
+  const workloads = new Set([
+    ...pods.map(({ owner }) => ownerText(owner)),
+    ...objects.filter((each) => podPartOf(each) !== undefined).map(nameOf),
+  ]);
   const accounts = byKey(ofKind(given, "ServiceAccount"));
-  const isUpdate = given.map(nameOf).some((name) => owners.has(name) || workloads.has(name));
+  const isUpdate = given.some((each) => workloads.has(nameOf(each)));
   function* decidingOn(object: KubeObject): Generator<string> {
     const account = podPartOf(object)?.pod.spec.serviceAccountName || "default";
     if (account !== "default" && !accounts.has(`${namespaceOf(object)}/${account}`)) yield "serviceaccounts";
@@ -97,7 +99,7 @@ export function resourcesDecidingOn(
       if (volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) yield "persistentvolumeclaims";
     }
     // An update may change an immutable field.
-    if (owners.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
+    if (workloads.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
     // An edited field may stay, and make the update invalid.
     if (isUpdate && hasSpecOfManifest(object)) yield infoOfObject(object)?.resource ?? "";
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];

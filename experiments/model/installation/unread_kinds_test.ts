@@ -111,7 +111,9 @@ Deno.test("resourcesDecidingOn() adds a manifest's own kind if Helm, an update o
 Deno.test("resourcesDecidingOn() adds the kinds beside an updated workload that is scaled to zero", () => {
   const idle = workload("Deployment", "idle", 0, requesting(1));
   const given = [idle, objectOf("policy/v1", "PodDisruptionBudget", "idle")];
-  const needsBudgets = (cluster: KubeObject[]) =>
-    resourcesDecidingOn(given, releaseWith([]), contentsOf(uncheckedInput(cluster))).has("poddisruptionbudgets");
-  equal([needsBudgets([idle]), needsBudgets([])], [true, false]);
+  const needsBoth = (cluster: KubeObject[]) =>
+    resourcesDecidingOn(given, releaseWith([]), contentsOf(uncheckedInput(cluster))).isSupersetOf(
+      new Set(["poddisruptionbudgets", "horizontalpodautoscalers"]),
+    );
+  equal([needsBoth([idle]), needsBoth([])], [true, false]);
 });
