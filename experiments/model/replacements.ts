@@ -1,8 +1,8 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
 import type { Job, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
-import { equalJson } from "../../api/json_value.ts";
+import { clone, equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { podLimits } from "../../api/pods.ts";
+import { allContainers, podLimits } from "../../api/pods.ts";
 import { compareQuantities } from "../../api/quantity.ts";
 import { persistentVolumeClaims, pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
@@ -141,7 +141,10 @@ export class Replacements {
     const bare = withoutDefaultResources(pod);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
-    return needsMore(defaulted.pod, same.pod) || hasLargerLimit(defaulted.pod, same.pod) ? defaulted : same;
+    if (needsMore(defaulted.pod, same.pod)) return defaulted;
+    return hasLargerLimit(defaulted.pod, same.pod)
+      ? { ...defaulted, pod: withRequestsOf(same.pod, defaulted.pod) }
+      : same;
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
@@ -161,6 +164,16 @@ export class Replacements {
     const isOver = (job.status?.failed ?? 0) + evicted > backoffLimit;
     return isOver ? `its Job fails, because the lost pods exceed its backoffLimit of ${backoffLimit}` : undefined;
   }
+}
+
+/** Returns `pod` with the requests of the same containers in `other`. */
+function withRequestsOf(other: Readonly<Pod>, pod: Readonly<Pod>): Pod {
+  const requests = new Map(allContainers(other.spec).map(({ name, resources }) => [name, resources?.requests ?? {}]));
+  const copy: Pod = clone(pod);
+  for (const each of allContainers(copy.spec)) {
+    each.resources = { ...each.resources, requests: requests.get(each.name) ?? {} };
+  }
+  return copy;
 }
 
 /** A quota may count limits too. */

@@ -334,7 +334,8 @@ Deno.test("a survey says why it is incomplete if every workload has its autoscal
 Deno.test("a scaling is not judged during a rollout, also if that has no new pod yet", async () => {
   const unjudgedWith = async (status: object) => {
     const [deployment = {}, ...pods] = app();
-    const input = await inputOf([{ ...deployment, status }, pods, autoscaler(3)]);
+    const withStatus = { ...deployment, status };
+    const input = await inputOf([withStatus, pods, autoscaler(3)]);
     return (await judged(input, { only: ["scale"] })).coverage.unjudged;
   };
   const status = { observedGeneration: 1, replicas: 2 };
@@ -356,4 +357,17 @@ Deno.test("the new pods of a scaling get a LimitRange's raised default limit", a
     return (await judged(input, { only: ["scale"] })).findings.map(({ cause }) => cause);
   };
   assert.deepEqual([await causesWith("1"), await causesWith("2")], [[], ["quota blocks"]]);
+});
+
+Deno.test("the new pods of a scaling keep their larger request when a LimitRange's default limit has grown", async () => {
+  const [deployment = {}] = app({ container: { name: "c", resources: {} } });
+  const text = "LimitRanger plugin set: cpu request for container c; cpu limit for container c";
+  const pods = app({
+    annotations: { "kubernetes.io/limit-ranger": text },
+    container: { name: "c", resources: { requests: { cpu: "2" }, limits: { cpu: "2" } } },
+  }).slice(1);
+  const limits = [{ type: "Container", default: { cpu: "3" }, defaultRequest: { cpu: "1" } }];
+  const range = objectOf("v1", "LimitRange", "l", { spec: { limits } });
+  const input = await inputOf([deployment, pods, range, autoscaler(3), quotaOn("requests.cpu", 5, 4)]);
+  assert.deepEqual((await judged(input, { only: ["scale"] })).findings.map(({ cause }) => cause), ["quota blocks"]);
 });

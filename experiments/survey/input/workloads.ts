@@ -43,10 +43,12 @@ export function hasRollout({ object }: Workload): boolean {
   return /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind ?? "") && !isUpdatedByHand(object);
 }
 
-/** Returns whether the workload's status counts pods of an earlier template. */
+/** Returns whether the workload's status counts pods of an earlier template, or lags behind its spec. */
 export function hasUnfinishedRollout({ object }: Workload): boolean {
-  // The cast is safe, because the other kinds have these fields too or lack them.
+  if (object.kind !== "Deployment" && object.kind !== "StatefulSet") return false;
+  // The cast is safe, because a StatefulSet has these fields too.
   const { replicas = 0, updatedReplicas, observedGeneration } = (object as Deployment).status ?? {};
+  if (observedGeneration !== undefined && observedGeneration < (object.metadata?.generation ?? 0)) return true;
   // A controller leaves out a count of 0, whereas a status that was written by hand may just lack the count.
   return (updatedReplicas ?? (observedGeneration === undefined ? replicas : 0)) < replicas;
 }
