@@ -8,6 +8,7 @@ import { dependsOnDeletion, hangNodes, unreachable } from "../../model/placement
 import { hasAutoscaler, NewNodes } from "../../model/placement/new_nodes.ts";
 import type { PodState } from "../../model/placement/simulation.ts";
 import type { Remark } from "../../model/remark.ts";
+import { ownerNameOf } from "../../objects/objects.ts";
 import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
@@ -202,7 +203,8 @@ export class Placer {
     const lacksPods = before < wanted && pending.length === 0 && !absent.some((each) => blocked.includes(each));
     const obstacle = observation.worstObstacleOf(waiting);
     // In a rollout, some of the new pods would have another template than the copied pod.
-    const isInconclusive = lacksPods || obstacle === null && hasUnfinishedRollout(workload);
+    const hasSeveralRevisions = new Set(present.map(({ source }) => ownerNameOf(source.pod))).size > 1;
+    const isInconclusive = lacksPods || obstacle === null && (hasSeveralRevisions || hasUnfinishedRollout(workload));
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
     return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null, isInconclusive }, ...victims];
   }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { apart, node, objectOf, zonedNodes } from "../../../tests/kit/objects.ts";
+import { apart, node, objectOf, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { volumeBlocks } from "../causes/volume_blocks.ts";
 import { excuseFor } from "../excuses.ts";
@@ -190,4 +190,23 @@ Deno.test("Placer charges the ephemeral volumes of new replicas to the quota of 
   const cluster = await fixture([app({ pod }), autoscaler(5), defaultClass(), quota]);
   const { web } = await cluster.place(lossOf("scale", { workloads: ["deployment/web"] }));
   assert.deepEqual([web?.after, web?.obstacle?.kind], [4, "quota"]);
+});
+
+Deno.test("Placer does not judge the scale-up of a custom workload that has pods of two revisions", async () => {
+  const ownerReferences = [{
+    apiVersion: "argoproj.io/v1alpha1",
+    kind: "Rollout",
+    name: "web",
+    uid: "1",
+    controller: true,
+  }];
+  for (const names of [["web-a"], ["web-a", "web-b"]]) {
+    const revisions = names.flatMap((name) => [
+      { ...workload("ReplicaSet", name, 1, requesting(1)), metadata: { name, namespace: "default", ownerReferences } },
+      ...podsOf("ReplicaSet", name, ["n0"], requesting(1)),
+    ]);
+    const cluster = await fixture([revisions, autoscaler(4, "Rollout")]);
+    const { web } = await cluster.place(lossOf("scale", { workloads: ["rollout/web"] }));
+    assert.equal(web?.isInconclusive, names.length > 1);
+  }
 });
