@@ -162,7 +162,7 @@ function validateHostNetwork(spec: PodSpec, path: string, isPod: boolean): Field
   return errors;
 }
 
-function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
+export function validatePodResources(spec: PodSpec, specPath: string): FieldError[] {
   const { resources, overhead: _, ...bare } = spec;
   if (resources === undefined) return [];
   const path = `${specPath}.resources`;

@@ -14,6 +14,7 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
+import { podsWithDefaultsInDoubt } from "../model/default_resources.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
   evictionPolicyRemarks,
@@ -86,7 +87,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound").map(({ pod }) => pod);
+  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound");
+  const inDoubt = podsWithDefaultsInDoubt(contents, replacements.map(({ source }) => source));
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
   const allRemarks = [
@@ -94,7 +96,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.remarks,
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
-    replacementPolicyRemarks(contents.objects, replacements),
+    replacementPolicyRemarks(contents.objects, replacements.map(({ pod }) => pod)),
+    remarkOn("unknown", "defaults-in-doubt", new Set(inDoubt.map(({ owner }) => ownerText(owner)))),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(

@@ -119,6 +119,7 @@ function listedKindsOf({ isListed = false, gaps = [] }: Input): string[] {
   return [
     resources.priorityClasses,
     resources.runtimeClasses,
+    resources.limitRanges,
     resources.storageClasses,
     resources.persistentVolumeClaims,
     resources.persistentVolumes,

@@ -8,7 +8,6 @@ import type {
   PodTemplateSpec,
   StatefulSet,
 } from "../../api/gen/types.ts";
-import { clone } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers, podTemplateHash } from "../../api/pods.ts";
 import { replicaSets } from "../../api/resources.ts";
@@ -139,18 +138,4 @@ export function needsMore(next: Readonly<Pod>, running: Readonly<Pod>): boolean 
   const present = requestsOf(running);
   return Object.entries(requestsOf(next)).some(([name, amount]) => amount > (present[name] ?? 0)) ||
     Object.entries(next.spec?.nodeSelector ?? {}).some(([key, value]) => running.spec?.nodeSelector?.[key] !== value);
-}
-
-/** Returns the pod without the requests and limits that LimitRanger's annotation lists, or itself if it has none. */
-export function withoutDefaultResources(pod: Readonly<Pod>): Readonly<Pod> {
-  const text = pod.metadata?.annotations?.["kubernetes.io/limit-ranger"];
-  if (text === undefined) return pod;
-  const copy: Pod = clone(pod);
-  const containers = [...copy.spec?.containers ?? [], ...copy.spec?.initContainers ?? []];
-  for (const entry of text.split(/[:;] /)) {
-    const [, names = "", kind, container] = /^(.+) (request|limit) for (?:init )?container (\S+)$/.exec(entry) ?? [];
-    const { requests, limits } = containers.find(({ name }) => name === container)?.resources ?? {};
-    for (const name of names.split(", ")) delete (kind === "request" ? requests : limits)?.[name];
-  }
-  return copy;
 }

@@ -1,14 +1,7 @@
 import assert from "node:assert/strict";
 import type { Pod, PodSpec } from "../../api/gen/types.ts";
 import { objectOf, requesting, workload } from "../../tests/kit/objects.ts";
-import {
-  endsInjection,
-  injectedInto,
-  needsMore,
-  newPodsOf,
-  withInjectedContainers,
-  withoutDefaultResources,
-} from "./new_pods.ts";
+import { endsInjection, injectedInto, needsMore, newPodsOf, withInjectedContainers } from "./new_pods.ts";
 
 function podWith(containers: string[], initContainers: string[] = []): Pod & { spec: PodSpec } {
   const named = (name: string) => ({ name });
@@ -58,21 +51,4 @@ Deno.test("needsMore() holds for a larger request or another node selector", () 
     needsMore({ spec: requesting(cpu, { nodeSelector: next }) }, { spec: requesting(2, { nodeSelector }) });
   assert.deepEqual([1, 2, 3].map((cpu) => needs(cpu, nodeSelector)), [false, false, true]);
   assert.deepEqual([needs(2, { a: "1" }), needs(2, { a: "1", b: "2" })], [false, true]);
-});
-
-Deno.test("withoutDefaultResources() removes just what LimitRanger says that it has set", () => {
-  const container = (name: string) => ({
-    name,
-    resources: { requests: { cpu: "1", memory: "1" }, limits: { cpu: "1" } },
-  });
-  const spec = { containers: [container("a")], initContainers: [container("b")] };
-  const text = "LimitRanger plugin set: cpu, memory request for container a; cpu limit for init container b";
-  assert.deepEqual(
-    withoutDefaultResources({ metadata: { annotations: { "kubernetes.io/limit-ranger": text } }, spec }).spec,
-    {
-      containers: [{ name: "a", resources: { requests: {}, limits: { cpu: "1" } } }],
-      initContainers: [{ name: "b", resources: { requests: { cpu: "1", memory: "1" }, limits: {} } }],
-    },
-  );
-  assert.deepEqual(withoutDefaultResources({ spec }).spec?.containers, [container("a")]);
 });

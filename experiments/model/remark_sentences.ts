@@ -75,6 +75,12 @@ export const plainSentences = {
     unchecked(`${bindingsLead} deny the replacements of evicted pods, and are not evaluated`),
     "Ask the cluster with kubectl create --dry-run=server, for a copy of such a pod.",
   ),
+  "defaults-in-doubt": withAdvice(
+    listing(
+      "A quota demands requests or limits that these workloads get from no LimitRange in the dump, so it may refuse their new pods",
+    ),
+    "Add limitranges to the dump, or state those values in the template.",
+  ),
   "replacement-policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the replacements of evicted pods, and are not evaluated`,
   ),

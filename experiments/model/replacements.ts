@@ -1,9 +1,7 @@
 /** Says what a controller and admission make of an evicted pod. The casts follow a check of the kind. */
 import type { Job, PersistentVolumeClaim, Pod, StatefulSet } from "../../api/gen/types.ts";
-import { clone, equalJson } from "../../api/json_value.ts";
+import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { allContainers, podLimits } from "../../api/pods.ts";
-import { compareQuantities } from "../../api/quantity.ts";
 import { persistentVolumeClaims, pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { priorIndexFailures } from "../../controllers/core/job_failures.ts";
@@ -11,7 +9,8 @@ import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../c
 import { partitionOf } from "../../controllers/core/stateful_set.ts";
 import { nameOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
-import { ephemeralClaimsOf, needsMore, withInjectedContainers, withoutDefaultResources } from "./new_pods.ts";
+import { withLargerResources, withoutDefaultResources } from "./default_resources.ts";
+import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { withoutEdits } from "./unedited_pods.ts";
 import { classDefaulterOf } from "./volumes.ts";
@@ -21,9 +20,15 @@ import { Readmission } from "./writes/readmission.ts";
 /** This is the API's default. */
 const defaultBackoffLimit = 6;
 
+interface Successor extends AdmittedPod {
+  /** The pod without the earlier defaults that it keeps. A quota may demand one that no LimitRange gives any more. */
+  readonly withPresentDefaults?: Readonly<Pod>;
+}
+
 export class Replacements {
   readonly #objects: ReadonlyMap<string, KubeObject>;
   readonly #features: Features;
+  readonly #listsLimitRanges: boolean;
   readonly #quotas: Quotas;
   readonly #admission: Readmission;
   readonly #withClass: ReturnType<typeof classDefaulterOf>;
@@ -32,10 +37,11 @@ export class Replacements {
   /** The number of evicted pods of each Job, by its name. */
   readonly #failures = new Map<string, number>();
   /** Every trial that evicts a pod gets the same successor, which admission prepares once. */
-  readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
+  readonly #successors = new WeakMap<Readonly<Pod>, Successor>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#features = features;
+    this.#listsLimitRanges = listedKinds.has("LimitRange");
     this.#withClass = classDefaulterOf(objects);
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
     this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
@@ -96,11 +102,13 @@ export class Replacements {
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
-    const next = controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
-      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
-      : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller)));
+    const next: Successor =
+      controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
+        ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
+        : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller)));
     const refusal = next.refusal ??
       this.admitClaims(ephemeralClaimsOf(next.pod)) ??
+      (next.withPresentDefaults && this.#quotas.refusalOf(pods, next.withPresentDefaults)) ??
       this.#quotas.charge(pods, next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);
@@ -119,11 +127,11 @@ export class Replacements {
     return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
   }
 
-  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined): AdmittedPod {
+  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined): Successor {
     const original = withoutEdits(pod, successor);
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
-    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }));
-    // The template may get other defaults than the pod once did, and be admitted where the pod is not.
+    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }, successor));
+    // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
     if (copy.refusal !== undefined && successor !== undefined) {
       return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
     }
@@ -135,16 +143,21 @@ export class Replacements {
     return withOverheadOf(pod, this.#admission.prepare(withInjectedContainers(successor, pod)));
   }
 
-  /** A LimitRange's present defaults count only if they are larger, because a webhook may have raised the pod's. */
-  #prepareAgain(pod: Readonly<Pod>): AdmittedPod {
+  /**
+   * Admission judges the pod with the LimitRanges' present defaults. The result keeps each earlier amount that is
+   * larger, because a webhook may have raised it, and would do so again.
+   */
+  #prepareAgain(pod: Readonly<Pod>, template: Readonly<Pod> | undefined): Successor {
     const same = this.#admission.prepare(pod);
-    const bare = withoutDefaultResources(pod);
+    const bare = withoutDefaultResources(pod, template);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
-    if (needsMore(defaulted.pod, same.pod)) return defaulted;
-    return hasLargerLimit(defaulted.pod, same.pod)
-      ? { ...defaulted, pod: withRequestsOf(same.pod, defaulted.pod) }
-      : same;
+    if (same.refusal !== undefined || defaulted.refusal !== undefined) return defaulted;
+    if (equalJson(same.pod.spec, defaulted.pod.spec)) return same;
+    return {
+      pod: withLargerResources(defaulted.pod, same.pod),
+      ...this.#listsLimitRanges && { withPresentDefaults: this.#admission.prepare(withoutDefaultResources(pod)).pod },
+    };
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
@@ -166,24 +179,8 @@ export class Replacements {
   }
 }
 
-/** Returns `pod` with the requests of the same containers in `other`. */
-function withRequestsOf(other: Readonly<Pod>, pod: Readonly<Pod>): Pod {
-  const requests = new Map(allContainers(other.spec).map(({ name, resources }) => [name, resources?.requests ?? {}]));
-  const copy: Pod = clone(pod);
-  for (const each of allContainers(copy.spec)) {
-    each.resources = { ...each.resources, requests: requests.get(each.name) ?? {} };
-  }
-  return copy;
-}
-
-/** A quota may count limits too. */
-function hasLargerLimit(next: Readonly<Pod>, present: Readonly<Pod>): boolean {
-  const before = podLimits(present);
-  return podLimits(next).entries().some(([name, limit]) => compareQuantities(limit, before.get(name) ?? limit) > 0);
-}
-
 /** The input may lack the RuntimeClass from which a pod has its overhead. */
-function withOverheadOf({ spec }: Readonly<Pod>, next: AdmittedPod): AdmittedPod {
+function withOverheadOf({ spec }: Readonly<Pod>, next: Successor): Successor {
   if (spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= spec.overhead;
   return next;
 }

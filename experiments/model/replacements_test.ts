@@ -23,6 +23,10 @@ function quotaOf(hard: object, used: object = {}): object {
   return objectOf("ResourceQuota", "q", { spec: { hard }, status: { hard, used } });
 }
 
+function rangeOf(limit: object): object {
+  return objectOf("LimitRange", "l", { spec: { limits: [{ type: "Container", ...limit }] } });
+}
+
 Deno.test("a replacement is admitted by the namespace's present rules", async () => {
   const pods = podsOf(
     "Deployment",
@@ -31,15 +35,14 @@ Deno.test("a replacement is admitted by the namespace's present rules", async ()
     requesting(1, { serviceAccountName: "a", priorityClassName: "b", priority: 1 }),
   );
   const quota = (count: number) => quotaOf({ pods: `${count}` });
-  const range = (limit: object) => objectOf("LimitRange", "l", { spec: { limits: [{ type: "Container", ...limit }] } });
   const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
   const systemClass = { apiVersion: "scheduling.k8s.io/v1", value: 2_000_001_000 };
-  assert.match(await lose(...pods, quota(2), range({ min: { cpu: "1" } })), /^fits/);
+  assert.match(await lose(...pods, quota(2), rangeOf({ min: { cpu: "1" } })), /^fits/);
   assert.match(await lose(...pods, quota(1)), /^does not fit.*exceeded quota/);
   assert.match(
     await lose(
       ...pods,
-      range({ defaultRequest: { memory: "20Gi" } }),
+      rangeOf({ defaultRequest: { memory: "20Gi" } }),
       ...podsOf("Deployment", "b", ["n0"], requesting(1)),
     ),
     /^does.*memory/,
@@ -123,8 +126,7 @@ Deno.test("a replacement gets a LimitRange's present default in place of the ear
   const containers = requesting(1).containers.map((each) => ({ ...each, resources: {} }));
   const made = workload("StatefulSet", "db", 1, { containers });
   const set = { ...made, metadata: { ...made.metadata, uid: "uid-db" } };
-  const range = (cpu: string) =>
-    objectOf("LimitRange", "l", { spec: { limits: [{ type: "Container", defaultRequest: { cpu } }] } });
+  const range = (cpu: string) => rangeOf({ defaultRequest: { cpu } });
   assert.match(await lose(...pods, set, range("1")), /^fits/);
   assert.match(await lose(...pods, set, range("9")), /^does not fit.*Insufficient cpu/);
 });
@@ -169,4 +171,42 @@ Deno.test("a Job's rule ignores a lost pod only if one of its conditions is Disr
     });
     assert.match(await lose(job, ...pods), expected);
   }
+});
+
+/** Returns a StatefulSet whose pod on `n0` has got a CPU limit of 4, besides its stated request of 2. */
+function withDefaultLimit(annotated = "cpu limit"): object[] {
+  const annotations = { "kubernetes.io/limit-ranger": `LimitRanger plugin set: ${annotated} for container c` };
+  const resources = { requests: { cpu: "2" }, limits: { cpu: "4" } };
+  const pods = podsOf("StatefulSet", "db", ["n0"], { containers: [{ name: "c", image: "app", resources }] });
+  const set = workload("StatefulSet", "db", 1, requesting(2));
+  return [...withMetadata(pods, { annotations }), { ...set, metadata: { ...set.metadata, uid: "uid-db" } }];
+}
+
+Deno.test("a default limit below the stated request refuses a replacement", async () => {
+  const invalid = /^does not fit.*must be less than or equal to cpu limit of 1/;
+  const low = rangeOf({ default: { cpu: "1" } });
+  assert.match(await lose(...withDefaultLimit(), rangeOf({ default: { cpu: "2" } })), /^fits/);
+  assert.match(await lose(...withDefaultLimit(), low), invalid);
+  // The annotation is that of another LimitRange.
+  assert.match(await lose(...withDefaultLimit("memory limit"), low), invalid);
+  // The LimitRange is newer than the pod.
+  assert.match(await lose(...podsOf("Deployment", "web", ["n0"], requesting(2)), low), invalid);
+});
+
+Deno.test("a quota that demands a lost default refuses a replacement, if the input shows that it is lost", async () => {
+  const quota = quotaOf({ "limits.cpu": "9" }, { "limits.cpu": "4" });
+  const other = rangeOf({ default: { memory: "1Gi" } });
+  assert.match(await lose(...withDefaultLimit(), quota, other), /^does not fit.*must specify limits.cpu/);
+  assert.match(await lose(...withDefaultLimit(), quota, rangeOf({ default: { cpu: "4" } })), /^fits/);
+  assert.match(await lose(...withDefaultLimit(), quotaOf({ "requests.cpu": "9" })), /^fits/);
+  // The dump may have been taken without LimitRanges.
+  assert.match(await lose(...withDefaultLimit(), quota), /^unknown/);
+  // A webhook may set the limit.
+  assert.match(await lose(...withDefaultLimit("memory limit"), quota, other), /^unknown/);
+});
+
+Deno.test("a replacement keeps a request that is larger than the default, which a webhook may have raised", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu request for container c" };
+  const pods = withMetadata(podsOf("Deployment", "web", ["n0", "n1"], requesting(5)), { annotations });
+  assert.match(await lose(...pods, rangeOf({ defaultRequest: { cpu: "1" } })), /^does not fit.*Insufficient cpu/);
 });

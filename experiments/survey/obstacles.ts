@@ -29,7 +29,7 @@ export interface Obstacle {
 /** The text leaves out the name of the pod, which differs from run to run. */
 export function obstacleOfMessage(message: string, otherwise: ObstacleKind = "other"): Obstacle {
   const text = message.replace(/^pod\/[^ ]*: /, "").replace(/ ?(no new claims|preemption:).*/s, "")
-    .replace(/^pods? "[^"]*" is forbidden: /, "its pods are forbidden: ");
+    .replace(/^[pP]ods? "[^"]*" is (forbidden|invalid): /, "its pods are $1: ");
   const [known = "other"] = messageKindsOf(text);
   const kind = known === "other" ? otherwise : known;
   return kind === "attachment" ? attachedElsewhere : { kind, text: text.replace(/\.?\s*$/, ".") };

@@ -45,6 +45,7 @@ Deno.test("obstacleOfMessage() does not take a refusal's words for a lack of roo
     kind: "admission",
     text: "its pods are forbidden: Insufficient rights.",
   });
+  assert.equal(obstacleOfMessage('Pod "web-1" is invalid: spec', "admission").text, "its pods are invalid: spec.");
 });
 
 Deno.test("severeFirst() puts the obstacle first that is an error in that loss", () => {

@@ -9,10 +9,13 @@ export const cannotScale: Cause = {
   explains: {
     "stuck"({ evidence }) {
       const { kind = "" } = evidence.obstacle ?? {};
+      if (evidence.loss.kind !== "scale") return undefined;
+      if (kind === "admission") {
+        const remedy = advice("Change its template, or the rule that now refuses its pods.");
+        return { severity: "error", explanation: stuckText(evidence), remedy };
+      }
       const needsVolume = kind === "attachment" || kind === "volume";
-      if (
-        evidence.loss.kind !== "scale" || !needsVolume && !["room", "spread", "exclusion", "no node"].includes(kind)
-      ) return undefined;
+      if (!needsVolume && !["room", "spread", "exclusion", "no node"].includes(kind)) return undefined;
       const first = needsVolume
         ? "Use a volume that several nodes can mount"
         : "Make sure that nodes are added in time";

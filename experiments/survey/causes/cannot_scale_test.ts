@@ -10,6 +10,7 @@ Deno.test("cannotScale is an error only if further nodes would not help", async 
   );
   assert.match(web.claim(cannotScale, "stuck", blocked("attachment", "scale")), /^error.*Use a volume/);
   assert.match(web.claim(cannotScale, "stuck", blocked("volume", "scale")), /^warning.*Use a volume/);
+  assert.match(web.claim(cannotScale, "stuck", blocked("admission", "scale")), /^error.*Change its template/);
   assert.equal(web.claim(cannotScale, "stuck", blocked("quota", "scale")), "");
   assert.equal(web.claim(cannotScale, "stuck", blocked("room", "rollout")), "");
 });

@@ -1,4 +1,5 @@
 import type { KubeObject } from "../../../api/meta.ts";
+import { podsWithDefaultsInDoubt } from "../../model/default_resources.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf, podPartOf } from "../../objects/objects.ts";
@@ -25,8 +26,12 @@ export function unjudgeableOf({ own, application: { workloads }, isRunning, cont
       contents?.pods.filter(({ pod, owner }) => hasEditedImage(pod, podPartOf(owner.object ?? {})?.pod))
         .map(({ owner }) => workloadNameOf(owner)),
     );
+    const inDoubt = new Set(
+      contents && podsWithDefaultsInDoubt(contents, contents.pods).map(({ owner }) => workloadNameOf(owner)),
+    );
     return [
       ...replaced.flatMap(unplaceable),
+      ...replaced.filter(({ name }) => inDoubt.has(name)).map(withDefaultsInDoubt),
       ...replaced.filter(({ name }) => edited.has(name)).map(withEditedImage),
       ...hasClasses ? [] : replaced.flatMap(withUnknownRuntimeClass),
     ];
@@ -58,6 +63,17 @@ function withEditedImage(workload: Workload): Doubt {
     severity: "warning",
     explanation: "A pod's image was changed in place, so the template's image may not become ready in a replacement.",
     remedy: advice("Put that image into the template before a drain."),
+  };
+}
+
+function withDefaultsInDoubt(workload: Workload): Doubt {
+  return {
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation: "A quota demands a request or limit that neither its template nor a LimitRange in the dump gives. " +
+      "If the LimitRange was deleted, the quota refuses every new pod.",
+    remedy: advice("State that value in its template. If the dump lacks limitranges, add them, or use --kubeconfig."),
   };
 }
 

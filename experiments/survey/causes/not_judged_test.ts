@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { objectOf } from "../../../tests/kit/objects.ts";
 import { sightingsOf } from "../findings.ts";
-import { app, asManifests, examined, fixture } from "../testing.ts";
+import { app, asManifests, examined, fixture, quotaOn } from "../testing.ts";
 import { notJudged } from "./not_judged.ts";
 
 Deno.test("notJudged warns of a custom resource of manifests, with the command that would judge it", async () => {
@@ -29,4 +29,13 @@ Deno.test("notJudged warns of a RuntimeClass that may have been deleted", async 
 Deno.test("a doubt about replacements is reported although only drains are selected", async () => {
   const { examination, options } = await examined([app({ pod: { runtimeClassName: "gvisor" } })], ["drain"]);
   assert.deepEqual(sightingsOf(examination, options.selection).map(({ weakness }) => weakness.cause), [notJudged.name]);
+});
+
+Deno.test("notJudged warns of a default limit that a quota demands, if its LimitRange may have been deleted", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
+  const pods = app({ annotations, container: { resources: { limits: { cpu: "1" } } } }).slice(1);
+  const web = [...app().slice(0, 1), ...pods, quotaOn("limits.cpu", 9, 2)];
+  assert.match((await fixture([web])).atRest(notJudged), /^warning deployment.*A quota demands/);
+  const range = objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
+  assert.equal((await fixture([web, range])).atRest(notJudged), "");
 });
