@@ -38,6 +38,7 @@ const readAnnotations: readonly string[] = [
   "rbac.authorization.kubernetes.io/autoupdate",
   "scheduler.alpha.kubernetes.io/*",
   "seccomp.security.alpha.kubernetes.io/pod",
+  "vpaUpdates",
   // Nodes and storage.
   "csi.alpha.kubernetes.io/node-id",
   "csi.volume.kubernetes.io/nodeid",

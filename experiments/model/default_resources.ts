@@ -31,10 +31,17 @@ export function withoutDefaultResources(pod: Readonly<Pod>, template?: Readonly<
     for (const name of Object.keys({ ...requests, ...limits })) {
       if (stated?.limits?.[name] !== undefined) continue;
       delete limits[name];
-      if (stated?.requests?.[name] === undefined) delete requests[name];
+      const request = stated?.requests?.[name];
+      if (request === undefined) delete requests[name];
+      // A webhook that raises a request raises its limit too, so only the stated request must be within the default.
+      else if (isLarger(requests[name], request)) requests[name] = request;
     }
   }
   return copy;
+}
+
+function isLarger(amount: string | undefined, other: string): boolean {
+  return amount !== undefined && compareQuantities(parseQuantity(amount), parseQuantity(other)) > 0;
 }
 
 /** Returns a copy of `pod` with the larger of each request and limit in it and in `other`. */
@@ -45,7 +52,7 @@ export function withLargerResources(pod: Readonly<Pod>, other: Readonly<Pod>): P
     for (const kind of ["requests", "limits"] as const) {
       for (const [name, amount] of Object.entries(others.get(container.name)?.[kind] ?? {})) {
         const amounts = (container.resources ??= {})[kind] ??= {};
-        if (compareQuantities(parseQuantity(amount), parseQuantity(amounts[name] ?? "0")) >= 0) amounts[name] = amount;
+        if (!isLarger(amounts[name], amount)) amounts[name] = amount;
       }
     }
   }

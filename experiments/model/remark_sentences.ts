@@ -79,7 +79,7 @@ export const plainSentences = {
     listing(
       "A quota demands requests or limits that these workloads get from no LimitRange in the dump, so it may refuse their new pods",
     ),
-    "Add limitranges to the dump, or state those values in the template.",
+    "State those values in the template, unless a webhook sets them. If the dump lacks limitranges, add them.",
   ),
   "replacement-policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the replacements of evicted pods, and are not evaluated`,

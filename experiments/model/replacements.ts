@@ -8,6 +8,7 @@ import { priorIndexFailures } from "../../controllers/core/job_failures.ts";
 import { firstOrdinal, ordinalOfPodName, revisionOf, statefulPod } from "../../controllers/core/stateful_pods.ts";
 import { partitionOf } from "../../controllers/core/stateful_set.ts";
 import { nameOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
+import type { PodOwner } from "../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { withLargerResources, withoutDefaultResources } from "./default_resources.ts";
 import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
@@ -105,7 +106,10 @@ export class Replacements {
     const next: Successor =
       controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
         ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
-        : this.#successors.getOrInsertComputed(pod, () => this.#copyOf(pod, successorOf(pod, controller)));
+        : this.#successors.getOrInsertComputed(
+          pod,
+          () => this.#copyOf(pod, successorOf(pod, controller), source.owner),
+        );
     const refusal = next.refusal ??
       this.admitClaims(ephemeralClaimsOf(next.pod)) ??
       (next.withPresentDefaults && this.#quotas.refusalOf(pods, next.withPresentDefaults)) ??
@@ -127,12 +131,17 @@ export class Replacements {
     return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
   }
 
-  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined): Successor {
+  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: PodOwner): Successor {
     const original = withoutEdits(pod, successor);
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
-    const copy = withOverheadOf(pod, this.#prepareAgain({ ...original, spec, status: {} }, successor));
+    const given = { ...original, spec, status: {} };
+    const same = this.#admission.prepare(given);
+    const copy = withOverheadOf(
+      pod,
+      this.#withNewDefaults(given, same, successor ?? podPartOf(owner.object ?? {})?.pod),
+    );
     // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
-    if (copy.refusal !== undefined && successor !== undefined) {
+    if (same.refusal !== undefined && copy.refusal !== undefined && successor !== undefined) {
       return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
     }
     // Admission seldom changes anything, and then its copy need not be kept.
@@ -146,18 +155,20 @@ export class Replacements {
   /**
    * Admission judges the pod with the LimitRanges' present defaults. The result keeps each earlier amount that is
    * larger, because a webhook may have raised it, and would do so again.
+   * @param same what admission makes of the pod with its earlier defaults
    */
-  #prepareAgain(pod: Readonly<Pod>, template: Readonly<Pod> | undefined): Successor {
-    const same = this.#admission.prepare(pod);
+  #withNewDefaults(pod: Readonly<Pod>, same: AdmittedPod, template: Readonly<Pod> | undefined): Successor {
+    // The Vertical Pod Autoscaler has replaced the stated requests, which only a template could still show.
+    if (template === undefined && pod.metadata?.annotations?.vpaUpdates !== undefined) return same;
     const bare = withoutDefaultResources(pod, template);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
     if (same.refusal !== undefined || defaulted.refusal !== undefined) return defaulted;
     if (equalJson(same.pod.spec, defaulted.pod.spec)) return same;
-    return {
-      pod: withLargerResources(defaulted.pod, same.pod),
-      ...this.#listsLimitRanges && { withPresentDefaults: this.#admission.prepare(withoutDefaultResources(pod)).pod },
-    };
+    const larger = withLargerResources(defaulted.pod, same.pod);
+    return this.#listsLimitRanges
+      ? { pod: larger, withPresentDefaults: withLargerResources(defaulted.pod, withoutDefaultResources(pod)) }
+      : { pod: larger };
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */

@@ -210,3 +210,35 @@ Deno.test("a replacement keeps a request that is larger than the default, which 
   const pods = withMetadata(podsOf("Deployment", "web", ["n0", "n1"], requesting(5)), { annotations });
   assert.match(await lose(...pods, rangeOf({ defaultRequest: { cpu: "1" } })), /^does not fit.*Insufficient cpu/);
 });
+
+Deno.test("a replacement keeps a request and its default limit, which a webhook has raised together", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "5" }, limits: { cpu: "10" } } }];
+  const podsOn = (names: string[], more: object = {}) =>
+    withMetadata(podsOf("Deployment", "web", names, { containers }), { annotations: { ...annotations, ...more } });
+  const range = rangeOf({ default: { cpu: "2" } });
+  const web = workload("Deployment", "web", 2, requesting(1));
+  assert.match(await lose(...podsOn(["n0"]), web, range), /^fits/);
+  assert.match(await lose(...podsOn(["n0", "n1"]), web, range), /^does not fit.*Insufficient cpu/);
+  assert.match(await lose(...podsOn(["n0"], { vpaUpdates: "cpu request" }), range), /^fits/);
+});
+
+Deno.test("a default limit below an injected container's request refuses a replacement", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
+  const sized = (name: string, request: string) => (
+    { name, image: "app", resources: { requests: { cpu: request }, limits: { cpu: "4" } } }
+  );
+  const pods = podsOf("StatefulSet", "db", ["n0"], { containers: [sized("c", "1"), sized("proxy", "2")] });
+  const set = workload("StatefulSet", "db", 1, requesting(1));
+  const db = [...withMetadata(pods, { annotations }), { ...set, metadata: { ...set.metadata, uid: "uid-db" } }];
+  assert.match(await lose(...db, rangeOf({ default: { cpu: "2" } })), /^fits/);
+  assert.match(await lose(...db, rangeOf({ default: { cpu: "1" } })), /^does not fit.*containers\[1\]/);
+});
+
+Deno.test("a dump without ReplicaSets shows a pod's defaults by its Deployment's template", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "2" }, limits: { cpu: "4" } } }];
+  const pods = withMetadata(podsOf("Deployment", "web", ["n0"], { containers }), { annotations });
+  const web = workload("Deployment", "web", 1, requesting(2));
+  assert.match(await lose(...pods, web, rangeOf({ default: { cpu: "1" } })), /^does not fit.*cpu limit of 1/);
+});

@@ -33,6 +33,7 @@ interface Case {
   readonly hasShrunk: boolean;
   /** Whether the dump has another namespace's LimitRange, and so shows that it lists them. */
   readonly isListed: boolean;
+  readonly hasReplicaSets: boolean;
 }
 
 const none: Defaults = [undefined, undefined];
@@ -83,6 +84,7 @@ function caseOf(seed: number): Case {
     ],
     hasShrunk: names.some((name) => before[name].some((amount = 0, i) => (after[name][i] ?? 0) < amount)),
     isListed: choose(true, false),
+    hasReplicaSets: choose(true, true, false),
   };
 }
 
@@ -121,8 +123,9 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   return { dump, scaled: new Set(scaled.map(({ metadata }) => metadata?.namespace ?? "")) };
 }
 
-async function verdictOn({ namespace, isListed }: Case, all: readonly KubeObject[]): Promise<string> {
-  const own = all.filter(({ metadata }) => [namespace, "default"].includes(metadata?.namespace ?? "default"));
+async function verdictOn({ namespace, isListed, hasReplicaSets }: Case, all: readonly KubeObject[]): Promise<string> {
+  const own = all.filter(({ metadata }) => [namespace, "default"].includes(metadata?.namespace ?? "default"))
+    .filter(({ kind }) => hasReplicaSets || kind !== "ReplicaSet");
   const other = objectOf("v1", "LimitRange", "other", { metadata: { namespace: "default" }, spec: { limits: [] } });
   const { findings, green } = await surveyOf([], { dump: isListed ? [...own, other] : own, only: ["scale"] });
   if (findings.some(({ severity }) => severity === "error")) return "error";

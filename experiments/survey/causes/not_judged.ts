@@ -73,7 +73,9 @@ function withDefaultsInDoubt(workload: Workload): Doubt {
     severity: "warning",
     explanation: "A quota demands a request or limit that neither its template nor a LimitRange in the dump gives. " +
       "If the LimitRange was deleted, the quota refuses every new pod.",
-    remedy: advice("State that value in its template. If the dump lacks limitranges, add them, or use --kubeconfig."),
+    remedy: advice(
+      "State that value in its template, unless a webhook sets it. If the dump lacks limitranges, add them.",
+    ),
   };
 }
 
