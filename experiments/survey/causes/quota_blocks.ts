@@ -16,8 +16,10 @@ export const quotaBlocks: Cause = {
           : advice("Raise the quota, or lower maxReplicas."),
       },
     "short": (damage) =>
-      damage.obstacle?.kind !== "quota"
-        ? undefined
-        : { severity: "warning", explanation: shortText(damage), remedy: advice("Raise the quota.") },
+      damage.obstacle?.kind !== "quota" ? undefined : {
+        severity: damage.after === 0 ? "error" : "warning",
+        explanation: shortText(damage),
+        remedy: advice("Raise the quota."),
+      },
   },
 };

@@ -10,6 +10,7 @@ Deno.test("quotaBlocks claims only what a quota refuses", async () => {
   );
   assert.match(web.claim(quotaBlocks, "stuck", blocked("quota", "scale")), /^error.*lower maxReplicas\.$/);
   assert.match(web.claim(quotaBlocks, "short", blocked("quota")), /^warning.*Raise the quota/);
+  assert.match(web.claim(quotaBlocks, "short", { ...blocked("quota"), after: 0 }), /^error.*Raise the quota/);
   assert.equal(web.claim(quotaBlocks, "stuck", blocked("room")), "");
   assert.equal(web.claim(quotaBlocks, "short", blocked("room")), "");
 });
