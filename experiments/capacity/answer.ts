@@ -14,7 +14,7 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
-import { podsWithDefaultsInDoubt } from "../model/default_resources.ts";
+import { defaultsRemarks } from "../model/default_resources.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
   evictionPolicyRemarks,
@@ -88,7 +88,9 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     nodes,
   };
   const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound");
-  const inDoubt = podsWithDefaultsInDoubt(contents, replacements.map(({ source }) => source));
+  const created = pods.filter(({ isEvicted, source, state }) =>
+    scenario.added.has(source) || isEvicted && state !== "gone"
+  );
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
   const allRemarks = [
@@ -97,7 +99,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(contents.objects, replacements.map(({ pod }) => pod)),
-    remarkOn("unknown", "defaults-in-doubt", new Set(inDoubt.map(({ owner }) => ownerText(owner)))),
+    defaultsRemarks(contents, replacements.map(({ source }) => source), created.map(({ source }) => source)),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(

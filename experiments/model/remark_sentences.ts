@@ -75,6 +75,12 @@ export const plainSentences = {
     unchecked(`${bindingsLead} deny the replacements of evicted pods, and are not evaluated`),
     "Ask the cluster with kubectl create --dry-run=server, for a copy of such a pod.",
   ),
+  "defaults-conflict": withAdvice(
+    listing(
+      "LimitRanges give these workloads different defaults, of which Kubernetes picks one at random for each pod",
+    ),
+    "Keep each default in one LimitRange, or state the value in the template.",
+  ),
   "defaults-in-doubt": withAdvice(
     listing(
       "A quota demands requests or limits that these workloads get from no LimitRange in the dump, so it may refuse their new pods",

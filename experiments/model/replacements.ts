@@ -10,7 +10,12 @@ import { partitionOf } from "../../controllers/core/stateful_set.ts";
 import { nameOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import type { PodOwner } from "../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
-import { withLargerResources, withoutDefaultResources } from "./default_resources.ts";
+import {
+  isSizedByAutoscaler,
+  withLargerResources,
+  withoutDefaultResources,
+  withoutKnownDefaults,
+} from "./default_resources.ts";
 import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { withoutEdits } from "./unedited_pods.ts";
@@ -21,15 +26,10 @@ import { Readmission } from "./writes/readmission.ts";
 /** This is the API's default. */
 const defaultBackoffLimit = 6;
 
-interface Successor extends AdmittedPod {
-  /** The pod without the earlier defaults that it keeps. A quota may demand one that no LimitRange gives any more. */
-  readonly withPresentDefaults?: Readonly<Pod>;
-}
-
 export class Replacements {
   readonly #objects: ReadonlyMap<string, KubeObject>;
   readonly #features: Features;
-  readonly #listsLimitRanges: boolean;
+  readonly #listedKinds: ReadonlySet<string>;
   readonly #quotas: Quotas;
   readonly #admission: Readmission;
   readonly #withClass: ReturnType<typeof classDefaulterOf>;
@@ -38,11 +38,11 @@ export class Replacements {
   /** The number of evicted pods of each Job, by its name. */
   readonly #failures = new Map<string, number>();
   /** Every trial that evicts a pod gets the same successor, which admission prepares once. */
-  readonly #successors = new WeakMap<Readonly<Pod>, Successor>();
+  readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#features = features;
-    this.#listsLimitRanges = listedKinds.has("LimitRange");
+    this.#listedKinds = listedKinds;
     this.#withClass = classDefaulterOf(objects);
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
     this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
@@ -103,16 +103,14 @@ export class Replacements {
     const failure = controller?.kind === "Job" ? this.#failureOf(controller as Job, pod) : undefined;
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
-    const next: Successor =
-      controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
-        ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
-        : this.#successors.getOrInsertComputed(
-          pod,
-          () => this.#copyOf(pod, successorOf(pod, controller), source.owner),
-        );
+    const next = controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
+      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
+      : this.#successors.getOrInsertComputed(
+        pod,
+        () => this.#copyOf(pod, successorOf(pod, controller), source.owner),
+      );
     const refusal = next.refusal ??
       this.admitClaims(ephemeralClaimsOf(next.pod)) ??
-      (next.withPresentDefaults && this.#quotas.refusalOf(pods, next.withPresentDefaults)) ??
       this.#quotas.charge(pods, next.pod);
     if (refusal !== undefined) return { pod: next.pod, refusal };
     this.#charged.add(source);
@@ -131,7 +129,7 @@ export class Replacements {
     return ordinal >= firstOrdinal(set) + partitionOf(set.spec, current, this.#features);
   }
 
-  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: PodOwner): Successor {
+  #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: PodOwner): AdmittedPod {
     const original = withoutEdits(pod, successor);
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
     const given = { ...original, spec, status: {} };
@@ -141,7 +139,9 @@ export class Replacements {
       this.#withNewDefaults(given, same, successor ?? podPartOf(owner.object ?? {})?.pod),
     );
     // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
-    if (same.refusal !== undefined && copy.refusal !== undefined && successor !== undefined) {
+    // A StatefulSet creates a pod below its partition from an earlier template, which the input lacks.
+    const hasTemplate = successor !== undefined && ["", revisionOf(pod)].includes(revisionOf(successor));
+    if (same.refusal !== undefined && copy.refusal !== undefined && hasTemplate) {
       return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
     }
     // Admission seldom changes anything, and then its copy need not be kept.
@@ -154,21 +154,19 @@ export class Replacements {
 
   /**
    * Admission judges the pod with the LimitRanges' present defaults. The result keeps each earlier amount that is
-   * larger, because a webhook may have raised it, and would do so again.
+   * larger, because a webhook may have raised it, and would do so again. It loses those whose default is known to be gone.
    * @param same what admission makes of the pod with its earlier defaults
    */
-  #withNewDefaults(pod: Readonly<Pod>, same: AdmittedPod, template: Readonly<Pod> | undefined): Successor {
-    // The Vertical Pod Autoscaler has replaced the stated requests, which only a template could still show.
-    if (template === undefined && pod.metadata?.annotations?.vpaUpdates !== undefined) return same;
+  #withNewDefaults(pod: Readonly<Pod>, same: AdmittedPod, template: Readonly<Pod> | undefined): AdmittedPod {
+    // Only a template could still show the requests that were stated.
+    if (template === undefined && isSizedByAutoscaler(pod)) return same;
     const bare = withoutDefaultResources(pod, template);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
     if (same.refusal !== undefined || defaulted.refusal !== undefined) return defaulted;
     if (equalJson(same.pod.spec, defaulted.pod.spec)) return same;
-    const larger = withLargerResources(defaulted.pod, same.pod);
-    return this.#listsLimitRanges
-      ? { pod: larger, withPresentDefaults: withLargerResources(defaulted.pod, withoutDefaultResources(pod)) }
-      : { pod: larger };
+    const complete = withLargerResources(defaulted.pod, withoutKnownDefaults(pod, this.#listedKinds));
+    return { pod: withLargerResources(complete, same.pod, { addsMissing: false }) };
   }
 
   /** A lost pod counts as a failure of its Job, unless a rule ignores disruptions. */
@@ -191,7 +189,7 @@ export class Replacements {
 }
 
 /** The input may lack the RuntimeClass from which a pod has its overhead. */
-function withOverheadOf({ spec }: Readonly<Pod>, next: Successor): Successor {
+function withOverheadOf({ spec }: Readonly<Pod>, next: AdmittedPod): AdmittedPod {
   if (spec?.overhead !== undefined && next.pod.spec !== undefined) next.pod.spec.overhead ??= spec.overhead;
   return next;
 }

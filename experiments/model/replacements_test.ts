@@ -242,3 +242,35 @@ Deno.test("a dump without ReplicaSets shows a pod's defaults by its Deployment's
   const web = workload("Deployment", "web", 1, requesting(2));
   assert.match(await lose(...pods, web, rangeOf({ default: { cpu: "1" } })), /^does not fit.*cpu limit of 1/);
 });
+
+Deno.test("a replacement whose defaults are gone counts against the quota of BestEffort pods", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu request for container c" };
+  const pods = withMetadata(podsOf("Deployment", "web", ["n0", "n0"], requesting(1)), { annotations });
+  const quota = (scope: string) => objectOf("ResourceQuota", "q", { spec: { hard: { pods: "1" }, scopes: [scope] } });
+  assert.match(await lose(...pods, rangeOf({}), quota("BestEffort")), /^does not fit.*exceeded quota/);
+  assert.match(await lose(...pods, rangeOf({}), quota("NotBestEffort")), /^fits/);
+});
+
+Deno.test("a refused pod below a partition is not replaced from the new template", async () => {
+  const labels = { app: "db", "controller-revision-hash": "db-1" };
+  const pods = withMetadata(podsOf("StatefulSet", "db", ["n0"], requesting(1)), { labels });
+  const set = workload("StatefulSet", "db", 1, requesting(2), { updateStrategy: { rollingUpdate: { partition: 1 } } });
+  const held = { ...set, metadata: { ...set.metadata, uid: "uid-db" }, status: { updateRevision: "db-2" } };
+  assert.match(await lose(...pods, held, rangeOf({ min: { cpu: "2" } })), /^does not fit.*minimum cpu/);
+});
+
+Deno.test("LimitRanges with different defaults leave the verdict unknown, for pods that take one", async () => {
+  const ranges = (...all: string[]) =>
+    all.map((memory, i) => ({ ...rangeOf({ defaultRequest: { memory } }), metadata: { name: `l${i}` } }));
+  const web = podsOf("Deployment", "web", ["n0"], requesting(1));
+  const containers = [{ name: "c", image: "app", resources: { limits: { memory: "1Gi" } } }];
+  assert.match(await lose(...web, ...ranges("1Gi", "2Gi")), /^unknown/);
+  assert.match(await lose(...web, ...ranges("1Gi", "1024Mi")), /^fits/);
+  assert.match(await lose(...podsOf("Deployment", "web", ["n0"], { containers }), ...ranges("1Gi", "2Gi")), /^fits/);
+  const outcome = await benchOn(
+    [node("n0"), ...ranges("1Gi", "2Gi")],
+    (directory) => ({ add: [`${directory}/app.yaml`] }),
+    { "app.yaml": [workload("Deployment", "new", 1, requesting(1))] },
+  );
+  assert.equal(answerIn(outcome).verdict, "unknown");
+});

@@ -67,6 +67,9 @@ function caseOf(seed: number): Case {
   });
   const limited = choose(...names);
   const hard = { [`${choose("requests", "limits")}.${limited}`]: `${choose(6, 10, 14, 99, 99)}${units[limited]}` };
+  // A pod that loses all its defaults may move from one of these scopes to the other.
+  const scoped = { hard: { pods: `${choose(1, 2, 3, 9)}` }, scopes: [choose("BestEffort", "NotBestEffort")] };
+  const spec = choose<object>({ hard }, { hard }, { hard }, scoped);
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   return {
     namespace,
@@ -74,9 +77,7 @@ function caseOf(seed: number): Case {
     deployment: workload("Deployment", `${namespace}/web`, 2, { containers }),
     later: [
       ...rangesOf(after),
-      ...choose(true, true, true, false)
-        ? [objectOf("v1", "ResourceQuota", "quota", { metadata, spec: { hard } })]
-        : [],
+      ...choose(true, true, true, false) ? [objectOf("v1", "ResourceQuota", "quota", { metadata, spec })] : [],
       objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", {
         metadata,
         spec: { scaleTargetRef, maxReplicas: maximum },

@@ -106,14 +106,6 @@ export class Quotas {
     return this.#charge(info, object, delta);
   }
 
-  /** Returns the API's message if a quota would refuse the object now, and charges nothing in either case. */
-  refusalOf(info: ResourceInfo, object: KubeObject): string | undefined {
-    const restore = this.save(namespaceOf(object));
-    const refusal = this.charge(info, object);
-    restore();
-    return refusal;
-  }
-
   /** Charges that many objects which count only by their number, and returns whether the quotas have room for them. */
   reserve(info: ResourceInfo, object: KubeObject, count: number): boolean {
     if (count <= 0) return true;

@@ -1,5 +1,5 @@
 import type { KubeObject } from "../../../api/meta.ts";
-import { podsWithDefaultsInDoubt } from "../../model/default_resources.ts";
+import { conflictingDefaultsTestOf, podsWithDefaultsInDoubt } from "../../model/default_resources.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf, podPartOf } from "../../objects/objects.ts";
@@ -18,7 +18,11 @@ export const notJudged: Cause = {
 };
 
 /** A running cluster shows the pods of every custom resource, whereas manifests do not. */
-export function unjudgeableOf({ own, application: { workloads }, isRunning, contents }: SurveySubject): Doubt[] {
+export function unjudgeableOf(subject: SurveySubject): Doubt[] {
+  const { own, given, application: { workloads }, isRunning, contents } = subject;
+  const hasConflict = conflictingDefaultsTestOf(given.map(({ object }) => object));
+  const atRandom = workloads.filter((each) => each.replicas !== 0 && hasConflict(each.namespace, each.template))
+    .map(withConflictingDefaults);
   if (isRunning) {
     const replaced = workloads.filter(({ replicas }) => replicas);
     const hasClasses = contents?.listedKinds.has("RuntimeClass");
@@ -30,6 +34,7 @@ export function unjudgeableOf({ own, application: { workloads }, isRunning, cont
       contents && podsWithDefaultsInDoubt(contents, contents.pods).map(({ owner }) => workloadNameOf(owner)),
     );
     return [
+      ...atRandom,
       ...replaced.flatMap(unplaceable),
       ...replaced.filter(({ name }) => inDoubt.has(name)).map(withDefaultsInDoubt),
       ...replaced.filter(({ name }) => edited.has(name)).map(withEditedImage),
@@ -37,12 +42,13 @@ export function unjudgeableOf({ own, application: { workloads }, isRunning, cont
     ];
   }
   const known = new Set(workloads.map(({ name }) => name));
-  return own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each) => ({
+  const hidden = own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each): Doubt => ({
     blamed: named(each),
     severity: "warning",
     explanation: "Its operator does not run here, so the workloads that it may make were not judged.",
     remedy: advice(adviceFor(each.object)),
   }));
+  return [...hidden, ...atRandom];
 }
 
 function unplaceable(workload: Workload): Doubt[] {
@@ -63,6 +69,17 @@ function withEditedImage(workload: Workload): Doubt {
     severity: "warning",
     explanation: "A pod's image was changed in place, so the template's image may not become ready in a replacement.",
     remedy: advice("Put that image into the template before a drain."),
+  };
+}
+
+function withConflictingDefaults(workload: Workload): Doubt {
+  return {
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation:
+      "LimitRanges give its pods different defaults. Kubernetes picks one at random, and may refuse the pod.",
+    remedy: advice("Keep each default in one LimitRange, or state the value in its template."),
   };
 }
 

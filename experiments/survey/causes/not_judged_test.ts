@@ -39,3 +39,14 @@ Deno.test("notJudged warns of a default limit that a quota demands, if its Limit
   const range = objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
   assert.equal((await fixture([web, range])).atRest(notJudged), "");
 });
+
+Deno.test("notJudged warns of LimitRanges with different defaults, in a cluster and in manifests", async () => {
+  const ranges = (...all: string[]) =>
+    all.map((memory, i) =>
+      objectOf("v1", "LimitRange", `l${i}`, { spec: { limits: [{ type: "Container", default: { memory } }] } })
+    );
+  const conflict = /^warning deployment.*different defaults/;
+  assert.match((await fixture([app(), ranges("1Gi", "2Gi")])).atRest(notJudged), conflict);
+  assert.match((await fixture([app(), ranges("1Gi", "2Gi")], asManifests)).atRest(notJudged), conflict);
+  assert.equal((await fixture([app(), ranges("1Gi", "1Gi")])).atRest(notJudged), "");
+});
