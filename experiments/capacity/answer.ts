@@ -14,7 +14,6 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
-import { defaultsRemarks } from "../model/default_resources.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
   evictionPolicyRemarks,
@@ -27,6 +26,7 @@ import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
 import type { PodState, Simulation } from "../model/placement/simulation.ts";
 import { objectsOf, type Overcount, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { defaultsRemarks } from "../model/uncertain_defaults.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";

@@ -1,26 +1,27 @@
 /** A replacement does not inherit the requests and limits that a LimitRange has given to the running pod. */
 import type { LimitRange, Pod } from "../../api/gen/types.ts";
 import { clone } from "../../api/json_value.ts";
-import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { compareQuantities, parseQuantity } from "../../api/quantity.ts";
 import { pods } from "../../api/resources.ts";
-import { setPodDefaults } from "../../api/rules/pod_defaults.ts";
-import { setDefaultLimits } from "../../apiserver/admission/limit_ranger.ts";
-import { nameOf, namespaceOf, ofKind, podPartOf } from "../objects/objects.ts";
-import { ownerText } from "../objects/owners.ts";
-import type { ClusterContents, ClusterPod } from "./contents.ts";
-import { Quotas } from "./placement/quotas.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { containersWithPaths } from "../../api/rules/pod_containers.ts";
+import { validatePodResources } from "../../api/rules/pod_spec.ts";
+import { validateRequirements } from "../../api/rules/resource_lists.ts";
+import { invalid } from "../../api/status.ts";
+import { checkLimits } from "../../apiserver/admission/limit_ranger.ts";
+import { displayName } from "../../apiserver/admission/plugin.ts";
+import { podPartOf } from "../objects/objects.ts";
+import type { PodOwner } from "../objects/owners.ts";
+import { hasUnfinishedRollout } from "../objects/workloads.ts";
 
-const annotation = "kubernetes.io/limit-ranger";
+export const limitRangerAnnotation = "kubernetes.io/limit-ranger";
 
 /**
  * Returns the pod without the requests and limits that LimitRanger's annotation lists, or itself if it has none.
  * @param template removes also those that it does not state, because the annotation covers only one LimitRange
  */
 export function withoutDefaultResources(pod: Readonly<Pod>, template?: Readonly<Pod>): Readonly<Pod> {
-  const text = pod.metadata?.annotations?.[annotation];
+  const text = pod.metadata?.annotations?.[limitRangerAnnotation];
   if (text === undefined) return pod;
   const copy: Pod = clone(pod);
   const resourcesOf = new Map(allContainers(copy.spec).map(({ name, resources }) => [name, resources]));
@@ -42,6 +43,28 @@ export function withoutDefaultResources(pod: Readonly<Pod>, template?: Readonly<
     }
   }
   return copy;
+}
+
+/** Returns the template of a pod's owner, unless the pod may be of an earlier one. */
+export function settledTemplateOf({ object = {} }: PodOwner): Pod | undefined {
+  return hasUnfinishedRollout(object) ? undefined : podPartOf(object)?.pod;
+}
+
+/**
+ * Checks a pod that has its defaults. Those can make it invalid, as when a default limit is below the stated request.
+ * @throws ApiError
+ */
+export function checkResources(ranges: readonly LimitRange[], pod: Pod): void {
+  if (ranges.length === 0) return;
+  const { spec = { containers: [] } } = pod;
+  const claims = new Set(spec.resourceClaims?.map(({ name }) => name));
+  const errors = [
+    ...containersWithPaths(spec, "spec")
+      .flatMap(({ container, path }) => validateRequirements(container.resources, claims, `${path}.resources`)),
+    ...validatePodResources(spec, "spec"),
+  ];
+  if (errors.length > 0) throw invalid(pods, displayName(pod), errors);
+  checkLimits(ranges, pods, pod);
 }
 
 /** Whether the Vertical Pod Autoscaler's webhook has set the pod's requests. */
@@ -72,79 +95,4 @@ export function withLargerResources(pod: Readonly<Pod>, other: Readonly<Pod>, { 
     }
   }
   return copy;
-}
-
-/**
- * Returns the pods of which a quota demands a request or limit that neither their template nor a LimitRange of the
- * input gives. The LimitRange may have been deleted, but it may also be missing from the input, or a webhook may set
- * the value. If the input shows that it was deleted, the replacement is refused, and its pod is not among these.
- */
-export function podsWithDefaultsInDoubt(
-  { objects, listedKinds }: Pick<ClusterContents, "objects" | "listedKinds">,
-  candidates: readonly ClusterPod[],
-): ClusterPod[] {
-  const ranges = Map.groupBy(ofKind<LimitRange>(objects, "LimitRange"), namespaceOf);
-  const quotaNamespaces = new Set(ofKind(objects, "ResourceQuota").map(namespaceOf));
-  const defaulted = candidates.filter(({ pod }) =>
-    pod.metadata?.annotations?.[annotation] !== undefined && quotaNamespaces.has(namespaceOf(pod))
-  );
-  if (defaulted.length === 0) return [];
-  const unusedQuotas = new Quotas(objects, { present: [], reported: [], ended: [] });
-  function isRefused(given: Readonly<Pod>): boolean {
-    const pod: Pod = clone(given);
-    setDefaultLimits(ranges.get(namespaceOf(pod)) ?? [], pod);
-    const restore = unusedQuotas.save(namespaceOf(pod));
-    const refusal = unusedQuotas.charge(pods, pod);
-    restore();
-    return refusal !== undefined;
-  }
-  return defaulted.filter(({ pod, owner }) =>
-    isRefused(withoutDefaultResources(pod, podPartOf(owner.object ?? {})?.pod)) &&
-    !isRefused(withoutKnownDefaults(pod, listedKinds))
-  );
-}
-
-/**
- * Returns a test of whether a new pod takes a default on which the LimitRanges of its namespace disagree. Kubernetes
- * applies them in no fixed order, so each pod may get another value.
- */
-export function conflictingDefaultsTestOf(
-  objects: readonly KubeObject[],
-): (namespace: string, pod: Readonly<Pod>, template?: Readonly<Pod>) => boolean {
-  // A manifest's LimitRange replaces the cluster's of the same name.
-  const latest = new Map(ofKind<LimitRange>(objects, "LimitRange").map((each) => [nameOf(each), each]));
-  const ranges = Map.groupBy(latest.values(), namespaceOf);
-  return (namespace, pod, template) => {
-    const own = ranges.get(namespace) ?? [];
-    if (own.length < 2) return false;
-    const bare: Pod = clone(withoutDefaultResources(pod, template));
-    setPodDefaults(bare);
-    const outcomes = own.map((first) => {
-      const copy: Pod = clone(bare);
-      setDefaultLimits([first, ...own], copy);
-      return allContainers(copy.spec).map(({ resources: { requests = {}, limits = {} } = {} }) =>
-        [requests, limits].map((amounts) =>
-          Object.entries(amounts).map(([name, amount]) => `${name}=${parseQuantity(amount).nanos}`).sort()
-        )
-      ).join(";");
-    });
-    return new Set(outcomes).size > 1;
-  };
-}
-
-/** @param replacements the evicted pods that have got a node @param created those and all other pods that are new */
-export function defaultsRemarks(
-  contents: ClusterContents,
-  replacements: readonly ClusterPod[],
-  created: readonly ClusterPod[],
-): Remark[] {
-  const ownersOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
-  const hasConflict = conflictingDefaultsTestOf(contents.objects);
-  const atRandom = created.filter(({ pod, owner }) =>
-    hasConflict(owner.namespace, pod, podPartOf(owner.object ?? {})?.pod)
-  );
-  return [
-    ...remarkOn("unknown", "defaults-in-doubt", ownersOf(podsWithDefaultsInDoubt(contents, replacements))),
-    ...remarkOn("unknown", "defaults-conflict", ownersOf(atRandom)),
-  ];
 }

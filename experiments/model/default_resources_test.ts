@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { Pod, ResourceRequirements } from "../../api/gen/types.ts";
-import { objectOf } from "../../tests/kit/objects.ts";
-import { conflictingDefaultsTestOf, withLargerResources, withoutDefaultResources } from "./default_resources.ts";
+import { withLargerResources, withoutDefaultResources } from "./default_resources.ts";
 
 function podWith(resources: ResourceRequirements): Pod {
   const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu request for container other" };
@@ -44,11 +43,4 @@ Deno.test("withLargerResources() compares each amount by its value", () => {
     ),
     podWith({ requests: { cpu: "1", memory: "1Gi" }, limits: { cpu: "2" } }),
   );
-});
-
-Deno.test("an update of a LimitRange does not conflict with its earlier version", () => {
-  const range = (name: string, cpu: string) =>
-    objectOf("v1", "LimitRange", name, { spec: { limits: [{ type: "Container", default: { cpu } }] } });
-  assert.equal(conflictingDefaultsTestOf([range("a", "1"), range("b", "2")])("default", podWith({})), true);
-  assert.equal(conflictingDefaultsTestOf([range("a", "1"), range("a", "2")])("default", podWith({})), false);
 });

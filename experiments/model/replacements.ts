@@ -12,6 +12,7 @@ import type { PodOwner } from "../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import {
   isSizedByAutoscaler,
+  settledTemplateOf,
   withLargerResources,
   withoutDefaultResources,
   withoutKnownDefaults,
@@ -134,13 +135,11 @@ export class Replacements {
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
     const given = { ...original, spec, status: {} };
     const same = this.#admission.prepare(given);
-    const copy = withOverheadOf(
-      pod,
-      this.#withNewDefaults(given, same, successor ?? podPartOf(owner.object ?? {})?.pod),
-    );
-    // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
     // A StatefulSet creates a pod below its partition from an earlier template, which the input lacks.
     const hasTemplate = successor !== undefined && ["", revisionOf(pod)].includes(revisionOf(successor));
+    const template = hasTemplate ? successor : settledTemplateOf(owner);
+    const copy = withOverheadOf(pod, this.#withNewDefaults(given, same, template));
+    // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
     if (same.refusal !== undefined && copy.refusal !== undefined && hasTemplate) {
       return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
     }
@@ -154,16 +153,17 @@ export class Replacements {
 
   /**
    * Admission judges the pod with the LimitRanges' present defaults. The result keeps each earlier amount that is
-   * larger, because a webhook may have raised it, and would do so again. It loses those whose default is known to be gone.
+   * larger, because a webhook may have raised it, and would do so again. It loses those whose default is known to
+   * be gone.
    * @param same what admission makes of the pod with its earlier defaults
    */
   #withNewDefaults(pod: Readonly<Pod>, same: AdmittedPod, template: Readonly<Pod> | undefined): AdmittedPod {
-    // Only a template could still show the requests that were stated.
+    // The autoscaler has replaced the stated requests, and only a template would show them.
     if (template === undefined && isSizedByAutoscaler(pod)) return same;
     const bare = withoutDefaultResources(pod, template);
     if (bare === pod) return same;
     const defaulted = this.#admission.prepare(bare);
-    if (same.refusal !== undefined || defaulted.refusal !== undefined) return defaulted;
+    if (defaulted.refusal !== undefined) return defaulted;
     if (equalJson(same.pod.spec, defaulted.pod.spec)) return same;
     const complete = withLargerResources(defaulted.pod, withoutKnownDefaults(pod, this.#listedKinds));
     return { pod: withLargerResources(complete, same.pod, { addsMissing: false }) };

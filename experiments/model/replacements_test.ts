@@ -274,3 +274,27 @@ Deno.test("LimitRanges with different defaults leave the verdict unknown, for po
   );
   assert.equal(answerIn(outcome).verdict, "unknown");
 });
+
+Deno.test("a replacement keeps its raised request although its earlier limit is above a new maximum", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "5" }, limits: { cpu: "10" } } }];
+  const pods = withMetadata(podsOf("Deployment", "web", ["n0", "n1"], { containers }), { annotations });
+  const range = rangeOf({ default: { cpu: "2" }, max: { cpu: "9" } });
+  assert.match(await lose(...pods, workload("Deployment", "web", 2, requesting(1)), range), /^does not fit/);
+});
+
+Deno.test("a newer template does not hide that a pod's own request is above the default limit", async () => {
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "2" }, limits: { cpu: "4" } } }];
+  const labels = { app: "db", "controller-revision-hash": "db-1" };
+  const status = { observedGeneration: 1, replicas: 1, updateRevision: "db-2" };
+  for (const kind of ["Deployment", "StatefulSet"]) {
+    const pods = podsOf(kind, "db", ["n0"], { containers }).map((pod): Pod => (
+      { ...pod, metadata: { ...pod.metadata, annotations, labels: { ...pod.metadata?.labels, ...labels } } }
+    ));
+    const spec = kind === "Deployment" ? { paused: true } : { updateStrategy: { rollingUpdate: { partition: 1 } } };
+    const made = workload(kind, "db", 1, requesting(1), spec);
+    const held = { ...made, metadata: { ...made.metadata, uid: "uid-db" }, status };
+    assert.match(await lose(...pods, held, rangeOf({ default: { cpu: "1" } })), /^does not fit.*cpu limit of 1/, kind);
+  }
+});

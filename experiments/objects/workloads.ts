@@ -1,5 +1,5 @@
 /** Tells how many pods a workload runs. */
-import type { Job, Pod } from "../../api/gen/types.ts";
+import type { Deployment, Job, Pod } from "../../api/gen/types.ts";
 import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isPodActive } from "../../api/pods.ts";
@@ -39,4 +39,14 @@ export function replicasOf(object: KubeObject): number {
     );
   if (isOver || getPath(object, "spec", "suspend") === true && !isQueued(object)) return 0;
   return Math.min(replicas, Number(getPath(workload, "spec", "completions") ?? Infinity));
+}
+
+/** Returns whether the workload's status counts pods of an earlier template, or lags behind its spec. */
+export function hasUnfinishedRollout(object: KubeObject): boolean {
+  if (object.kind !== "Deployment" && object.kind !== "StatefulSet") return false;
+  // The cast is safe, because a StatefulSet has these fields too.
+  const { replicas = 0, updatedReplicas, observedGeneration } = (object as Deployment).status ?? {};
+  if (observedGeneration !== undefined && observedGeneration < (object.metadata?.generation ?? 0)) return true;
+  // A controller leaves out a count of 0, whereas a status that was written by hand may just lack the count.
+  return (updatedReplicas ?? (observedGeneration === undefined ? replicas : 0)) < replicas;
 }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { objectOf, requesting } from "../../tests/kit/objects.ts";
-import { replicasOf, suspensionsOf } from "./workloads.ts";
+import { hasUnfinishedRollout, replicasOf, suspensionsOf } from "./workloads.ts";
 
 const ended = (type: string, status: string) => ({ status: { conditions: [{ type: "A", status }, { type, status }] } });
 const template = { spec: requesting(1) };
@@ -44,4 +44,14 @@ Deno.test("a suspended workload counts only if it is the manifest of a Job, whic
     assert.equal(replicasOf(object), count);
     assert.match(suspensionsOf([object])[0]?.assumed ?? "", count === 1 ? /counts as if/ : /not counted/);
   }
+});
+
+Deno.test("a rollout is unfinished before its controller has seen it, and a ReplicaSet has none", () => {
+  const isUnfinished = (kind: string, generation: number, status: object) =>
+    // The cast is safe, because only the object is read.
+    hasUnfinishedRollout(objectOf("apps/v1", kind, "web", { metadata: { generation }, status }));
+  const status = { observedGeneration: 1, replicas: 2 };
+  assert.equal(isUnfinished("ReplicaSet", 1, status), false);
+  assert.equal(isUnfinished("Deployment", 1, { ...status, updatedReplicas: 2 }), false);
+  assert.equal(isUnfinished("Deployment", 2, { ...status, updatedReplicas: 2 }), true);
 });

@@ -8,11 +8,8 @@ import { clone } from "../../../api/json_value.ts";
 import { systemPriorities } from "../../../api/kinds/priority_class.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { persistentVolumeClaims, pods, type ResourceInfo } from "../../../api/resources.ts";
-import { containersWithPaths } from "../../../api/rules/pod_containers.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
-import { validatePodResources } from "../../../api/rules/pod_spec.ts";
-import { validateRequirements } from "../../../api/rules/resource_lists.ts";
-import { forbidden, invalid } from "../../../api/status.ts";
+import { forbidden } from "../../../api/status.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { checkLimits, setDefaultLimits } from "../../../apiserver/admission/limit_ranger.ts";
 import { refuseIfTerminating } from "../../../apiserver/admission/namespace_lifecycle.ts";
@@ -25,6 +22,7 @@ import { infoOfObject, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { defaultClassOf } from "../../objects/priority_classes.ts";
 import { messageOf } from "../api_errors.ts";
 import type { ClusterContents } from "../contents.ts";
+import { checkResources } from "../default_resources.ts";
 import { byKey } from "../volumes.ts";
 import type { Admission, AdmittedPod } from "./admission.ts";
 import { nodeSelectorsOf } from "./namespace_selectors.ts";
@@ -71,8 +69,7 @@ export class Readmission implements Admission {
       this.#setPriority(pod);
       const runtimeClass = this.#runtimeClasses.find(({ metadata }) => metadata?.name === pod.spec?.runtimeClassName);
       if (this.#listedKinds.has("RuntimeClass") || runtimeClass) applyRuntimeClass(pod, runtimeClass ?? null);
-      if (ranges.length > 0) validateResources(pod);
-      checkLimits(ranges, pods, pod);
+      checkResources(ranges, pod);
       if (namespace !== undefined && pod.spec !== undefined) {
         const { policy } = policyOf(namespace.metadata?.labels ?? {});
         const subject = { metadata: pod.metadata ?? {}, spec: pod.spec };
@@ -113,16 +110,4 @@ export class Readmission implements Admission {
     spec.priority = found?.value ?? systemPriorities[name ?? ""] ?? spec.priority ?? 0;
     if (found?.preemptionPolicy !== undefined) spec.preemptionPolicy = found.preemptionPolicy;
   }
-}
-
-/** A default can make a valid pod invalid, as when a default limit is below the stated request. @throws ApiError */
-function validateResources(pod: Pod): void {
-  const { spec = { containers: [] } } = pod;
-  const claims = new Set(spec.resourceClaims?.map(({ name }) => name));
-  const errors = [
-    ...containersWithPaths(spec, "spec")
-      .flatMap(({ container, path }) => validateRequirements(container.resources, claims, `${path}.resources`)),
-    ...validatePodResources(spec, "spec"),
-  ];
-  if (errors.length > 0) throw invalid(pods, displayName(pod), errors);
 }

@@ -1,6 +1,6 @@
 import type { KubeObject } from "../../../api/meta.ts";
-import { conflictingDefaultsTestOf, podsWithDefaultsInDoubt } from "../../model/default_resources.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
+import { conflictingDefaultsTestOf, podsWithDefaultsInDoubt } from "../../model/uncertain_defaults.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf, podPartOf } from "../../objects/objects.ts";
 import { named, type Workload } from "../input/application.ts";

@@ -43,7 +43,7 @@ Deno.test("notJudged warns of a default limit that a quota demands, if its Limit
 Deno.test("notJudged warns of LimitRanges with different defaults, in a cluster and in manifests", async () => {
   const ranges = (...all: string[]) =>
     all.map((memory, i) =>
-      objectOf("v1", "LimitRange", `l${i}`, { spec: { limits: [{ type: "Container", default: { memory } }] } })
+      objectOf("v1", "LimitRange", `l${i}`, { spec: { limits: [{ type: "Container", defaultRequest: { memory } }] } })
     );
   const conflict = /^warning deployment.*different defaults/;
   assert.match((await fixture([app(), ranges("1Gi", "2Gi")])).atRest(notJudged), conflict);

@@ -1,5 +1,5 @@
 /** The traits of a workload that decide what it needs, and what it can bear. */
-import type { Container, Deployment, ServicePort } from "../../../api/gen/types.ts";
+import type { Container, ServicePort } from "../../../api/gen/types.ts";
 import { scaledValue } from "../../../api/int_or_string.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { type Labels, matchesLabelSelector } from "../../../api/labels.ts";
@@ -41,16 +41,6 @@ export function whyQuorum(workload: Workload): string | undefined {
 /** A workload that is paused, partitioned or updated by hand does not finish a rollout by itself. */
 export function hasRollout({ object }: Workload): boolean {
   return /^(Deployment|StatefulSet|DaemonSet)$/.test(object.kind ?? "") && !isUpdatedByHand(object);
-}
-
-/** Returns whether the workload's status counts pods of an earlier template, or lags behind its spec. */
-export function hasUnfinishedRollout({ object }: Workload): boolean {
-  if (object.kind !== "Deployment" && object.kind !== "StatefulSet") return false;
-  // The cast is safe, because a StatefulSet has these fields too.
-  const { replicas = 0, updatedReplicas, observedGeneration } = (object as Deployment).status ?? {};
-  if (observedGeneration !== undefined && observedGeneration < (object.metadata?.generation ?? 0)) return true;
-  // A controller leaves out a count of 0, whereas a status that was written by hand may just lack the count.
-  return (updatedReplicas ?? (observedGeneration === undefined ? replicas : 0)) < replicas;
 }
 
 /** The pod of a Job, or one that an operator runs once, is meant to end. */

@@ -1,10 +1,8 @@
 import assert from "node:assert/strict";
 import { app, type AppShape, budget, fixture, quorum, threeNodes } from "../testing.ts";
-import type { Workload } from "./application.ts";
 import {
   cutContainerOf,
   hasProbe,
-  hasUnfinishedRollout,
   isJob,
   isPlaceholder,
   keptBy,
@@ -84,14 +82,4 @@ Deno.test("hasProbe() accepts a readiness or startup probe of any container", as
   const has = (field: string) =>
     hasProbe({ ...workload, template: { spec: { containers: [{ name: "a" }, { name: "b", [field]: {} }] } } });
   assert.deepEqual(["readinessProbe", "startupProbe", "livenessProbe"].map(has), [true, true, false]);
-});
-
-Deno.test("a rollout is unfinished before its controller has seen it, and a ReplicaSet has none", () => {
-  const isUnfinished = (kind: string, generation: number, status: object) =>
-    // The cast is safe, because only the object is read.
-    hasUnfinishedRollout({ object: { kind, metadata: { generation }, status } } as unknown as Workload);
-  const status = { observedGeneration: 1, replicas: 2 };
-  assert.equal(isUnfinished("ReplicaSet", 1, status), false);
-  assert.equal(isUnfinished("Deployment", 1, { ...status, updatedReplicas: 2 }), false);
-  assert.equal(isUnfinished("Deployment", 2, { ...status, updatedReplicas: 2 }), true);
 });

@@ -9,11 +9,11 @@ import { hasAutoscaler, NewNodes } from "../../model/placement/new_nodes.ts";
 import type { PodState } from "../../model/placement/simulation.ts";
 import type { Remark } from "../../model/remark.ts";
 import { ownerNameOf } from "../../objects/objects.ts";
+import { hasUnfinishedRollout } from "../../objects/workloads.ts";
 import { damagesOf } from "../damage.ts";
 import type { Evidence } from "../evidence.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveyNode } from "../input/nodes.ts";
-import { hasUnfinishedRollout } from "../input/workloads.ts";
 import { isOutage, losesControlPlane, type Loss, maximumOf } from "../losses.ts";
 import { type Obstacle, severeFirst, standingObstacles } from "../obstacles.ts";
 import type { ClusterAtRest } from "./model.ts";
@@ -204,7 +204,8 @@ export class Placer {
     const obstacle = observation.worstObstacleOf(waiting);
     // In a rollout, some of the new pods would have another template than the copied pod.
     const hasSeveralRevisions = new Set(present.map(({ source }) => ownerNameOf(source.pod))).size > 1;
-    const isInconclusive = lacksPods || obstacle === null && (hasSeveralRevisions || hasUnfinishedRollout(workload));
+    const isInconclusive = lacksPods ||
+      obstacle === null && (hasSeveralRevisions || hasUnfinishedRollout(workload.object));
     const unharmed = { before, spared: before, lowest: before, isServed: true, refusals: [] };
     return [{ loss, workload, ...unharmed, after, obstacle, isStuck: obstacle !== null, isInconclusive }, ...victims];
   }

@@ -12,8 +12,9 @@ import { Rollouts } from "../../model/placement/rollouts.ts";
 import type { PodState } from "../../model/placement/simulation.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf } from "../../objects/objects.ts";
+import { hasUnfinishedRollout } from "../../objects/workloads.ts";
 import { selectorOfService, type Workload } from "../input/application.ts";
-import { hasRollout, hasUnfinishedRollout, podNameLabels } from "../input/workloads.ts";
+import { hasRollout, podNameLabels } from "../input/workloads.ts";
 import type { ClusterAtRest } from "../placement/model.ts";
 import { patchedContents } from "./patched_subject.ts";
 
@@ -51,7 +52,7 @@ export async function unsafeRolloutsOf(
 function whyUnsafe(workload: Workload, model: ClusterAtRest): string | undefined {
   const ready = model.readyCountOf(workload);
   if (!hasRollout(workload)) return "the workload is paused, partitioned or updated by hand";
-  if (hasUnfinishedRollout(workload)) return "the workload's last rollout has not finished";
+  if (hasUnfinishedRollout(workload.object)) return "the workload's last rollout has not finished";
   if (ready < (workload.replicas ?? 0)) return "its rollout would begin while some pods are not ready";
   if (model.podsOf(workload).some(({ pod }) => hasEditedImage(pod, workload.template))) {
     return "its rollout would undo the change of a pod's image";
