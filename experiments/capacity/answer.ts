@@ -89,7 +89,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   };
   const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound");
   const created = pods.filter(({ isEvicted, source, state }) =>
-    scenario.added.has(source) || isEvicted && state !== "gone"
+    scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));

@@ -2,6 +2,7 @@
 import type { Service } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/cache.ts";
 import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
+import { injectedInto } from "../model/new_pods.ts";
 import { groupOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
@@ -254,6 +255,12 @@ function limitsOfLosses(
       "admission policies that may refuse replacement pods",
       (text) =>
         `These bindings of admission policies may refuse or change a replacement pod, and were not evaluated: ${text}.`,
+    ),
+    ...about(
+      [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, before)).map(([name]) => name),
+      "injected containers",
+      (text) =>
+        `The new pods of these workloads lack the containers that were injected into the present ones: ${text}.`,
     ),
     ...when(
       zonesOf(nodes).length <= 1,

@@ -16,6 +16,7 @@ import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
+import { withoutKnownDefaults } from "../default_resources.ts";
 import { endsInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
@@ -126,7 +127,9 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const injected = endsInjection(object, before) ? undefined : injectedInto(existing.map(({ pod }) => pod), before);
+    // LimitRanger runs again after the webhooks, and gives an injected container the present defaults.
+    const running = existing.map(({ pod }) => withoutKnownDefaults(pod, contents.listedKinds));
+    const injected = endsInjection(object, before) ? undefined : injectedInto(running, before);
     const wanted = injected === undefined
       ? fresh.pods
       : fresh.pods.map((each) => withInjectedContainers(each, injected));

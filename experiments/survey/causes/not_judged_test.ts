@@ -1,8 +1,9 @@
 import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
 import { sightingsOf } from "../findings.ts";
 import { app, asManifests, examined, fixture, quotaOn } from "../testing.ts";
-import { notJudged } from "./not_judged.ts";
+import { notJudged, unjudgeableOf } from "./not_judged.ts";
 
 Deno.test("notJudged warns of a custom resource of manifests, with the command that would judge it", async () => {
   const release = objectOf("helm.toolkit.fluxcd.io/v2", "HelmRelease", "shop");
@@ -49,4 +50,26 @@ Deno.test("notJudged warns of LimitRanges with different defaults, in a cluster 
   assert.match((await fixture([app(), ranges("1Gi", "2Gi")])).atRest(notJudged), conflict);
   assert.match((await fixture([app(), ranges("1Gi", "2Gi")], asManifests)).atRest(notJudged), conflict);
   assert.equal((await fixture([app(), ranges("1Gi", "1Gi")])).atRest(notJudged), "");
+});
+
+Deno.test("notJudged warns of an update whose pods have injected containers, if a quota or LimitRange may refuse those", async () => {
+  const [before = {}, ...plain] = app();
+  const injected = app({ pod: { initContainers: [{ name: "proxy", image: "proxy" }] } }).slice(1);
+  async function doubtOf(pods: readonly KubeObject[], ...rules: KubeObject[]): Promise<string> {
+    const { scene } = await fixture([app(), rules], asManifests);
+    const update = {
+      before,
+      pods,
+      kept: [],
+      unsure: [],
+      unchangedTemplate: undefined,
+      hadPods: true,
+      unreadyHosts: [],
+    };
+    return unjudgeableOf({ ...scene.subject, updates: new Map([["deployment/web", update]]) })[0]?.explanation ?? "";
+  }
+  assert.match(await doubtOf(injected, quotaOn("limits.cpu", 9, 0)), /injected containers \(proxy\)/);
+  assert.match(await doubtOf(injected, objectOf("v1", "LimitRange", "l", { spec: { limits: [] } })), /injected/);
+  assert.equal(await doubtOf(injected, quotaOn("pods", 9, 0)), "");
+  assert.equal(await doubtOf(plain, quotaOn("limits.cpu", 9, 0)), "");
 });
