@@ -1,14 +1,19 @@
 /**
- * Kubernetes runs two pods in each of many namespaces, whose LimitRanges and quota are then changed. The survey gets
- * the dump, and must not pass a scale-up that Kubernetes then refuses.
+ * Kubernetes runs two pods in each of many namespaces, some with an injected container. The LimitRanges and the quota
+ * are then changed. From the dump, the survey judges a scale-up or `bench` an update, and must not pass one that
+ * Kubernetes then refuses.
  */
 import assert from "node:assert/strict";
 import type { Deployment } from "../../api/gen/types.ts";
+import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as resources from "../../api/resources.ts";
+import { must } from "../../base/assert.ts";
+import { runBench } from "../../experiments/bench_command.ts";
+import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { objectOf, workload } from "../kit/objects.ts";
+import { manifestText, objectOf, workload } from "../kit/objects.ts";
 import { type Choose, chooser } from "../kit/random.ts";
 import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { nodeOf } from "../long/capacity/random_cluster.ts";
@@ -20,6 +25,33 @@ const seeds = seedsOfVariable("SURVEY_DEFAULTS", 40, numberVariable("SURVEY_SEED
 const units = { cpu: "00m", memory: "00Mi" };
 const maximum = 4;
 
+/** This policy stands in for a webhook. It adds a container with a request for memory to the pods of some namespaces. */
+const injector = {
+  apiVersion: "v1",
+  kind: "List",
+  items: [
+    objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy", "inject", {
+      spec: {
+        matchConstraints: {
+          namespaceSelector: { matchLabels: { inject: "true" } },
+          resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+        },
+        reinvocationPolicy: "Never",
+        mutations: [{
+          patchType: "ApplyConfiguration",
+          applyConfiguration: {
+            expression: `Object{spec: Object.spec{containers: [Object.spec.containers{name: "proxy", image: "proxy",
+              resources: Object.spec.containers.resources{requests: {"memory": "200Mi"}}}]}}`,
+          },
+        }],
+      },
+    }),
+    objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicyBinding", "inject", {
+      spec: { policyName: "inject" },
+    }),
+  ],
+};
+
 /** The default request and limit of one resource, in its units. */
 type Defaults = readonly [request: number | undefined, limit: number | undefined];
 type DefaultsByResource = Readonly<Record<keyof typeof units, Defaults>>;
@@ -28,6 +60,9 @@ interface Case {
   readonly namespace: string;
   readonly first: readonly KubeObject[];
   readonly deployment: KubeObject;
+  /** The Deployment with another image, if the case is an update and not a scale-up. */
+  readonly update: KubeObject | undefined;
+  readonly isInjected: boolean;
   readonly later: readonly KubeObject[];
   /** Whether a default has shrunk or is gone. The survey then keeps the old amounts, which may exceed a quota. */
   readonly hasShrunk: boolean;
@@ -70,11 +105,16 @@ function caseOf(seed: number): Case {
   // A pod that loses all its defaults may move from one of these scopes to the other.
   const scoped = { hard: { pods: `${choose(1, 2, 3, 9)}` }, scopes: [choose("BestEffort", "NotBestEffort")] };
   const spec = choose<object>({ hard }, { hard }, { hard }, scoped);
+  const updated = containers.map((each) => ({ ...each, image: "app:2" }));
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   return {
     namespace,
     first: rangesOf(before),
     deployment: workload("Deployment", `${namespace}/web`, 2, { containers }),
+    update: choose(false, false, true)
+      ? workload("Deployment", `${namespace}/web`, 2, { containers: updated })
+      : undefined,
+    isInjected: choose(false, true) && before.memory[1] !== 1,
     later: [
       ...rangesOf(after),
       ...choose(true, true, true, false) ? [objectOf("v1", "ResourceQuota", "quota", { metadata, spec })] : [],
@@ -89,19 +129,36 @@ function caseOf(seed: number): Case {
   };
 }
 
-/** Returns the dump after the changes, and the namespaces whose Deployment then reached its maximum. */
-async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObject[]; scaled: Set<string> }> {
-  await using cluster = await RealCluster.start({ admits: true });
+/** Returns the dump after the changes, and the namespaces whose Deployment then finished its scale-up or update. */
+async function runInKubernetes(
+  cases: readonly Case[],
+  scratch: Scratch,
+): Promise<{ dump: KubeObject[]; finished: Set<string> }> {
+  await using cluster = await RealCluster.start({
+    admits: true,
+    apiServerFlags: [
+      "--feature-gates=MutatingAdmissionPolicy=true",
+      "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
+    ],
+  });
+  await cluster.kubectl("create", "-f", scratch.write(JSON.stringify(injector)));
   const allocatable = { cpu: "9999", memory: "9999Gi", pods: "9999" };
   const node = nodeOf("n0", "general", "a");
   node.status = { ...node.status, allocatable, capacity: allocatable };
   await cluster.create([
     node,
-    ...cases.map(({ namespace }) => objectOf("v1", "Namespace", namespace)),
+    ...cases.map(({ namespace, isInjected }) =>
+      objectOf("v1", "Namespace", namespace, { metadata: { labels: { inject: `${isInjected}` } } })
+    ),
   ]);
   await cluster.create(cases.flatMap(({ first }) => first));
   // The apiserver reads LimitRanges from a cache, which must have them before a pod is created.
   await cluster.settle();
+  await until(async () => {
+    const { namespace } = cases.find(({ isInjected }) => isInjected) ?? {};
+    const trial = ["run", "trial", "--image=app", `--namespace=${namespace}`, "--dry-run=server", "-o=json"];
+    return namespace === undefined || (await cluster.kubectl(...trial)).includes('"proxy"');
+  }, { description: "the injector is in force", timeoutMs: 60_000 });
   await cluster.create(cases.map(({ deployment }) => deployment));
   await until(async () => (await cluster.settle()).length === 2 * cases.length, {
     description: "each Deployment has two pods",
@@ -117,40 +174,60 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   );
   await cluster.settle();
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
-  for (const { deployment } of cases) await cluster.scale(resources.deployments, deployment, maximum);
-  await cluster.settle({ quietMs: 3_000 });
+  for (const { namespace, update } of cases) {
+    const patch = { spec: update === undefined ? { replicas: maximum } : getPath(update, "spec") };
+    await cluster.client.patch(resources.deployments, { name: "web", namespace }, "merge", patch);
+  }
+  // A rollout's next pod is refused until the quota's status shows that an old one is gone, and is then tried again.
+  await cluster.settle({ quietMs: 15_000, mayStick: new Set(cases.map(({ namespace }) => namespace)) });
   const { items } = await cluster.client.list<Deployment>(resources.deployments);
-  const scaled = items.filter(({ status }) => status?.replicas === maximum);
-  return { dump, scaled: new Set(scaled.map(({ metadata }) => metadata?.namespace ?? "")) };
+  const finished = items.filter(({ spec, status }) => status?.updatedReplicas === spec?.replicas);
+  return { dump, finished: new Set(finished.map(({ metadata }) => metadata?.namespace ?? "")) };
 }
 
-async function verdictOn({ namespace, isListed, hasReplicaSets }: Case, all: readonly KubeObject[]): Promise<string> {
+async function verdictOn(
+  { namespace, isListed, hasReplicaSets, update }: Case,
+  all: readonly KubeObject[],
+  scratch: Scratch,
+): Promise<string> {
   const own = all.filter(({ metadata }) => [namespace, "default"].includes(metadata?.namespace ?? "default"))
     .filter(({ kind }) => hasReplicaSets || kind !== "ReplicaSet");
   const other = objectOf("v1", "LimitRange", "other", { metadata: { namespace: "default" }, spec: { limits: [] } });
-  const { findings, green } = await surveyOf([], { dump: isListed ? [...own, other] : own, only: ["scale"] });
+  const dump = isListed ? [...own, other] : own;
+  if (update !== undefined) {
+    const options = { input: scratch.write(manifestText(dump)), add: [scratch.write(manifestText([update]))] };
+    const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
+    const [answer] = (await runBench({ virtual: true, ...options }, hooks)).capacity;
+    return { "fits": "passed", "does not fit": "error", "unknown": "not judged" }[must(answer, "there is one").verdict];
+  }
+  const { findings, green } = await surveyOf([], { dump, only: ["scale"] });
   if (findings.some(({ severity }) => severity === "error")) return "error";
   return green ? "passed" : "not judged";
 }
 
 testWith(
   [...upstreamPrograms(), "kubectl"],
-  "the survey passes a scale-up after a change of LimitRanges only if Kubernetes makes it",
+  "a scale-up or an update passes after a change of LimitRanges only if Kubernetes finishes it",
   async () => {
     const cases = seeds.map(caseOf);
-    const { dump, scaled } = await runInKubernetes(cases);
+    using scratch = new Scratch();
+    const { dump, finished } = await runInKubernetes(cases, scratch);
     const counts = new Map<string, number>();
     const wrong: string[] = [];
     for (const each of cases) {
-      const verdict = await verdictOn(each, dump);
-      const isScaled = scaled.has(each.namespace);
-      const exact = isScaled ? "passed" : "error";
-      const outcome = `Kubernetes ${isScaled ? "scales" : "refuses"}, survey: ${verdict}`;
+      const verdict = await verdictOn(each, dump, scratch);
+      const isFinished = finished.has(each.namespace);
+      const exact = isFinished ? "passed" : "error";
+      const outcome = `${each.update ? "update" : "scale-up"} ${
+        isFinished ? "finished" : "refused"
+      } in Kubernetes: ${verdict}`;
+      // A rollout that may get stuck is unknown by design.
+      const isExcused = verdict !== "passed" && each.hasShrunk || verdict === "not judged" && each.update !== undefined;
       counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
-      if (verdict !== exact && (verdict === "passed" || !each.hasShrunk)) wrong.push(`${each.namespace}: ${outcome}`);
+      if (verdict !== exact && !isExcused) wrong.push(`${each.namespace}: ${outcome}`);
     }
     for (const [outcome, count] of counts) console.log(`${outcome}: ${count}`);
     assert.deepEqual(wrong, [], "SURVEY_SEED=N SURVEY_DEFAULTS=1 repeats case-N");
-    assert.ok(cases.length < 10 || scaled.size > 0 && scaled.size < cases.length, "both outcomes occur");
+    assert.ok(cases.length < 10 || finished.size > 0 && finished.size < cases.length, "both outcomes occur");
   },
 );
