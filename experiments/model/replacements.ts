@@ -166,6 +166,8 @@ export class Replacements {
     if (defaulted.refusal !== undefined) return defaulted;
     if (equalJson(same.pod.spec, defaulted.pod.spec)) return same;
     const complete = withLargerResources(defaulted.pod, withoutKnownDefaults(pod, this.#listedKinds));
+    // The earlier defaults cannot return if the LimitRanges now forbid them.
+    if (same.refusal !== undefined) return { pod: complete };
     return { pod: withLargerResources(complete, same.pod, { addsMissing: false }) };
   }
 

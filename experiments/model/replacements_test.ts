@@ -298,3 +298,13 @@ Deno.test("a newer template does not hide that a pod's own request is above the 
     assert.match(await lose(...pods, held, rangeOf({ default: { cpu: "1" } })), /^does not fit.*cpu limit of 1/, kind);
   }
 });
+
+Deno.test("a replacement does not keep a default that a new maximum forbids", async () => {
+  const text = "LimitRanger plugin set: cpu request for container c; cpu limit for container c";
+  const containers = [{ name: "c", image: "app", resources: { requests: { cpu: "5" }, limits: { cpu: "5" } } }];
+  const pods = withMetadata(podsOf("Deployment", "web", ["n0", "n1"], { containers }), {
+    annotations: { "kubernetes.io/limit-ranger": text },
+  });
+  const range = rangeOf({ defaultRequest: { cpu: "1" }, default: { cpu: "1" }, max: { cpu: "2" } });
+  assert.match(await lose(...pods, range), /^fits/);
+});

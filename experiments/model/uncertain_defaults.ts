@@ -7,14 +7,14 @@ import { parseQuantity } from "../../api/quantity.ts";
 import { pods } from "../../api/resources.ts";
 import { setPodDefaults } from "../../api/rules/pod_defaults.ts";
 import { setDefaultLimits } from "../../apiserver/admission/limit_ranger.ts";
-import { nameOf, namespaceOf, ofKind, podPartOf } from "../objects/objects.ts";
+import { revisionOf } from "../../controllers/core/stateful_pods.ts";
+import { nameOf, namespaceOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { messageOf } from "./api_errors.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import {
   checkResources,
   limitRangerAnnotation,
-  settledTemplateOf,
   withoutDefaultResources,
   withoutKnownDefaults,
 } from "./default_resources.ts";
@@ -46,7 +46,7 @@ export function podsWithDefaultsInDoubt(
     return refusal !== undefined;
   }
   return defaulted.filter(({ pod, owner }) =>
-    isRefused(withoutDefaultResources(pod, settledTemplateOf(owner))) &&
+    isRefused(withoutDefaultResources(pod, podPartOf(owner.object ?? {})?.pod)) &&
     !isRefused(withoutKnownDefaults(pod, listedKinds))
   );
 }
@@ -93,7 +93,11 @@ export function defaultsRemarks(
 ): Remark[] {
   const ownersOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
   const hasConflict = conflictingDefaultsTestOf(contents.objects);
-  const atRandom = created.filter(({ pod, owner }) =>
+  // The pods of one controller and revision take the same defaults.
+  const samples = new Map(
+    created.map((each) => [`${ownerText(each.owner)} ${ownerNameOf(each.pod)} ${revisionOf(each.pod)}`, each]),
+  );
+  const atRandom = [...samples.values()].filter(({ pod, owner }) =>
     hasConflict(owner.namespace, pod, podPartOf(owner.object ?? {})?.pod)
   );
   return [

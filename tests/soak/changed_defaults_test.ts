@@ -228,6 +228,7 @@ testWith(
     }
     for (const [outcome, count] of counts) console.log(`${outcome}: ${count}`);
     assert.deepEqual(wrong, [], "SURVEY_SEED=N SURVEY_DEFAULTS=1 repeats case-N");
+    assert.ok(cases.length < 40 || counts.has("update finished in Kubernetes: passed"), "some update fits");
     assert.ok(cases.length < 10 || finished.size > 0 && finished.size < cases.length, "both outcomes occur");
   },
 );

@@ -127,8 +127,9 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    // LimitRanger runs again after the webhooks, and gives an injected container the present defaults.
-    const running = existing.map(({ pod }) => withoutKnownDefaults(pod, contents.listedKinds));
+    // LimitRanger runs again after the webhooks, so the injected containers, which are copied from the first pod, get
+    // the present defaults.
+    const running = existing.map(({ pod }, i) => i === 0 ? withoutKnownDefaults(pod, contents.listedKinds) : pod);
     const injected = endsInjection(object, before) ? undefined : injectedInto(running, before);
     const wanted = injected === undefined
       ? fresh.pods

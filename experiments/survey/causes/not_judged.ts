@@ -1,17 +1,15 @@
-import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { allContainers } from "../../../api/pods.ts";
-import { endsInjection, injectedInto } from "../../model/new_pods.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
 import { conflictingDefaultsTestOf, podsWithDefaultsInDoubt } from "../../model/uncertain_defaults.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
-import { nameOf, namespaceOf, podPartOf } from "../../objects/objects.ts";
+import { nameOf, podPartOf } from "../../objects/objects.ts";
 import { named, type Workload } from "../input/application.ts";
 import { mayBringPods } from "../input/custom_workloads.ts";
 import type { SurveySubject } from "../input/input.ts";
 import { workloadNameOf } from "../input/running_application.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Cause, Doubt } from "../weakness.ts";
+import { injectionDoubtsOf } from "./_injection.ts";
 
 export const notJudged: Cause = {
   name: "not judged",
@@ -51,30 +49,7 @@ export function unjudgeableOf(subject: SurveySubject): Doubt[] {
     explanation: "Its operator does not run here, so the workloads that it may make were not judged.",
     remedy: advice(adviceFor(each.object)),
   }));
-  return [...hidden, ...atRandom, ...withInjectedContainers(subject)];
-}
-
-/** The simulated pods of an update lack the containers that a webhook injects, and so use less than the real ones. */
-function withInjectedContainers({ given, updates, application: { workloads } }: SurveySubject): Doubt[] {
-  const limited = new Set(given.map(({ object }) => object).filter(limitsContainers).map(namespaceOf));
-  return workloads.filter(({ namespace }) => limited.has(namespace)).flatMap((workload): Doubt[] => {
-    const { before, pods = [] } = updates?.get(workload.name) ?? {};
-    const injected = endsInjection(workload.object, before) ? undefined : injectedInto(pods, before);
-    const names = allContainers(injected?.spec).map(({ name }) => name).join(", ");
-    return injected === undefined ? [] : [{
-      blamed: workload,
-      workload,
-      severity: "warning",
-      explanation: `Its new pods were simulated without their injected containers (${names}), ` +
-        "with which a quota or a LimitRange may refuse them.",
-      remedy: advice("Check the update with `sauropod bench --add`, and the scale-up with a survey without -f."),
-    }];
-  });
-}
-
-function limitsContainers(object: KubeObject): boolean {
-  const limited = object.kind === "ResourceQuota" ? Object.keys(asRecord(getPath(object, "spec", "hard"))) : [];
-  return object.kind === "LimitRange" || limited.some((name) => /(^|\.)(cpu|memory|ephemeral-storage)$/.test(name));
+  return [...hidden, ...atRandom, ...injectionDoubtsOf(subject)];
 }
 
 function unplaceable(workload: Workload): Doubt[] {

@@ -54,7 +54,13 @@ Deno.test("notJudged warns of LimitRanges with different defaults, in a cluster 
 
 Deno.test("notJudged warns of an update whose pods have injected containers, if a quota or LimitRange may refuse those", async () => {
   const [before = {}, ...plain] = app();
-  const injected = app({ pod: { initContainers: [{ name: "proxy", image: "proxy" }] } }).slice(1);
+  const proxy = {
+    name: "proxy",
+    image: "proxy",
+    restartPolicy: "Always",
+    resources: { requests: { cpu: "2" } },
+  } as const;
+  const injected = app({ pod: { initContainers: [proxy] } }).slice(1);
   async function doubtOf(pods: readonly KubeObject[], ...rules: KubeObject[]): Promise<string> {
     const { scene } = await fixture([app(), rules], asManifests);
     const update = {
@@ -68,8 +74,11 @@ Deno.test("notJudged warns of an update whose pods have injected containers, if 
     };
     return unjudgeableOf({ ...scene.subject, updates: new Map([["deployment/web", update]]) })[0]?.explanation ?? "";
   }
-  assert.match(await doubtOf(injected, quotaOn("limits.cpu", 9, 0)), /injected containers \(proxy\)/);
-  assert.match(await doubtOf(injected, objectOf("v1", "LimitRange", "l", { spec: { limits: [] } })), /injected/);
-  assert.equal(await doubtOf(injected, quotaOn("pods", 9, 0)), "");
-  assert.equal(await doubtOf(plain, quotaOn("limits.cpu", 9, 0)), "");
+  const maximum = (cpu: string) =>
+    objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", max: { cpu }, default: { cpu } }] } });
+  assert.match(await doubtOf(injected, quotaOn("requests.cpu", 11, 6)), /injected containers \(proxy\)/);
+  assert.equal(await doubtOf(injected, quotaOn("requests.cpu", 12, 6)), "");
+  assert.match(await doubtOf(injected, maximum("1")), /injected/);
+  assert.equal(await doubtOf(injected, maximum("2")), "");
+  assert.equal(await doubtOf(plain, quotaOn("requests.cpu", 6, 6)), "");
 });
