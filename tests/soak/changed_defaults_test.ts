@@ -4,7 +4,7 @@
  * Kubernetes then refuses.
  */
 import assert from "node:assert/strict";
-import type { Deployment } from "../../api/gen/types.ts";
+import type { Deployment, ReplicaSet } from "../../api/gen/types.ts";
 import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as resources from "../../api/resources.ts";
@@ -94,8 +94,12 @@ function caseOf(seed: number): Case {
   const before = { cpu: defaultsOf(choose), memory: defaultsOf(choose) };
   const changed = { cpu: choose(before.cpu, defaultsOf(choose)), memory: choose(before.memory, defaultsOf(choose)) };
   const after = choose(changed, changed, changed, { cpu: none, memory: none });
-  // A stated request is never above the first default limit, so that the first pods start.
-  const statedOf = ([, limit = 3]: Defaults) => choose<Defaults>(none, none, [limit, undefined], [undefined, 2]);
+  // The injected container's request must be within the first default limit.
+  const isInjected = choose(false, true) && before.memory[1] !== 1;
+  // Beside an injected container, only that one takes defaults. A stated request is never above the first default
+  // limit, so that the first pods start.
+  const statedOf = ([, limit = 3]: Defaults): Defaults =>
+    isInjected ? [undefined, 1] : choose<Defaults>(none, none, [limit, undefined], [undefined, 2]);
   const containers = choose(["a"], ["a"], ["a", "b"]).map((name) => {
     const stated = { cpu: statedOf(before.cpu), memory: statedOf(before.memory) };
     return { name, image: "app", resources: { requests: amountsOf(stated, 0), limits: amountsOf(stated, 1) } };
@@ -111,10 +115,8 @@ function caseOf(seed: number): Case {
     namespace,
     first: rangesOf(before),
     deployment: workload("Deployment", `${namespace}/web`, 2, { containers }),
-    update: choose(false, false, true)
-      ? workload("Deployment", `${namespace}/web`, 2, { containers: updated })
-      : undefined,
-    isInjected: choose(false, true) && before.memory[1] !== 1,
+    update: choose(false, true) ? workload("Deployment", `${namespace}/web`, 2, { containers: updated }) : undefined,
+    isInjected,
     later: [
       ...rangesOf(after),
       ...choose(true, true, true, false) ? [objectOf("v1", "ResourceQuota", "quota", { metadata, spec })] : [],
@@ -178,8 +180,21 @@ async function runInKubernetes(
     const patch = { spec: update === undefined ? { replicas: maximum } : getPath(update, "spec") };
     await cluster.client.patch(resources.deployments, { name: "web", namespace }, "merge", patch);
   }
-  // A rollout's next pod is refused until the quota's status shows that an old one is gone, and is then tried again.
-  await cluster.settle({ quietMs: 15_000, mayStick: new Set(cases.map(({ namespace }) => namespace)) });
+  // A rollout's next pod is refused until the quota's status shows that an old one is gone. The ReplicaSet controller
+  // then backs off, but a write to a ReplicaSet makes it try again at once.
+  const mayStick = new Set(cases.map(({ namespace }) => namespace));
+  const progress = () => cluster.kubectl("get", "pods,quota", "-A", "-o=jsonpath={.items[*].metadata.resourceVersion}");
+  await until(async () => {
+    const before = await progress();
+    const { items } = await cluster.client.list<ReplicaSet>(resources.replicaSets);
+    for (const { metadata: { name = "", namespace = "", resourceVersion } = {}, spec, status } of items) {
+      if (spec?.replicas === status?.replicas) continue;
+      const patch = { metadata: { annotations: { retried: `${resourceVersion}` } } };
+      await cluster.client.patch(resources.replicaSets, { name, namespace }, "merge", patch);
+    }
+    await cluster.settle({ quietMs: 5_000, mayStick });
+    return await progress() === before;
+  }, { description: "no rollout makes progress", timeoutMs: 600_000 });
   const { items } = await cluster.client.list<Deployment>(resources.deployments);
   const finished = items.filter(({ spec, status }) => status?.updatedReplicas === spec?.replicas);
   return { dump, finished: new Set(finished.map(({ metadata }) => metadata?.namespace ?? "")) };
