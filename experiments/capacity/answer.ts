@@ -99,7 +99,11 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     simulation.provisioner.remarks,
     terminatingClaimRemarks(scenario, pods),
     replacementPolicyRemarks(contents.objects, replacements.map(({ pod }) => pod)),
-    defaultsRemarks(contents, replacements.map(({ source }) => source), created.map(({ source }) => source)),
+    defaultsRemarks(contents, {
+      replacements: replacements.map(({ source }) => source),
+      created: created.map(({ source }) => source),
+      updated: [...contents.replaced, ...scenario.rollouts.successors.keys()],
+    }),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(

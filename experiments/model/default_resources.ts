@@ -16,21 +16,37 @@ import { hasUnfinishedRollout } from "../objects/workloads.ts";
 
 export const limitRangerAnnotation = "kubernetes.io/limit-ranger";
 
+/** One request or limit of a container. */
+export interface ResourceField {
+  readonly container: string;
+  readonly kind: "requests" | "limits";
+  readonly name: string;
+}
+
+/** Returns what LimitRanger's annotation lists. Each LimitRange that sets something overwrites that annotation. */
+export function annotatedDefaultsOf(pod: Readonly<Pod>): ResourceField[] {
+  return (pod.metadata?.annotations?.[limitRangerAnnotation] ?? "").split(/[:;] /).flatMap((entry) => {
+    const [, names, kind, container = ""] = /^(.+) (request|limit) for (?:init )?container (\S+)$/.exec(entry) ?? [];
+    return names?.split(", ")
+      .map((name): ResourceField => ({ container, kind: kind === "request" ? "requests" : "limits", name })) ?? [];
+  });
+}
+
+export function withoutFields(pod: Readonly<Pod>, fields: readonly ResourceField[]): Pod {
+  const copy: Pod = clone(pod);
+  const resourcesOf = new Map(allContainers(copy.spec).map(({ name, resources }) => [name, resources]));
+  for (const { container, kind, name } of fields) delete resourcesOf.get(container)?.[kind]?.[name];
+  return copy;
+}
+
 /**
  * Returns the pod without the requests and limits that LimitRanger's annotation lists, or itself if it has none.
  * @param template removes also those that it does not state, because the annotation covers only one LimitRange
  */
 export function withoutDefaultResources(pod: Readonly<Pod>, template?: Readonly<Pod>): Readonly<Pod> {
-  const text = pod.metadata?.annotations?.[limitRangerAnnotation];
-  if (text === undefined) return pod;
-  const copy: Pod = clone(pod);
+  if (pod.metadata?.annotations?.[limitRangerAnnotation] === undefined) return pod;
+  const copy = withoutFields(pod, annotatedDefaultsOf(pod));
   const resourcesOf = new Map(allContainers(copy.spec).map(({ name, resources }) => [name, resources]));
-  for (const entry of text.split(/[:;] /)) {
-    const [, names = "", kind, container = ""] = /^(.+) (request|limit) for (?:init )?container (\S+)$/.exec(entry) ??
-      [];
-    const { requests, limits } = resourcesOf.get(container) ?? {};
-    for (const name of names.split(", ")) delete (kind === "request" ? requests : limits)?.[name];
-  }
   for (const { name: container, resources: stated } of allContainers(template?.spec)) {
     const { requests = {}, limits = {} } = resourcesOf.get(container) ?? {};
     for (const name of Object.keys({ ...requests, ...limits })) {
@@ -77,7 +93,7 @@ export function withoutKnownDefaults(pod: Readonly<Pod>, listedKinds: ReadonlySe
   return listedKinds.has("LimitRange") && !isSizedByAutoscaler(pod) ? withoutDefaultResources(pod) : pod;
 }
 
-function isLarger(amount: string | undefined, other: string): boolean {
+export function isLarger(amount: string | undefined, other: string): boolean {
   return amount !== undefined && compareQuantities(parseQuantity(amount), parseQuantity(other)) > 0;
 }
 

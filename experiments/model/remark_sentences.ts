@@ -83,7 +83,7 @@ export const plainSentences = {
   ),
   "defaults-in-doubt": withAdvice(
     listing(
-      "A quota demands requests or limits that these workloads get from no LimitRange in the dump, so it may refuse their new pods",
+      "These workloads may have requests or limits from a LimitRange that has changed or is gone, so their new pods may be refused",
     ),
     "State those values in the template, unless a webhook sets them. If the dump lacks limitranges, add them.",
   ),

@@ -4,6 +4,7 @@ import { clone } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { parseQuantity } from "../../api/quantity.ts";
+import { matchesQuotaScopes } from "../../api/quota.ts";
 import { pods } from "../../api/resources.ts";
 import { setPodDefaults } from "../../api/rules/pod_defaults.ts";
 import { setDefaultLimits } from "../../apiserver/admission/limit_ranger.ts";
@@ -13,42 +14,121 @@ import { ownerText } from "../objects/owners.ts";
 import { messageOf } from "./api_errors.ts";
 import type { ClusterContents, ClusterPod } from "./contents.ts";
 import {
+  annotatedDefaultsOf,
   checkResources,
+  isLarger,
+  isSizedByAutoscaler,
   limitRangerAnnotation,
+  type ResourceField,
+  settledTemplateOf,
   withoutDefaultResources,
+  withoutFields,
   withoutKnownDefaults,
 } from "./default_resources.ts";
+import { injectedInto } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
+type DefaultsTest = (pod: Readonly<Pod>, template?: Readonly<Pod>) => boolean;
+
 /**
- * Returns the pods of which a quota demands a request or limit that neither their template nor a LimitRange of the
- * input gives. The LimitRange may have been deleted, but it may also be missing from the input, or a webhook may set
- * the value. If the input shows that it was deleted, the replacement is refused, and its pod is not among these.
+ * Returns a test of whether the successor of a running pod may be refused or larger, in a way that the input does not
+ * show. A value that no LimitRange of the input explains may be from one that was deleted or changed. But that
+ * LimitRange may also be missing from the input, or a webhook may set the value. If the input shows the change, the
+ * successor is admitted with it, and is not in doubt.
  */
-export function podsWithDefaultsInDoubt(
+export function doubtfulDefaultsTestOf(
   { objects, listedKinds }: Pick<ClusterContents, "objects" | "listedKinds">,
+): DefaultsTest {
+  const ranges = Map.groupBy(ofKind<LimitRange>(objects, "LimitRange"), namespaceOf);
+  const quotas = Map.groupBy(ofKind<ResourceQuota>(objects, "ResourceQuota"), namespaceOf);
+  const unusedQuotas = new Quotas(objects, { present: [], reported: [], ended: [] });
+  function admit(given: Readonly<Pod>) {
+    const namespace = namespaceOf(given);
+    const pod: Pod = clone(given);
+    const own = ranges.get(namespace) ?? [];
+    setDefaultLimits(own, pod);
+    const restore = unusedQuotas.save(namespace);
+    const failsQuota = unusedQuotas.charge(pods, pod) !== undefined;
+    restore();
+    const counting = new Set(quotas.get(namespace)?.filter((each) => matchesQuotaScopes(each, pods, pod)));
+    return { pod, counting, failsQuota, failsRange: messageOf(() => checkResources(own, pod)) !== undefined };
+  }
+  return (pod, template) => {
+    const namespace = namespaceOf(pod);
+    const isAnnotated = pod.metadata?.annotations?.[limitRangerAnnotation] !== undefined;
+    if (!isAnnotated || !ranges.has(namespace) && !quotas.has(namespace)) return false;
+    const modelled = admit(withoutKnownDefaults(pod, listedKinds));
+    if (modelled.failsQuota) return false;
+    const bare = withoutDefaultResources(pod, template);
+    const plain = admit(bare);
+    const isWorse = ({ failsQuota, counting }: typeof plain) => failsQuota || !counting.isSubsetOf(modelled.counting);
+    if (isWorse(plain)) return true;
+    if (plain.failsRange || isSizedByAutoscaler(pod)) return false;
+    const fields = unexplainedFieldsOf(bare, template, ranges.get(namespace) ?? []);
+    return fields.length > 0 && isWorse(admit(withoutFields(bare, fields))) || fields.some((field) => {
+      const other = admit(withoutFields(bare, [field]));
+      return other.failsRange || isLarger(amountOf(other.pod, field), amountOf(pod, field) ?? "0");
+    });
+  };
+}
+
+/**
+ * Returns the values that may be from a LimitRange that the pod's annotation does not cover. A template shows them, so
+ * only the containers without one matter. The LimitRange that wrote the annotation would have listed its own.
+ */
+function unexplainedFieldsOf(
+  bare: Readonly<Pod>,
+  template: Readonly<Pod> | undefined,
+  ranges: readonly LimitRange[],
+): ResourceField[] {
+  const annotated = annotatedDefaultsOf(bare);
+  const covered = new Set(annotated.map(({ name }) => name));
+  const explained = new Set(
+    ranges.map(defaultedNamesOf).filter((each) => !each.isDisjointFrom(covered)).flatMap((each) => [...each]),
+  );
+  const untemplated = new Set(annotated.map(({ container }) => container))
+    .difference(new Set(allContainers(template?.spec).map(({ name }) => name)));
+  return allContainers(bare.spec).filter(({ name }) => untemplated.has(name)).flatMap((
+    { name: container, resources },
+  ) =>
+    (["requests", "limits"] as const).flatMap((kind) =>
+      Object.keys(resources?.[kind] ?? {}).filter((name) => !explained.has(name) && !covered.has(name))
+        .map((name) => ({ container, kind, name }))
+    )
+  );
+}
+
+function defaultedNamesOf({ spec }: LimitRange): Set<string> {
+  return new Set(spec?.limits?.flatMap((item) => Object.keys({ ...item.defaultRequest, ...item.default })));
+}
+
+function amountOf({ spec }: Readonly<Pod>, { container, kind, name }: ResourceField): string | undefined {
+  return allContainers(spec).find((each) => each.name === container)?.resources?.[kind]?.[name];
+}
+
+/** Returns one pod of each group that takes the same defaults. */
+function samplesOf(all: readonly ClusterPod[]): ClusterPod[] {
+  const groupOf = ({ pod, owner }: ClusterPod) =>
+    [ownerText(owner), ownerNameOf(pod), revisionOf(pod), pod.metadata?.annotations?.[limitRangerAnnotation]].join(" ");
+  return [...new Map(all.map((each) => [groupOf(each), each])).values()];
+}
+
+/** Returns a sample of the running pods whose replacements {@linkcode doubtfulDefaultsTestOf} doubts. */
+export function podsWithDefaultsInDoubt(
+  contents: Pick<ClusterContents, "objects" | "listedKinds">,
   candidates: readonly ClusterPod[],
 ): ClusterPod[] {
-  const ranges = Map.groupBy(ofKind<LimitRange>(objects, "LimitRange"), namespaceOf);
-  const quotaNamespaces = new Set(ofKind(objects, "ResourceQuota").map(namespaceOf));
-  const defaulted = candidates.filter(({ pod }) =>
-    pod.metadata?.annotations?.[limitRangerAnnotation] !== undefined && quotaNamespaces.has(namespaceOf(pod))
-  );
+  const defaulted = candidates.filter(({ pod }) => pod.metadata?.annotations?.[limitRangerAnnotation] !== undefined);
   if (defaulted.length === 0) return [];
-  const unusedQuotas = new Quotas(objects, { present: [], reported: [], ended: [] });
-  function isRefused(given: Readonly<Pod>): boolean {
-    const pod: Pod = clone(given);
-    setDefaultLimits(ranges.get(namespaceOf(pod)) ?? [], pod);
-    const restore = unusedQuotas.save(namespaceOf(pod));
-    const refusal = unusedQuotas.charge(pods, pod);
-    restore();
-    return refusal !== undefined;
-  }
-  return defaulted.filter(({ pod, owner }) =>
-    isRefused(withoutDefaultResources(pod, podPartOf(owner.object ?? {})?.pod)) &&
-    !isRefused(withoutKnownDefaults(pod, listedKinds))
-  );
+  const isInDoubt = doubtfulDefaultsTestOf(contents);
+  return samplesOf(defaulted).filter(({ pod, owner }) => isInDoubt(pod, settledTemplateOf(owner)));
+}
+
+/** Returns the pod with just its injected containers. An update states the others anew, so they are not in doubt. */
+export function injectedPartOf(pod: Readonly<Pod>, workload: KubeObject | undefined): Pod | undefined {
+  const injected = injectedInto([pod], workload);
+  return injected && { ...pod, ...injected };
 }
 
 /**
@@ -85,23 +165,33 @@ export function conflictingDefaultsTestOf(
   };
 }
 
-/** @param replacements the evicted pods that have got a node @param created those and all other pods that are new */
+/** The pods of a question that take defaults. */
+export interface DefaultedPods {
+  /** The evicted pods that have got a node. */
+  readonly replacements: readonly ClusterPod[];
+  /** Those and all other pods that are new. */
+  readonly created: readonly ClusterPod[];
+  /** The running pods that an update ends. */
+  readonly updated: readonly ClusterPod[];
+}
+
 export function defaultsRemarks(
   contents: ClusterContents,
-  replacements: readonly ClusterPod[],
-  created: readonly ClusterPod[],
+  { replacements, created, updated }: DefaultedPods,
 ): Remark[] {
   const ownersOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
   const hasConflict = conflictingDefaultsTestOf(contents.objects);
-  // The pods of one controller and revision take the same defaults.
-  const samples = new Map(
-    created.map((each) => [`${ownerText(each.owner)} ${ownerNameOf(each.pod)} ${revisionOf(each.pod)}`, each]),
-  );
-  const atRandom = [...samples.values()].filter(({ pod, owner }) =>
+  const atRandom = samplesOf(created).filter(({ pod, owner }) =>
     hasConflict(owner.namespace, pod, podPartOf(owner.object ?? {})?.pod)
   );
+  const continuing = ownersOf(created);
+  const injected = samplesOf(updated).flatMap((each) => {
+    const pod = continuing.has(ownerText(each.owner)) && injectedPartOf(each.pod, each.owner.object);
+    return pod ? [{ ...each, pod }] : [];
+  });
+  const inDoubt = podsWithDefaultsInDoubt(contents, [...replacements, ...injected]);
   return [
-    ...remarkOn("unknown", "defaults-in-doubt", ownersOf(podsWithDefaultsInDoubt(contents, replacements))),
+    ...remarkOn("unknown", "defaults-in-doubt", ownersOf(inDoubt)),
     ...remarkOn("unknown", "defaults-conflict", ownersOf(atRandom)),
   ];
 }

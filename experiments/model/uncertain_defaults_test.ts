@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
+import type { KubeObject } from "../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
-import { conflictingDefaultsTestOf } from "./uncertain_defaults.ts";
+import { conflictingDefaultsTestOf, doubtfulDefaultsTestOf } from "./uncertain_defaults.ts";
 
 Deno.test("an update of a LimitRange does not conflict with its earlier version", () => {
   const range = (name: string, memory: string) =>
@@ -23,18 +24,50 @@ Deno.test("different default limits conflict only if one refuses the pod, or if 
   assert.equal(conflictingDefaultsTestOf([...ranges, quota])("default", { spec: requesting(1) }), true);
 });
 
+function rangeOf(name: string, item: object): KubeObject {
+  return objectOf("v1", "LimitRange", name, { spec: { limits: [{ type: "Container", ...item }] } });
+}
+
+function quotaOf(spec: object): KubeObject {
+  return objectOf("v1", "ResourceQuota", "q", { spec });
+}
+
+/** Whether a sidecar is in doubt whose CPU limit is annotated as a default, while its memory values are not. */
+function isInDoubt(objects: KubeObject[], annotated = "proxy"): boolean {
+  const resources = { requests: { memory: "2Gi" }, limits: { cpu: "1", memory: "4Gi" } };
+  const annotations = { "kubernetes.io/limit-ranger": `LimitRanger plugin set: cpu limit for container ${annotated}` };
+  const pod = { metadata: { annotations }, spec: { containers: [{ name: "proxy", resources }] } };
+  return doubtfulDefaultsTestOf({ objects, listedKinds: new Set(objects.map(({ kind = "" }) => kind)) })(pod);
+}
+
+Deno.test("a sidecar's value is in doubt if a second LimitRange may have set it, and now gives a worse one", () => {
+  const cpu = rangeOf("cpu", { default: { cpu: "1" } });
+  const withMemory = (memory: string) => [cpu, rangeOf("memory", { default: { memory } })];
+  assert.deepEqual(["1Gi", "3Gi", "4Gi", "5Gi"].map((each) => isInDoubt(withMemory(each))), [true, false, false, true]);
+  assert.equal(isInDoubt([cpu]), false);
+  assert.equal(isInDoubt([cpu, quotaOf({ hard: { "limits.memory": "99Gi" } })]), true);
+});
+
+Deno.test("a sidecar's value is the webhook's if the annotation would list it as a default", () => {
+  assert.equal(isInDoubt([rangeOf("both", { default: { cpu: "1", memory: "5Gi" } })]), false);
+  assert.equal(isInDoubt([rangeOf("memory", { default: { memory: "5Gi" } })], "app"), false);
+});
+
+Deno.test("a pod is in doubt if a quota for BestEffort pods counts it without its defaults", () => {
+  assert.equal(isInDoubt([quotaOf({ hard: { pods: "1" }, scopes: ["BestEffort"] })]), true);
+  assert.equal(isInDoubt([quotaOf({ hard: { pods: "1" }, scopes: ["NotBestEffort"] })]), false);
+});
+
 /** Returns the verdict on a new image for a Deployment whose pod has a sidecar with a default CPU limit of 4. */
-async function verdictOnUpdate(...defaults: object[]): Promise<string> {
+async function verdictOnUpdate(...rules: KubeObject[]): Promise<string> {
   const proxy = { name: "proxy", image: "proxy", resources: { requests: { cpu: "2" }, limits: { cpu: "4" } } };
   const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
   const pods = podsOf("Deployment", "web", ["n0"], { containers: [...requesting(1).containers, proxy] })
     .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations } }));
-  const ranges = defaults.map((each, i) =>
-    objectOf("v1", "LimitRange", `l${i}`, { spec: { limits: [{ type: "Container", ...each }] } })
-  );
-  const containers = requesting(1).containers.map((each) => ({ ...each, image: "app:2" }));
+  const containers = requesting(1).containers
+    .map((each) => ({ ...each, image: "app:2", resources: { limits: { cpu: "1" } } }));
   const outcome = await benchOn(
-    [node("n0"), workload("Deployment", "web", 1, requesting(1)), ...pods, ...ranges],
+    [node("n0"), workload("Deployment", "web", 1, requesting(1)), ...pods, ...rules],
     (directory) => ({ add: [`${directory}/app.yaml`] }),
     { "app.yaml": [workload("Deployment", "web", 1, { containers })] },
   );
@@ -42,10 +75,18 @@ async function verdictOnUpdate(...defaults: object[]): Promise<string> {
 }
 
 Deno.test("an update gives an injected container the present defaults", async () => {
-  assert.equal(await verdictOnUpdate({ default: { cpu: "1" } }), "does not fit");
-  assert.equal(await verdictOnUpdate({ default: { cpu: "2" }, max: { cpu: "3" } }), "fits");
+  assert.equal(await verdictOnUpdate(rangeOf("a", { default: { cpu: "1" } })), "does not fit");
+  assert.equal(await verdictOnUpdate(rangeOf("a", { default: { cpu: "2" }, max: { cpu: "3" } })), "fits");
+});
+
+Deno.test("an update is unknown if a quota demands an injected container's default, which may be gone", async () => {
+  assert.equal(await verdictOnUpdate(), "fits");
+  assert.equal(await verdictOnUpdate(quotaOf({ hard: { "limits.cpu": "99" } })), "unknown");
 });
 
 Deno.test("conflicting defaults leave even the update of an image unknown", async () => {
-  assert.equal(await verdictOnUpdate({ default: { cpu: "4" } }, { default: { cpu: "1" } }), "unknown");
+  assert.equal(
+    await verdictOnUpdate(rangeOf("a", { default: { cpu: "4" } }), rangeOf("b", { default: { cpu: "1" } })),
+    "unknown",
+  );
 });

@@ -9,6 +9,7 @@ import { messageOf } from "../../model/api_errors.ts";
 import { checkResources, withoutKnownDefaults } from "../../model/default_resources.ts";
 import { endsInjection, injectedInto, withInjectedContainers } from "../../model/new_pods.ts";
 import { Quotas } from "../../model/placement/quotas.ts";
+import { doubtfulDefaultsTestOf, injectedPartOf } from "../../model/uncertain_defaults.ts";
 import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { Workload } from "../input/application.ts";
 import type { SurveySubject } from "../input/input.ts";
@@ -30,6 +31,7 @@ export function injectionDoubtsOf({ given, updates, application: { workloads } }
   const present = ofKind<Pod>(all, "Pod").filter((pod) => !isPodTerminal(pod));
   const reported = ofKind<ResourceQuota>(all, "ResourceQuota").filter(({ status }) => status !== undefined);
   const quotas = new Quotas(latest, { present, reported, ended: [] });
+  const isInDoubt = doubtfulDefaultsTestOf({ objects: latest, listedKinds });
 
   function admitsAll(workload: Workload, injected: Pod): boolean {
     const { namespace, template } = workload;
@@ -47,7 +49,10 @@ export function injectionDoubtsOf({ given, updates, application: { workloads } }
   return injecting.flatMap((workload): Doubt[] => {
     const { before, pods: running = [] } = updates?.get(workload.name) ?? {};
     const injected = injectedInto(running.slice(0, 1).map((pod) => withoutKnownDefaults(pod, listedKinds)), before);
-    if (injected === undefined || admitsAll(workload, injected)) return [];
+    if (injected === undefined) return [];
+    const hasDoubtfulDefaults = running.slice(0, 1).flatMap((pod) => injectedPartOf(pod, before) ?? [])
+      .some((pod) => isInDoubt(pod));
+    if (!hasDoubtfulDefaults && admitsAll(workload, injected)) return [];
     const names = allContainers(injected.spec).map(({ name }) => name).join(", ");
     return [{
       blamed: workload,

@@ -89,8 +89,8 @@ function withDefaultsInDoubt(workload: Workload): Doubt {
     blamed: workload,
     workload,
     severity: "warning",
-    explanation: "A quota demands a request or limit that neither its template nor a LimitRange in the dump gives. " +
-      "If the LimitRange was deleted, the quota refuses every new pod.",
+    explanation: "Its pods have a request or limit that neither its template nor a LimitRange in the dump explains. " +
+      "If that came from a LimitRange that has changed or is gone, its new pods may be refused.",
     remedy: advice(
       "State that value in its template, unless a webhook sets it. If the dump lacks limitranges, add them.",
     ),

@@ -36,7 +36,10 @@ Deno.test("notJudged warns of a default limit that a quota demands, if its Limit
   const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
   const pods = app({ annotations, container: { resources: { limits: { cpu: "1" } } } }).slice(1);
   const web = [...app().slice(0, 1), ...pods, quotaOn("limits.cpu", 9, 2)];
-  assert.match((await fixture([web])).atRest(notJudged), /^warning deployment.*A quota demands/);
+  assert.match(
+    (await fixture([web])).atRest(notJudged),
+    /^warning deployment.*a LimitRange that has changed or is gone/,
+  );
   const range = objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", default: { cpu: "1" } }] } });
   assert.equal((await fixture([web, range])).atRest(notJudged), "");
 });
