@@ -102,7 +102,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     defaultsRemarks(contents, {
       replacements: replacements.map(({ source }) => source),
       created: created.map(({ source }) => source),
-      updated: [...contents.replaced, ...scenario.rollouts.successors.keys()],
+      added: [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))],
     }),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),

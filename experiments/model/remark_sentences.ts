@@ -85,7 +85,7 @@ export const plainSentences = {
     listing(
       "These workloads may have requests or limits from a LimitRange that has changed or is gone, so their new pods may be refused",
     ),
-    "State those values in the template, unless a webhook sets them. If the dump lacks limitranges, add them.",
+    "State those values in the template, or try a new pod with kubectl's --dry-run=server. If the dump lacks limitranges, add them.",
   ),
   "replacement-policies-not-evaluated": unchecked(
     `${bindingsLead} refuse or change the replacements of evicted pods, and are not evaluated`,

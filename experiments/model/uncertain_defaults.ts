@@ -65,8 +65,10 @@ export function doubtfulDefaultsTestOf(
     const isWorse = ({ failsQuota, counting }: typeof plain) => failsQuota || !counting.isSubsetOf(modelled.counting);
     if (isWorse(plain)) return true;
     if (plain.failsRange || isSizedByAutoscaler(pod)) return false;
-    const fields = unexplainedFieldsOf(bare, template, ranges.get(namespace) ?? []);
-    return fields.length > 0 && isWorse(admit(withoutFields(bare, fields))) || fields.some((field) => {
+    const fields = unlistedDefaultsOf(bare, template, ranges.get(namespace) ?? []);
+    if (fields.length > 0 && isWorse(admit(withoutFields(bare, fields)))) return true;
+    // A webhook may have set the other values, as when its request is above the present default limit.
+    return fields.some((field) => {
       const other = admit(withoutFields(bare, [field]));
       return other.failsRange || isLarger(amountOf(other.pod, field), amountOf(pod, field) ?? "0");
     });
@@ -74,29 +76,27 @@ export function doubtfulDefaultsTestOf(
 }
 
 /**
- * Returns the values that may be from a LimitRange that the pod's annotation does not cover. A template shows them, so
- * only the containers without one matter. The LimitRange that wrote the annotation would have listed its own.
+ * Returns the values that may be from another LimitRange than the one that wrote the pod's annotation. A template shows
+ * which values are stated, so only the containers without one matter. Of those, only the annotated ones are known to
+ * take defaults.
  */
-function unexplainedFieldsOf(
+function unlistedDefaultsOf(
   bare: Readonly<Pod>,
   template: Readonly<Pod> | undefined,
   ranges: readonly LimitRange[],
 ): ResourceField[] {
   const annotated = annotatedDefaultsOf(bare);
-  const covered = new Set(annotated.map(({ name }) => name));
-  const explained = new Set(
-    ranges.map(defaultedNamesOf).filter((each) => !each.isDisjointFrom(covered)).flatMap((each) => [...each]),
-  );
+  const listed = new Set(annotated.map(({ name }) => name));
+  const writers = ranges.map(defaultedNamesOf).filter((names) => !names.isDisjointFrom(listed));
+  const mayBeDefault = (name: string) => ![listed, ...writers].some((names) => names.has(name));
   const untemplated = new Set(annotated.map(({ container }) => container))
     .difference(new Set(allContainers(template?.spec).map(({ name }) => name)));
-  return allContainers(bare.spec).filter(({ name }) => untemplated.has(name)).flatMap((
-    { name: container, resources },
-  ) =>
-    (["requests", "limits"] as const).flatMap((kind) =>
-      Object.keys(resources?.[kind] ?? {}).filter((name) => !explained.has(name) && !covered.has(name))
-        .map((name) => ({ container, kind, name }))
-    )
-  );
+  return allContainers(bare.spec).filter(({ name }) => untemplated.has(name))
+    .flatMap(({ name: container, resources }) =>
+      (["requests", "limits"] as const).flatMap((kind) =>
+        Object.keys(resources?.[kind] ?? {}).filter(mayBeDefault).map((name) => ({ container, kind, name }))
+      )
+    );
 }
 
 function defaultedNamesOf({ spec }: LimitRange): Set<string> {
@@ -108,10 +108,21 @@ function amountOf({ spec }: Readonly<Pod>, { container, kind, name }: ResourceFi
 }
 
 /** Returns one pod of each group that takes the same defaults. */
-function samplesOf(all: readonly ClusterPod[]): ClusterPod[] {
+export function samplesOf(all: readonly ClusterPod[]): ClusterPod[] {
   const groupOf = ({ pod, owner }: ClusterPod) =>
-    [ownerText(owner), ownerNameOf(pod), revisionOf(pod), pod.metadata?.annotations?.[limitRangerAnnotation]].join(" ");
+    JSON.stringify([
+      ownerText(owner),
+      ownerNameOf(pod),
+      revisionOf(pod),
+      pod.metadata?.annotations?.[limitRangerAnnotation],
+      isSizedByAutoscaler(pod),
+      allContainers(pod.spec).map(({ name, resources }) => [name, resources]),
+    ]);
   return [...new Map(all.map((each) => [groupOf(each), each])).values()];
+}
+
+export function hasDefaults({ pod }: ClusterPod): boolean {
+  return pod.metadata?.annotations?.[limitRangerAnnotation] !== undefined;
 }
 
 /** Returns a sample of the running pods whose replacements {@linkcode doubtfulDefaultsTestOf} doubts. */
@@ -119,16 +130,22 @@ export function podsWithDefaultsInDoubt(
   contents: Pick<ClusterContents, "objects" | "listedKinds">,
   candidates: readonly ClusterPod[],
 ): ClusterPod[] {
-  const defaulted = candidates.filter(({ pod }) => pod.metadata?.annotations?.[limitRangerAnnotation] !== undefined);
+  const defaulted = candidates.filter(hasDefaults);
   if (defaulted.length === 0) return [];
   const isInDoubt = doubtfulDefaultsTestOf(contents);
-  return samplesOf(defaulted).filter(({ pod, owner }) => isInDoubt(pod, settledTemplateOf(owner)));
+  // A stand-in for a ReplicaSet has no UID, and a template without meaning.
+  const replicaSets = new Map(
+    ofKind(contents.objects, "ReplicaSet").filter(({ metadata }) => metadata?.uid).map((each) => [nameOf(each), each]),
+  );
+  return samplesOf(defaulted).filter(({ pod, owner }) =>
+    isInDoubt(pod, podPartOf(replicaSets.get(ownerNameOf(pod)) ?? {})?.pod ?? settledTemplateOf(owner))
+  );
 }
 
 /** Returns the pod with just its injected containers. An update states the others anew, so they are not in doubt. */
 export function injectedPartOf(pod: Readonly<Pod>, workload: KubeObject | undefined): Pod | undefined {
-  const injected = injectedInto([pod], workload);
-  return injected && { ...pod, ...injected };
+  const injected = injectedInto([pod], workload)?.spec;
+  return injected && { ...pod, spec: { ...pod.spec, ...injected } };
 }
 
 /**
@@ -169,29 +186,35 @@ export function conflictingDefaultsTestOf(
 export interface DefaultedPods {
   /** The evicted pods that have got a node. */
   readonly replacements: readonly ClusterPod[];
-  /** Those and all other pods that are new. */
+  /** All pods that are new, including the replacements. */
   readonly created: readonly ClusterPod[];
-  /** The running pods that an update ends. */
-  readonly updated: readonly ClusterPod[];
+  /** The pods that the manifests' templates give, with the injected containers of the running ones. */
+  readonly added: readonly ClusterPod[];
 }
 
-export function defaultsRemarks(
-  contents: ClusterContents,
-  { replacements, created, updated }: DefaultedPods,
-): Remark[] {
+export function defaultsRemarks(contents: ClusterContents, { replacements, created, added }: DefaultedPods): Remark[] {
   const ownersOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
   const hasConflict = conflictingDefaultsTestOf(contents.objects);
   const atRandom = samplesOf(created).filter(({ pod, owner }) =>
     hasConflict(owner.namespace, pod, podPartOf(owner.object ?? {})?.pod)
   );
-  const continuing = ownersOf(created);
-  const injected = samplesOf(updated).flatMap((each) => {
-    const pod = continuing.has(ownerText(each.owner)) && injectedPartOf(each.pod, each.owner.object);
-    return pod ? [{ ...each, pod }] : [];
-  });
-  const inDoubt = podsWithDefaultsInDoubt(contents, [...replacements, ...injected]);
+  const inDoubt = podsWithDefaultsInDoubt(contents, [...replacements, ...copiedPartsOf(contents, added)]);
   return [
     ...remarkOn("unknown", "defaults-in-doubt", ownersOf(inDoubt)),
     ...remarkOn("unknown", "defaults-conflict", ownersOf(atRandom)),
   ];
+}
+
+/** Returns the injected parts of the dump's pods that the added pods of the same workload have got too. */
+function copiedPartsOf({ pods, replaced }: ClusterContents, added: readonly ClusterPod[]): ClusterPod[] {
+  const isAdded = new Set(added);
+  const nextOf = new Map(added.map(({ pod, owner }) => [ownerText(owner), pod]));
+  const namesIn = (pod?: Readonly<Pod>) => new Set(allContainers(pod?.spec).map(({ name }) => name));
+  const running = [...replaced, ...pods]
+    .filter((each) => hasDefaults(each) && !isAdded.has(each) && nextOf.has(ownerText(each.owner)));
+  return samplesOf(running).flatMap((each) => {
+    const pod = injectedPartOf(each.pod, each.owner.object);
+    const isCopied = !namesIn(pod).isDisjointFrom(namesIn(nextOf.get(ownerText(each.owner))));
+    return pod !== undefined && isCopied ? [{ ...each, pod }] : [];
+  });
 }

@@ -1,8 +1,18 @@
 import assert from "node:assert/strict";
+import type { Deployment, Pod, PodSpec } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { setPodTemplateDefaults } from "../../api/rules/pod_defaults.ts";
+import { must } from "../../base/assert.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
-import { conflictingDefaultsTestOf, doubtfulDefaultsTestOf } from "./uncertain_defaults.ts";
+import type { ClusterPod } from "./contents.ts";
+import {
+  conflictingDefaultsTestOf,
+  doubtfulDefaultsTestOf,
+  injectedPartOf,
+  podsWithDefaultsInDoubt,
+  samplesOf,
+} from "./uncertain_defaults.ts";
 
 Deno.test("an update of a LimitRange does not conflict with its earlier version", () => {
   const range = (name: string, memory: string) =>
@@ -89,4 +99,73 @@ Deno.test("conflicting defaults leave even the update of an image unknown", asyn
     await verdictOnUpdate(rangeOf("a", { default: { cpu: "4" } }), rangeOf("b", { default: { cpu: "1" } })),
     "unknown",
   );
+});
+
+const sidecarLimit = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
+const limitsQuota = quotaOf({ hard: { "limits.cpu": "99" } });
+const app = { name: "app", image: "app", resources: { limits: { cpu: "1" } } };
+
+function meshedPods(spec: Partial<PodSpec> = {}): Pod[] {
+  const proxy = { name: "proxy", image: "proxy", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
+  return podsOf("Deployment", "web", ["n0"], { ...spec, containers: [app, proxy] })
+    .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: sidecarLimit } }));
+}
+
+async function verdictOnAdding(dump: KubeObject[], manifest: KubeObject): Promise<string> {
+  const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+  return answerIn(await benchOn([node("n0"), ...dump], add, { "app.yaml": [manifest] })).verdict;
+}
+
+Deno.test("an injected container's defaults are in doubt only for new pods that get the container", async () => {
+  const spec = { containers: [{ ...app }] };
+  setPodTemplateDefaults({ spec });
+  const web = (replicas: number) => workload("Deployment", "web", replicas, spec);
+  const status = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 };
+  const dump = [{ ...web(1), status }, ...meshedPods(), limitsQuota];
+  assert.equal(await verdictOnAdding(dump, web(1)), "fits");
+  assert.equal(await verdictOnAdding(dump, web(2)), "unknown");
+  const optedOut: Deployment = web(1);
+  must(optedOut.spec?.template.metadata, "the template has labels").annotations = {
+    "sidecar.istio.io/inject": "false",
+  };
+  assert.equal(await verdictOnAdding(dump, optedOut), "fits");
+});
+
+Deno.test("the injected part of a pod stays in the scope of a quota", () => {
+  const [pod = {}] = meshedPods({ priorityClassName: "high" });
+  const { spec } = injectedPartOf(pod, workload("Deployment", "web", 1, { containers: [app] })) ?? {};
+  assert.deepEqual([spec?.priorityClassName, spec?.containers.map(({ name }) => name)], ["high", ["proxy"]]);
+});
+
+function ownedBy(object: KubeObject, pod: Pod): ClusterPod {
+  return {
+    pod,
+    owner: { kind: "Deployment", namespace: "default", name: "web", managedBy: "controller", object },
+    from: "n0",
+    isNew: false,
+  };
+}
+
+Deno.test("pods of one owner are sampled apart if their sizes differ", () => {
+  const all = [1, 2, 2].map((cpu) =>
+    ownedBy(workload("Deployment", "web", 3, requesting(1)), { spec: requesting(cpu) })
+  );
+  assert.equal(samplesOf(all).length, 2);
+});
+
+Deno.test("during a rollout, a ReplicaSet's template shows which values are stated", () => {
+  const resources = { requests: { memory: "1Gi" }, limits: { cpu: "1" } };
+  const stated = { containers: [{ name: "proxy", resources: { requests: resources.requests } }] };
+  const web = { ...workload("Deployment", "web", 2, stated), status: { replicas: 2, updatedReplicas: 1 } };
+  const [running = {}] = podsOf("Deployment", "web", ["n0"], { containers: [{ name: "proxy", resources }] });
+  const pod = { ...running, metadata: { ...running.metadata, annotations: sidecarLimit } };
+  const { name = "", uid = "" } = pod.metadata.ownerReferences?.[0] ?? {};
+  const set = workload("ReplicaSet", name, 1, stated);
+  const rules = [rangeOf("cpu", { default: { cpu: "1" } }), quotaOf({ hard: { "requests.memory": "99Gi" } })];
+  const countWith = (...sets: KubeObject[]) =>
+    podsWithDefaultsInDoubt(
+      { objects: [...rules, ...sets], listedKinds: new Set(["LimitRange"]) },
+      [ownedBy(web, pod)],
+    ).length;
+  assert.deepEqual([countWith(), countWith({ ...set, metadata: { ...set.metadata, uid } })], [1, 0]);
 });

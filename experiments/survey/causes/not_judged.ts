@@ -1,6 +1,11 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
-import { conflictingDefaultsTestOf, podsWithDefaultsInDoubt } from "../../model/uncertain_defaults.ts";
+import {
+  conflictingDefaultsTestOf,
+  hasDefaults,
+  podsWithDefaultsInDoubt,
+  samplesOf,
+} from "../../model/uncertain_defaults.ts";
 import { hasEditedImage } from "../../model/unedited_pods.ts";
 import { nameOf, podPartOf } from "../../objects/objects.ts";
 import { named, type Workload } from "../input/application.ts";
@@ -22,7 +27,16 @@ export const notJudged: Cause = {
 export function unjudgeableOf(subject: SurveySubject): Doubt[] {
   const { own, given, application: { workloads }, isRunning, contents } = subject;
   const hasConflict = conflictingDefaultsTestOf(given.map(({ object }) => object));
-  const atRandom = workloads.filter((each) => each.replicas !== 0 && hasConflict(each.namespace, each.template))
+  // A running pod also shows the defaults that its injected containers take.
+  const withConflict = new Set(
+    samplesOf(contents?.pods.filter(hasDefaults) ?? [])
+      .filter(({ pod, owner }) => isRunning && hasConflict(owner.namespace, pod, podPartOf(owner.object ?? {})?.pod))
+      .map(({ owner }) => workloadNameOf(owner)),
+  );
+  const atRandom = workloads
+    .filter((each) =>
+      each.replicas !== 0 && (withConflict.has(each.name) || hasConflict(each.namespace, each.template))
+    )
     .map(withConflictingDefaults);
   if (isRunning) {
     const replaced = workloads.filter(({ replicas }) => replicas);
@@ -92,7 +106,8 @@ function withDefaultsInDoubt(workload: Workload): Doubt {
     explanation: "Its pods have a request or limit that neither its template nor a LimitRange in the dump explains. " +
       "If that came from a LimitRange that has changed or is gone, its new pods may be refused.",
     remedy: advice(
-      "State that value in its template, unless a webhook sets it. If the dump lacks limitranges, add them.",
+      "State that value in its template, or try a new pod with kubectl's --dry-run=server. " +
+        "If the dump lacks limitranges, add them.",
     ),
   };
 }

@@ -79,9 +79,23 @@ Deno.test("notJudged warns of an update whose pods have injected containers, if 
   }
   const maximum = (cpu: string) =>
     objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", max: { cpu }, default: { cpu } }] } });
-  assert.match(await doubtOf(injected, quotaOn("requests.cpu", 11, 6)), /injected containers \(proxy\)/);
-  assert.equal(await doubtOf(injected, quotaOn("requests.cpu", 12, 6)), "");
+  assert.match(await doubtOf(injected, quotaOn("requests.cpu", 8, 6)), /injected containers \(proxy\)/);
+  assert.equal(await doubtOf(injected, quotaOn("requests.cpu", 9, 6)), "");
+  assert.equal(await doubtOf(injected, quotaOn("pods", 2, 2)), "");
   assert.match(await doubtOf(injected, maximum("1")), /injected/);
   assert.equal(await doubtOf(injected, maximum("2")), "");
   assert.equal(await doubtOf(plain, quotaOn("requests.cpu", 6, 6)), "");
+});
+
+Deno.test("notJudged warns of different defaults that only an injected container takes", async () => {
+  const ranges = ["4", "500m"].map((cpu) =>
+    objectOf("v1", "LimitRange", `l${cpu}`, { spec: { limits: [{ type: "Container", default: { cpu } }] } })
+  );
+  const own = { name: "app", image: "app", resources: { limits: { cpu: "1" } } };
+  const proxy = { name: "proxy", image: "proxy", resources: { requests: { cpu: "1" }, limits: { cpu: "4" } } };
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
+  const [web = {}] = app({ pod: { containers: [own] } });
+  const pods = app({ pod: { containers: [own, proxy] } }).slice(1)
+    .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations } }));
+  assert.match((await fixture([[web, ...pods], ranges])).atRest(notJudged), /different defaults/);
 });
