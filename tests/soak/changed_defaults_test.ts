@@ -1,11 +1,11 @@
 /**
- * Kubernetes runs two pods in each of many namespaces, some with an injected container. The LimitRanges and the quota
- * are then changed. From the dump, the survey judges a scale-up or `bench` an update, and must not pass one that
+ * Kubernetes runs two pods in each of many namespaces, some with an injected container. The LimitRanges, the quota,
+ * the injector or the Pod Security level are then changed. From the dump, the survey judges a scale-up or `bench` an update, and must not pass one that
  * Kubernetes then refuses.
  */
 import assert from "node:assert/strict";
 import type { Deployment, ReplicaSet } from "../../api/gen/types.ts";
-import { getPath } from "../../api/json_value.ts";
+import { asRecord, getPath, setPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
@@ -25,32 +25,38 @@ const seeds = seedsOfVariable("SURVEY_DEFAULTS", 40, numberVariable("SURVEY_SEED
 const units = { cpu: "00m", memory: "00Mi" };
 const maximum = 4;
 
-/** This policy stands in for a webhook. It adds a container with a request for memory to the pods of some namespaces. */
-const injector = {
-  apiVersion: "v1",
-  kind: "List",
-  items: [
-    objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy", "inject", {
-      spec: {
-        matchConstraints: {
-          namespaceSelector: { matchLabels: { inject: "true" } },
-          resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
-        },
-        reinvocationPolicy: "Never",
-        mutations: [{
-          patchType: "ApplyConfiguration",
-          applyConfiguration: {
-            expression: `Object{spec: Object.spec{containers: [Object.spec.containers{name: "proxy", image: "proxy",
-              resources: Object.spec.containers.resources{requests: {"memory": "200Mi"}}}]}}`,
-          },
-        }],
-      },
-    }),
-    objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicyBinding", "inject", {
-      spec: { policyName: "inject" },
-    }),
-  ],
+function proxyWith(resources: string): string {
+  return `containers: [Object.spec.containers{name: "proxy", image: "proxy",
+    resources: Object.spec.containers.resources{${resources}}}]`;
+}
+
+/** What is injected into the pods of a namespace, by the value of its label `inject`. */
+const injections = {
+  plain: proxyWith('requests: {"memory": "200Mi"}'),
+  large: proxyWith('requests: {"cpu": "400m", "memory": "400Mi"}, limits: {"cpu": "400m", "memory": "400Mi"}'),
+  mounting: `${proxyWith('requests: {"memory": "200Mi"}')},
+    volumes: [Object.spec.volumes{name: "logs", hostPath: Object.spec.volumes.hostPath{path: "/logs"}}]`,
 };
+
+/** These policies stand in for a webhook. */
+const injectors = Object.entries(injections).flatMap(([name, fields]) => [
+  objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy", name, {
+    spec: {
+      matchConstraints: {
+        namespaceSelector: { matchLabels: { inject: name } },
+        resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
+      },
+      reinvocationPolicy: "Never",
+      mutations: [{
+        patchType: "ApplyConfiguration",
+        applyConfiguration: { expression: `Object{spec: Object.spec{${fields}}}` },
+      }],
+    },
+  }),
+  objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicyBinding", name, {
+    spec: { policyName: name },
+  }),
+]);
 
 /** The default request and limit of one resource, in its units. */
 type Defaults = readonly [request: number | undefined, limit: number | undefined];
@@ -62,7 +68,11 @@ interface Case {
   readonly deployment: KubeObject;
   /** The Deployment with another image, if the case is an update and not a scale-up. */
   readonly update: KubeObject | undefined;
-  readonly isInjected: boolean;
+  readonly injection: "none" | "plain" | "mounting";
+  /** Whether the injected container grows, which only one of the two pods then shows. */
+  readonly grows: boolean;
+  /** Whether the namespace later forbids the injected hostPath volume. */
+  readonly isEnforced: boolean;
   readonly later: readonly KubeObject[];
   /** Whether a default has shrunk or is gone. The survey then keeps the old amounts, which may exceed a quota. */
   readonly hasShrunk: boolean;
@@ -111,12 +121,19 @@ function caseOf(seed: number): Case {
   const spec = choose<object>({ hard }, { hard }, { hard }, scoped);
   const updated = containers.map((each) => ({ ...each, image: "app:2" }));
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const injection = isInjected ? choose<Case["injection"]>("plain", "plain", "plain", "mounting") : "none";
+  const update = workload("Deployment", `${namespace}/web`, 2, { containers: updated });
+  // This turns off another injector than the one at work here.
+  const annotations = choose({}, {}, { "linkerd.io/inject": "disabled" });
+  setPath(asRecord(update), ["spec", "template", "metadata", "annotations"], annotations);
   return {
     namespace,
     first: rangesOf(before),
     deployment: workload("Deployment", `${namespace}/web`, 2, { containers }),
-    update: choose(false, true) ? workload("Deployment", `${namespace}/web`, 2, { containers: updated }) : undefined,
-    isInjected,
+    update: choose(undefined, update),
+    injection,
+    grows: injection === "plain" && choose(false, false, true),
+    isEnforced: injection === "mounting" && choose(false, true),
     later: [
       ...rangesOf(after),
       ...choose(true, true, true, false) ? [objectOf("v1", "ResourceQuota", "quota", { metadata, spec })] : [],
@@ -143,29 +160,48 @@ async function runInKubernetes(
       "--runtime-config=admissionregistration.k8s.io/v1beta1=true",
     ],
   });
-  await cluster.kubectl("create", "-f", scratch.write(JSON.stringify(injector)));
+  await cluster.kubectl(
+    "create",
+    "-f",
+    scratch.write(JSON.stringify({ apiVersion: "v1", kind: "List", items: injectors })),
+  );
   const allocatable = { cpu: "9999", memory: "9999Gi", pods: "9999" };
   const node = nodeOf("n0", "general", "a");
   node.status = { ...node.status, allocatable, capacity: allocatable };
   await cluster.create([
     node,
-    ...cases.map(({ namespace, isInjected }) =>
-      objectOf("v1", "Namespace", namespace, { metadata: { labels: { inject: `${isInjected}` } } })
+    ...cases.map(({ namespace, injection }) =>
+      objectOf("v1", "Namespace", namespace, { metadata: { labels: { inject: injection } } })
     ),
   ]);
   await cluster.create(cases.flatMap(({ first }) => first));
   // The apiserver reads LimitRanges from a cache, which must have them before a pod is created.
   await cluster.settle();
   await until(async () => {
-    const { namespace } = cases.find(({ isInjected }) => isInjected) ?? {};
+    const { namespace } = cases.find(({ injection }) => injection !== "none") ?? {};
     const trial = ["run", "trial", "--image=app", `--namespace=${namespace}`, "--dry-run=server", "-o=json"];
     return namespace === undefined || (await cluster.kubectl(...trial)).includes('"proxy"');
   }, { description: "the injector is in force", timeoutMs: 60_000 });
   await cluster.create(cases.map(({ deployment }) => deployment));
-  await until(async () => (await cluster.settle()).length === 2 * cases.length, {
-    description: "each Deployment has two pods",
-    timeoutMs: 180_000,
-  });
+  const allPods = () =>
+    until(async () => {
+      const pods = await cluster.settle();
+      return pods.length === 2 * cases.length && pods;
+    }, { description: "each Deployment has two pods", timeoutMs: 180_000 });
+  const podsByNamespace = Map.groupBy(await allPods(), ({ metadata }) => metadata?.namespace);
+  const label = (name: string, labels: object) =>
+    cluster.client.patch(resources.namespaces, { name }, "merge", { metadata: { labels } });
+  for (const { namespace, grows, isEnforced } of cases) {
+    if (grows) await label(namespace, { inject: "large" });
+    if (isEnforced) await label(namespace, { "pod-security.kubernetes.io/enforce": "baseline" });
+  }
+  // The apiserver's cache must have the labels, and creation times count whole seconds.
+  await cluster.settle({ quietMs: 2_000 });
+  for (const { namespace } of cases.filter(({ grows }) => grows)) {
+    const name = podsByNamespace.get(namespace)?.[0]?.metadata?.name ?? "";
+    await cluster.kubectl("delete", "pod", name, `--namespace=${namespace}`, "--force");
+  }
+  await allPods();
   await cluster.kubectl("delete", "limitranges", "--all", "--all-namespaces", "--wait=false");
   await cluster.create(cases.flatMap(({ later }) => later));
   await until(
