@@ -1,15 +1,7 @@
 /** Makes the pods and claims that the controllers would make for a workload. The casts follow a check of the kind. */
-import type {
-  Container,
-  DaemonSet,
-  Node,
-  PersistentVolumeClaim,
-  Pod,
-  PodTemplateSpec,
-  StatefulSet,
-} from "../../api/gen/types.ts";
+import type { DaemonSet, Node, PersistentVolumeClaim, Pod, PodTemplateSpec, StatefulSet } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { allContainers, podTemplateHash } from "../../api/pods.ts";
+import { podTemplateHash } from "../../api/pods.ts";
 import { replicaSets } from "../../api/resources.ts";
 import { claimNameOf } from "../../api/volume_binding.ts";
 import { podFromTemplate } from "../../controllers/core/replica_pods.ts";
@@ -86,51 +78,6 @@ export function ephemeralClaimsOf(pod: Readonly<Pod>): PersistentVolumeClaim[] {
       ? []
       : { ...claimType, metadata: { namespace: namespaceOf(pod), name: claimNameOf(pod, volume) ?? "" }, spec };
   });
-}
-
-/** Returns whether an update turns an injector off. Istio, Linkerd, Vault and others have labels or annotations like this. */
-export function endsInjection(workload: KubeObject, before: KubeObject = {}): boolean {
-  function optOutsOf(object: KubeObject): Set<string> {
-    const { labels, annotations } = podPartOf(object)?.pod.metadata ?? {};
-    const entries = Object.entries({ ...labels, ...annotations });
-    return new Set(
-      entries.filter(([name, value]) => /inject(ion)?$/.test(name) && /^(false|disabled)$/.test(value)).map(([name]) =>
-        name
-      ),
-    );
-  }
-  return !optOutsOf(workload).isSubsetOf(optOutsOf(before));
-}
-
-/** Returns a pod with just the containers that all pods of a workload have and its template lacks, if there are any. */
-export function injectedInto(running: readonly Pod[], workload: KubeObject | undefined): Pod | undefined {
-  const template = workload && podPartOf(workload)?.pod;
-  if (template === undefined) return undefined;
-  const has = ({ spec }: Pod, name: string) =>
-    spec !== undefined && allContainers(spec).some((each) => each.name === name);
-  // A container's mounts would refer to volumes that the template lacks.
-  const injectedOf = (all: readonly Container[] = []): Container[] =>
-    all.filter(({ name }) => !has(template, name) && running.every((pod) => has(pod, name)))
-      .map(({ volumeMounts: _mounts, volumeDevices: _devices, ...container }) => container);
-  const containers = injectedOf(running[0]?.spec?.containers);
-  const initContainers = injectedOf(running[0]?.spec?.initContainers);
-  return containers.length + initContainers.length === 0 ? undefined : { spec: { containers, initContainers } };
-}
-
-/** Returns a successor with the containers that webhooks have added to the running pod, which it will get too. */
-export function withInjectedContainers(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
-  function merged(field: "containers" | "initContainers") {
-    const own = next.spec?.[field] ?? [];
-    return [
-      ...own,
-      ...running.spec?.[field]?.filter(({ name }) => !allContainers(next.spec).some((each) => each.name === name)) ??
-        [],
-    ];
-  }
-  return {
-    ...next,
-    spec: { ...next.spec, containers: merged("containers"), initContainers: merged("initContainers") },
-  };
 }
 
 /** A running pod may have more than its template says, such as a sidecar that a webhook has added. */

@@ -81,6 +81,12 @@ export const plainSentences = {
     ),
     "Keep each default in one LimitRange, or state the value in the template.",
   ),
+  "injection-resized": withAdvice(
+    listing(
+      "The update changes the size of a container that a webhook injects into these workloads, and no webhook is called",
+    ),
+    "Try a new pod with kubectl's --dry-run=server.",
+  ),
   "defaults-in-doubt": withAdvice(
     listing(
       "These workloads may have requests or limits from a LimitRange that has changed or is gone, so their new pods may be refused",

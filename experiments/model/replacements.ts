@@ -17,7 +17,8 @@ import {
   withoutDefaultResources,
   withoutKnownDefaults,
 } from "./default_resources.ts";
-import { ephemeralClaimsOf, withInjectedContainers } from "./new_pods.ts";
+import { injectedInto, templateKeyOf, withInjected, withLaterInjection } from "./injection.ts";
+import { ephemeralClaimsOf } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { withoutEdits } from "./unedited_pods.ts";
 import { classDefaulterOf } from "./volumes.ts";
@@ -40,6 +41,9 @@ export class Replacements {
   readonly #failures = new Map<string, number>();
   /** Every trial that evicts a pod gets the same successor, which admission prepares once. */
   readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
+  /** The cluster's pods, and what webhooks have last injected into them, by `templateKeyOf`. */
+  readonly #siblings: ReadonlyMap<string, readonly Pod[]>;
+  readonly #injected = new Map<string, Pod | undefined>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
     this.#features = features;
@@ -48,6 +52,9 @@ export class Replacements {
     this.#objects = new Map(objects.map((each) => [nameOf(each), each]));
     this.#charged = new Set(pods.filter((each) => each.refusal === undefined && !isEnding(each) && !each.hook));
     const present = [...this.#charged].map(({ pod }) => pod);
+    // An operator may give each of its pods other containers.
+    const copies = [...this.#charged].filter(({ owner }) => owner.managedBy === "controller");
+    this.#siblings = Map.groupBy(copies.map(({ pod }) => pod), templateKeyOf);
     const ended = [...replaced, ...pods.filter(isEnding)].map(({ pod }) => pod);
     const reported = ofKind(objects, "ResourceQuota");
     this.#quotas = new Quotas(objects, { present, reported, ended });
@@ -131,24 +138,26 @@ export class Replacements {
   }
 
   #copyOf(pod: Readonly<Pod>, successor: Pod | undefined, owner: PodOwner): AdmittedPod {
-    const original = withoutEdits(pod, successor);
-    const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
-    const given = { ...original, spec, status: {} };
-    const same = this.#admission.prepare(given);
     // A StatefulSet creates a pod below its partition from an earlier template, which the input lacks.
     const hasTemplate = successor !== undefined && ["", revisionOf(pod)].includes(revisionOf(successor));
     const template = hasTemplate ? successor : settledTemplateOf(owner);
+    const injected = this.#injected
+      .getOrInsertComputed(templateKeyOf(pod), (key) => injectedInto(this.#siblings.get(key) ?? [], template));
+    const original = withLaterInjection(withoutEdits(pod, successor), injected);
+    const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
+    const given = { ...original, spec, status: {} };
+    const same = this.#admission.prepare(given);
     const copy = withOverheadOf(pod, this.#withNewDefaults(given, same, template));
     // The template may be admitted where the pod is not, as when the namespace's node selector has changed.
     if (same.refusal !== undefined && copy.refusal !== undefined && hasTemplate) {
-      return this.#ofTemplate(pod, { ...successor, metadata: original.metadata ?? {} });
+      return this.#ofTemplate(original, { ...successor, metadata: original.metadata ?? {} });
     }
     // Admission seldom changes anything, and then its copy need not be kept.
     return equalJson(copy.pod.spec, original.spec) ? { ...copy, pod: { ...original, status: {} } } : copy;
   }
 
   #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>): AdmittedPod {
-    return withOverheadOf(pod, this.#admission.prepare(withInjectedContainers(successor, pod)));
+    return withOverheadOf(pod, this.#admission.prepare(withInjected(successor, pod)));
   }
 
   /**

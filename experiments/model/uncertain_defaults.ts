@@ -25,7 +25,7 @@ import {
   withoutFields,
   withoutKnownDefaults,
 } from "./default_resources.ts";
-import { injectedInto } from "./new_pods.ts";
+import { injectedInto } from "./injection.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
@@ -142,12 +142,6 @@ export function podsWithDefaultsInDoubt(
   );
 }
 
-/** Returns the pod with just its injected containers. An update states the others anew, so they are not in doubt. */
-export function injectedPartOf(pod: Readonly<Pod>, workload: KubeObject | undefined): Pod | undefined {
-  const injected = injectedInto([pod], workload)?.spec;
-  return injected && { ...pod, spec: { ...pod.spec, ...injected } };
-}
-
 /**
  * Returns a test of whether a new pod takes a default on which the LimitRanges of its namespace disagree. Kubernetes
  * applies them in no fixed order, so each pod may get another value. A limit matters only if it can get the
@@ -210,11 +204,11 @@ function copiedPartsOf({ pods, replaced }: ClusterContents, added: readonly Clus
   const isAdded = new Set(added);
   const nextOf = new Map(added.map(({ pod, owner }) => [ownerText(owner), pod]));
   const namesIn = (pod?: Readonly<Pod>) => new Set(allContainers(pod?.spec).map(({ name }) => name));
-  const running = [...replaced, ...pods]
-    .filter((each) => hasDefaults(each) && !isAdded.has(each) && nextOf.has(ownerText(each.owner)));
-  return samplesOf(running).flatMap((each) => {
-    const pod = injectedPartOf(each.pod, each.owner.object);
-    const isCopied = !namesIn(pod).isDisjointFrom(namesIn(nextOf.get(ownerText(each.owner))));
-    return pod !== undefined && isCopied ? [{ ...each, pod }] : [];
-  });
+  const running = [...replaced, ...pods].filter((each) => !isAdded.has(each) && nextOf.has(ownerText(each.owner)));
+  return [...Map.groupBy(running, ({ owner }) => ownerText(owner))].flatMap(([name, own]) =>
+    own.slice(0, 1).flatMap((first) => {
+      const pod = injectedInto(own.map((each) => each.pod), podPartOf(first.owner.object ?? {})?.pod);
+      return pod === undefined || namesIn(pod).isDisjointFrom(namesIn(nextOf.get(name))) ? [] : [{ ...first, pod }];
+    })
+  );
 }

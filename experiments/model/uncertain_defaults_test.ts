@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Deployment, Pod, PodSpec } from "../../api/gen/types.ts";
+import type { Deployment, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { setPodTemplateDefaults } from "../../api/rules/pod_defaults.ts";
 import { must } from "../../base/assert.ts";
@@ -9,7 +9,6 @@ import type { ClusterPod } from "./contents.ts";
 import {
   conflictingDefaultsTestOf,
   doubtfulDefaultsTestOf,
-  injectedPartOf,
   podsWithDefaultsInDoubt,
   samplesOf,
 } from "./uncertain_defaults.ts";
@@ -101,13 +100,13 @@ Deno.test("conflicting defaults leave even the update of an image unknown", asyn
   );
 });
 
-const sidecarLimit = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container proxy" };
+const sidecarLimit = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container mesh" };
 const limitsQuota = quotaOf({ hard: { "limits.cpu": "99" } });
 const app = { name: "app", image: "app", resources: { limits: { cpu: "1" } } };
 
-function meshedPods(spec: Partial<PodSpec> = {}): Pod[] {
-  const proxy = { name: "proxy", image: "proxy", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
-  return podsOf("Deployment", "web", ["n0"], { ...spec, containers: [app, proxy] })
+function meshedPods(): Pod[] {
+  const proxy = { name: "mesh", image: "proxy", resources: { requests: { cpu: "1" }, limits: { cpu: "1" } } };
+  return podsOf("Deployment", "web", ["n0"], { containers: [app, proxy] })
     .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations: sidecarLimit } }));
 }
 
@@ -126,15 +125,9 @@ Deno.test("an injected container's defaults are in doubt only for new pods that 
   assert.equal(await verdictOnAdding(dump, web(2)), "unknown");
   const optedOut: Deployment = web(1);
   must(optedOut.spec?.template.metadata, "the template has labels").annotations = {
-    "sidecar.istio.io/inject": "false",
+    "mesh.example/inject": "false",
   };
   assert.equal(await verdictOnAdding(dump, optedOut), "fits");
-});
-
-Deno.test("the injected part of a pod stays in the scope of a quota", () => {
-  const [pod = {}] = meshedPods({ priorityClassName: "high" });
-  const { spec } = injectedPartOf(pod, workload("Deployment", "web", 1, { containers: [app] })) ?? {};
-  assert.deepEqual([spec?.priorityClassName, spec?.containers.map(({ name }) => name)], ["high", ["proxy"]]);
 });
 
 function ownedBy(object: KubeObject, pod: Pod): ClusterPod {
@@ -155,9 +148,9 @@ Deno.test("pods of one owner are sampled apart if their sizes differ", () => {
 
 Deno.test("during a rollout, a ReplicaSet's template shows which values are stated", () => {
   const resources = { requests: { memory: "1Gi" }, limits: { cpu: "1" } };
-  const stated = { containers: [{ name: "proxy", resources: { requests: resources.requests } }] };
+  const stated = { containers: [{ name: "mesh", resources: { requests: resources.requests } }] };
   const web = { ...workload("Deployment", "web", 2, stated), status: { replicas: 2, updatedReplicas: 1 } };
-  const [running = {}] = podsOf("Deployment", "web", ["n0"], { containers: [{ name: "proxy", resources }] });
+  const [running = {}] = podsOf("Deployment", "web", ["n0"], { containers: [{ name: "mesh", resources }] });
   const pod = { ...running, metadata: { ...running.metadata, annotations: sidecarLimit } };
   const { name = "", uid = "" } = pod.metadata.ownerReferences?.[0] ?? {};
   const set = workload("ReplicaSet", name, 1, stated);

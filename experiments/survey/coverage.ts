@@ -2,8 +2,8 @@
 import type { Service } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/cache.ts";
 import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
-import { injectedInto } from "../model/new_pods.ts";
-import { groupOf } from "../objects/objects.ts";
+import { injectedInto } from "../model/injection.ts";
+import { groupOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
@@ -257,7 +257,9 @@ function limitsOfLosses(
         `These bindings of admission policies may refuse or change a replacement pod, and were not evaluated: ${text}.`,
     ),
     ...about(
-      [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, before)).map(([name]) => name),
+      [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, podPartOf(before)?.pod)).map((
+        [name],
+      ) => name),
       "injected containers",
       (text) =>
         `The new pods of these workloads lack the containers that were injected into the present ones: ${text}.`,

@@ -437,7 +437,11 @@ Deno.test("a node port that moves between two Services of the manifests is doubt
 });
 
 Deno.test("the further pods of an upgrade get the sidecar that a webhook has injected into the present ones", async () => {
-  const initContainers = requesting(3).containers.map((each) => ({ ...each, name: "proxy", restartPolicy: "Always" }));
+  const initContainers = requesting(3).containers.map((each) => ({
+    ...each,
+    name: "istio-proxy",
+    restartPolicy: "Always",
+  }));
   const cluster = [node("n0"), database(1), ...podsOf("StatefulSet", "db", ["n0"], requesting(1, { initContainers }))];
   assert.match(await add(cluster, [database(2)]), /^fits/);
   assert.match(await add(cluster, [database(3)]), /^does not fit/);

@@ -17,7 +17,8 @@ import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
 import { withoutKnownDefaults } from "../default_resources.ts";
-import { endsInjection, ephemeralClaimsOf, injectedInto, newPodsOf, withInjectedContainers } from "../new_pods.ts";
+import { injectedAfterUpdate, withInjected } from "../injection.ts";
+import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
@@ -127,13 +128,10 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    // LimitRanger runs again after the webhooks, so the injected containers, which are copied from the first pod, get
-    // the present defaults.
-    const running = existing.map(({ pod }, i) => i === 0 ? withoutKnownDefaults(pod, contents.listedKinds) : pod);
-    const injected = endsInjection(object, before) ? undefined : injectedInto(running, before);
-    const wanted = injected === undefined
-      ? fresh.pods
-      : fresh.pods.map((each) => withInjectedContainers(each, injected));
+    const sample = injectedAfterUpdate(podsIn(existing), before, object);
+    // LimitRanger runs again after the webhooks, so the injected containers get the present defaults.
+    const injected = sample && withoutKnownDefaults(sample, contents.listedKinds);
+    const wanted = injected === undefined ? fresh.pods : fresh.pods.map((each) => withInjected(each, injected));
     if (injected !== undefined) {
       assumptions.push(
         assumption(object, "", "Its new pods get the containers that were injected into the present ones."),

@@ -7,7 +7,8 @@ import { splitKey } from "../../../client/cache.ts";
 import { infoOfObject, nameOf, objectText } from "../../objects/objects.ts";
 import { ownerText, type PodOwner } from "../../objects/owners.ts";
 import type { ClusterPod } from "../contents.ts";
-import { ephemeralClaimsOf, needsMore, withInjectedContainers } from "../new_pods.ts";
+import { withInjected } from "../injection.ts";
+import { ephemeralClaimsOf, needsMore } from "../new_pods.ts";
 import { asFinished, type Quotas } from "../placement/quotas.ts";
 import { isKeptOff } from "../same_place.ts";
 import { classDefaulterOf } from "../volumes.ts";
@@ -81,7 +82,7 @@ export class Writes {
       this.successors.set(old, next.pod);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
         ephemeralClaimsOf(successor).some((each) => this.#admit(this.#withClass(each)) !== undefined) ||
-        this.#quotas.charge(resources.pods, withInjectedContainers(next.pod, pod)) !== undefined;
+        this.#quotas.charge(resources.pods, withInjected(next.pod, pod)) !== undefined;
     };
     return new Map(renewed.entries().filter(isOutdated));
   }

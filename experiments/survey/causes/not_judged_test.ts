@@ -79,10 +79,10 @@ Deno.test("notJudged warns of an update whose pods have injected containers, if 
   }
   const maximum = (cpu: string) =>
     objectOf("v1", "LimitRange", "l", { spec: { limits: [{ type: "Container", max: { cpu }, default: { cpu } }] } });
-  assert.match(await doubtOf(injected, quotaOn("requests.cpu", 8, 6)), /injected containers \(proxy\)/);
+  assert.match(await doubtOf(injected, quotaOn("requests.cpu", 8, 6)), /injects \(proxy\)/);
   assert.equal(await doubtOf(injected, quotaOn("requests.cpu", 9, 6)), "");
   assert.equal(await doubtOf(injected, quotaOn("pods", 2, 2)), "");
-  assert.match(await doubtOf(injected, maximum("1")), /injected/);
+  assert.match(await doubtOf(injected, maximum("1")), /injects/);
   assert.equal(await doubtOf(injected, maximum("2")), "");
   assert.equal(await doubtOf(plain, quotaOn("requests.cpu", 6, 6)), "");
 });

@@ -1,0 +1,119 @@
+import assert from "node:assert/strict";
+import type { Container, Pod } from "../../api/gen/types.ts";
+import { asRecord, setPath } from "../../api/json_value.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { allContainers } from "../../api/pods.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { injectedAfterUpdate, injectedInto, withInjected, withLaterInjection } from "./injection.ts";
+
+const template = { spec: requesting(1) };
+const logs = { name: "logs", hostPath: { path: "/logs" } };
+
+function sidecar(name: string, cpu = 1): Container {
+  return { name, image: name, resources: { requests: { cpu: `${cpu}` } } };
+}
+
+/** Returns a pod of `web` on n0 that was created in that second. */
+function podAt(second: number, ...sidecars: Container[]): Pod {
+  const [pod = {}] = podsOf("Deployment", "web", ["n0"], { containers: [...template.spec.containers, ...sidecars] });
+  const creationTimestamp = `2020-01-01T00:00:0${second}Z`;
+  return { ...pod, metadata: { ...pod.metadata, name: `web-${second}`, creationTimestamp } };
+}
+
+function web(annotations: Record<string, string> = {}): KubeObject {
+  const object = workload("Deployment", "web", 2, template.spec);
+  setPath(asRecord(object), ["spec", "template", "metadata", "annotations"], annotations);
+  return object;
+}
+
+function sizesOf(pod: Readonly<Pod> | undefined): string {
+  return allContainers(pod?.spec).map(({ name, resources }) => `${name}=${resources?.requests?.["cpu"]}`).join(" ");
+}
+
+Deno.test("injectedInto() takes the newest pod that has more than its template", () => {
+  const pods = [podAt(1, sidecar("proxy", 3)), podAt(2, sidecar("proxy", 2)), podAt(3)];
+  assert.equal(sizesOf(injectedInto(pods, template)), "proxy=2");
+  assert.equal(sizesOf(injectedInto(pods.toReversed(), template)), "proxy=2");
+  assert.equal(sizesOf(injectedInto([...pods, podAt(2, sidecar("proxy", 4))], template)), "proxy=4");
+  assert.equal(injectedInto([podAt(3)], template), undefined);
+  assert.equal(injectedInto(pods, undefined), undefined);
+});
+
+Deno.test("injectedInto() ignores the containers of an earlier revision", () => {
+  const old = podAt(1, sidecar("removed"));
+  setPath(asRecord(old), ["metadata", "labels", "controller-revision-hash"], "old");
+  assert.equal(injectedInto([old, podAt(2)], template), undefined);
+});
+
+Deno.test("injectedInto() keeps hostPath volumes, and the priority class by which a quota may be scoped", () => {
+  const pod = { spec: requesting(1, { priorityClassName: "high", volumes: [logs, { name: "tmp", emptyDir: {} }] }) };
+  const { volumes, priorityClassName } = injectedInto([pod], template)?.spec ?? {};
+  assert.deepEqual([volumes, priorityClassName], [[logs], "high"]);
+  assert.equal(injectedInto([pod], pod), undefined);
+});
+
+Deno.test("an update turns off only the injector that its new key names", () => {
+  const pods = [podAt(1, sidecar("istio-proxy"), sidecar("vault-agent"))];
+  const after = (key: string, value: string, before = web()) =>
+    sizesOf(injectedAfterUpdate(pods, before, web({ [key]: value })));
+  const both = "istio-proxy=1 vault-agent=1";
+  assert.equal(after("sidecar.istio.io/inject", "false"), "vault-agent=1");
+  assert.equal(after("vault.hashicorp.com/agent-inject", "false"), "istio-proxy=1");
+  assert.equal(after("linkerd.io/inject", "disabled"), both);
+  assert.equal(after("sidecar.istio.io/inject", "true"), both);
+  assert.equal(after("sidecar.istio.io/rewrite", "false"), both);
+  assert.equal(after("sidecar.istio.io/inject", "false", web({ "sidecar.istio.io/inject": "false" })), both);
+});
+
+Deno.test("withInjected() adds no container that the successor has in either list", () => {
+  const next = { spec: { containers: [sidecar("a")], initContainers: [sidecar("moved")] } };
+  const running = { spec: { containers: ["a", "moved", "proxy"].map((name) => sidecar(name, 2)) } };
+  assert.deepEqual(withInjected(next, running).spec, { ...next.spec, containers: [sidecar("a"), sidecar("proxy", 2)] });
+});
+
+Deno.test("withLaterInjection() takes a newer pod's container only if that is larger or further", () => {
+  const pod = podAt(1, sidecar("proxy", 2));
+  const after = (...all: Container[]) => withLaterInjection(pod, injectedInto([podAt(2, ...all)], template));
+  assert.equal(after(sidecar("proxy", 1)), pod);
+  assert.match(sizesOf(after(sidecar("proxy", 3))), /^\S+ proxy=3$/);
+  assert.match(sizesOf(after(sidecar("proxy", 1), sidecar("agent"))), /^\S+ proxy=2 agent=1$/);
+});
+
+async function verdictOnDrain(...objects: KubeObject[]): Promise<string> {
+  return answerIn(await benchOn([node("n0"), node("n1"), ...objects], () => ({ withoutNodes: ["n0"] }))).verdict;
+}
+
+Deno.test("a replacement gets the larger sidecar of a newer pod", async () => {
+  const quota = objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "requests.cpu": "5" } } });
+  const newer = (cpu: number) => {
+    const pod = podAt(2, sidecar("proxy", cpu));
+    setPath(asRecord(pod), ["spec", "nodeName"], "n1");
+    return pod;
+  };
+  assert.equal(await verdictOnDrain(web(), podAt(1, sidecar("proxy")), newer(1), quota), "fits");
+  assert.equal(await verdictOnDrain(web(), podAt(1, sidecar("proxy")), newer(2), quota), "does not fit");
+});
+
+Deno.test("Pod Security refuses the replacement of a pod with an injected hostPath volume", async () => {
+  const labels = { "pod-security.kubernetes.io/enforce": "baseline" };
+  const namespace = objectOf("v1", "Namespace", "default", { metadata: { labels } });
+  const pod = podAt(1);
+  const { name = "", uid = "" } = pod.metadata?.ownerReferences?.[0] ?? {};
+  const set = workload("ReplicaSet", name, 1, template.spec);
+  set.metadata = { ...set.metadata, uid };
+  assert.equal(await verdictOnDrain(namespace, set, pod), "fits");
+  setPath(asRecord(pod), ["spec", "volumes"], [logs]);
+  assert.equal(await verdictOnDrain(namespace, set, pod), "does not fit");
+});
+
+Deno.test("an update that resizes an injected container is unknown", async () => {
+  async function verdictWith(key: string): Promise<string> {
+    const dump = [node("n0"), web(), podAt(1, sidecar("istio-proxy"))];
+    const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+    return answerIn(await benchOn(dump, add, { "app.yaml": [web({ [key]: "2" })] })).verdict;
+  }
+  assert.equal(await verdictWith("sidecar.istio.io/proxyCPU"), "unknown");
+  assert.equal(await verdictWith("sidecar.istio.io/logLevel"), "fits");
+  assert.equal(await verdictWith("config.linkerd.io/proxy-cpu-request"), "fits");
+});
