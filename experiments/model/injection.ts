@@ -74,7 +74,8 @@ function settingsOf(workload: KubeObject = {}): Readonly<Record<string, string>>
 }
 
 function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): string[] {
-  const [old, next] = [settingsOf(before), settingsOf(after)];
+  const old = settingsOf(before);
+  const next = settingsOf(after);
   return Object.keys({ ...old, ...next }).filter((key) => old[key] !== next[key]);
 }
 

@@ -30,7 +30,7 @@ function proxyWith(resources: string): string {
     resources: Object.spec.containers.resources{${resources}}}]`;
 }
 
-/** What is injected into the pods of a namespace, by the value of its label `inject`. */
+/** The fields that are injected into the pods of a namespace, by the value of its label `inject`. */
 const injections = {
   plain: proxyWith('requests: {"memory": "200Mi"}'),
   large: proxyWith('requests: {"cpu": "400m", "memory": "400Mi"}, limits: {"cpu": "400m", "memory": "400Mi"}'),
