@@ -5,13 +5,17 @@ import { allContainers } from "../../api/pods.ts";
 import { revisionOf } from "../../controllers/core/stateful_pods.ts";
 import { nameOf, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
+import { hasUnfinishedRollout } from "../objects/workloads.ts";
 import { requestsOf } from "./amounts.ts";
 import type { ClusterPod } from "./contents.ts";
 import { isLarger, limitRangerAnnotation } from "./default_resources.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
 /** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
-const commonWords = new Set(["sidecar", "proxy", "agent", "config", "io"]);
+const commonWords = new Set(["sidecar", "proxy", "agent", "config", "io", "com", "org", "dev", "sh"]);
+
+/** This matches keys such as `sidecar.istio.io/proxyCPU` and `dapr.io/sidecar-memory-limit`. */
+const sizeSetting = /\/.*(cpu|mem(ory)?)(-?(limit|request)s?)?$/i;
 
 /** Returns the name of a pod's controller and revision. The pods that share it come from one template. */
 export function templateKeyOf(pod: Readonly<Pod>): string {
@@ -21,22 +25,37 @@ export function templateKeyOf(pod: Readonly<Pod>): string {
 /**
  * Returns the running pod that shows the injectors' latest settings, with just the containers and hostPath volumes
  * that the template lacks. A pod without any may have started while a webhook was down, so it does not count.
+ * @param mayBeOutdated whether the pods may come from an earlier template, which had further volumes
  */
-export function injectedInto(running: readonly Pod[], template: Readonly<Pod> | undefined): Pod | undefined {
+export function injectedInto(
+  running: readonly Pod[],
+  template: Readonly<Pod> | undefined,
+  { mayBeOutdated = false } = {},
+): Pod | undefined {
   if (template === undefined) return undefined;
+  const namesOf = (all: readonly { name: string }[] = []) => new Set(all.map(({ name }) => name));
+  const stated = namesOf(allContainers(template.spec));
+  const statedVolumes = namesOf(template.spec?.volumes);
+  // A container that some revision lacks is from another template, and not from a webhook.
+  const revisions = [...Map.groupBy(running, templateKeyOf).values()]
+    .map((pods) => namesOf(pods.flatMap(({ spec }) => allContainers(spec))));
+  const isInjected = (name: string) => !stated.has(name) && revisions.every((names) => names.has(name));
+  const parts = running.flatMap((pod) => {
+    const containers = allContainers(pod.spec).filter(({ name }) => isInjected(name));
+    const mounted = namesOf(containers.flatMap(({ volumeMounts = [] }) => volumeMounts));
+    const isCurrent = !mayBeOutdated && revisions.length === 1;
+    return partOf(pod, isInjected, (name) => !statedVolumes.has(name) && (isCurrent || mounted.has(name))) ?? [];
+  });
   const createdAt = ({ metadata }: Pod) => Date.parse(metadata?.creationTimestamp ?? "") || 0;
-  const newestFirst = running.toSorted((a, b) => createdAt(b) - createdAt(a));
-  // An earlier template may have had further containers.
-  const latest = templateKeyOf(newestFirst[0] ?? {});
-  const stated = new Set(allContainers(template.spec).map(({ name }) => name));
-  const statedVolumes = new Set(template.spec?.volumes?.map(({ name }) => name));
-  const parts = newestFirst.filter((pod) => templateKeyOf(pod) === latest)
-    .flatMap((pod) => partOf(pod, (name) => !stated.has(name), (name) => !statedVolumes.has(name)) ?? []);
+  // Creation times count whole seconds, so the larger pod wins a tie.
   const sizeOf = (part: Pod) => requestsOf(part)["cpu"] ?? 0;
-  return parts.filter((each) => createdAt(each) === createdAt(parts[0] ?? {})).sort((a, b) => sizeOf(b) - sizeOf(a))[0];
+  return parts.sort((a, b) => createdAt(b) - createdAt(a) || sizeOf(b) - sizeOf(a))[0];
 }
 
-/** Pod Security forbids hostPath volumes. The other volumes that webhooks add decide nothing here. */
+/**
+ * Returns the pod with only some containers and hostPath volumes, or undefined if none is left. Pod Security forbids
+ * those volumes, whereas the others that webhooks add decide nothing here.
+ */
 function partOf(
   pod: Readonly<Pod>,
   keepsContainer: (name: string) => boolean,
@@ -59,13 +78,21 @@ export function injectedAfterUpdate(
   before: KubeObject | undefined,
   after: KubeObject,
 ): Pod | undefined {
-  const injected = injectedInto(running, podPartOf(before ?? {})?.pod);
+  const injected = injectedBefore(running, before);
   if (injected === undefined) return undefined;
-  const settings = settingsOf(after);
-  const optOuts = changedSettingsOf(before, after)
-    .filter((key) => /inject(ion)?$/.test(key) && /^(false|disabled)$/.test(settings[key] ?? ""));
+  const optOuts = optOutsOf(before, after);
   const stays = (name: string) => !optOuts.some((key) => isAbout(key, name));
   return partOf(injected, stays, stays);
+}
+
+function injectedBefore(running: readonly Pod[], before: KubeObject = {}): Pod | undefined {
+  return injectedInto(running, podPartOf(before)?.pod, { mayBeOutdated: hasUnfinishedRollout(before) });
+}
+
+function optOutsOf(before: KubeObject | undefined, after: KubeObject): string[] {
+  const settings = settingsOf(after);
+  return changedSettingsOf(before, after)
+    .filter((key) => /inject(ion)?$/.test(key) && /^(false|disabled)$/.test(settings[key] ?? ""));
 }
 
 function settingsOf(workload: KubeObject = {}): Readonly<Record<string, string>> {
@@ -82,7 +109,7 @@ function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): s
 /** Injectors name their containers after themselves, so `sidecar.istio.io/inject` is about `istio-proxy`. */
 function isAbout(key: string, name: string): boolean {
   const [domain = ""] = key.split("/");
-  return domain.split(".").some((word) => !commonWords.has(word) && name.split("-").includes(word));
+  return domain.split(".").some((word) => !commonWords.has(word) && name.includes(word));
 }
 
 /** Returns a successor with the containers and hostPath volumes that webhooks have added to the running pod. */
@@ -102,7 +129,7 @@ export function withInjected(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
   };
 }
 
-/** Returns the pod with the injected part of a newer one, if that has more than its own. Otherwise returns the pod. */
+/** Returns the pod with what {@linkcode injectedInto} has found, if that has more than its own. Otherwise returns the pod. */
 export function withLaterInjection(pod: Readonly<Pod>, injected: Readonly<Pod> | undefined): Readonly<Pod> {
   if (injected === undefined) return pod;
   const present = new Map(allContainers(pod.spec).map((each) => [each.name, each]));
@@ -123,25 +150,30 @@ export function withLaterInjection(pod: Readonly<Pod>, injected: Readonly<Pod> |
   };
   // The old pod's annotation would mark the wrong values of the new containers as defaults. An empty one still says
   // that the pod's own containers have defaults.
-  const { [limitRangerAnnotation]: old, ...annotations } = pod.metadata?.annotations ?? {};
-  const defaults = injected.metadata?.annotations?.[limitRangerAnnotation] ?? (old && "");
-  if (defaults !== undefined) annotations[limitRangerAnnotation] = defaults;
+  const annotations = { ...pod.metadata?.annotations };
+  const defaults = injected.metadata?.annotations?.[limitRangerAnnotation];
+  if (defaults !== undefined || limitRangerAnnotation in annotations) {
+    annotations[limitRangerAnnotation] = defaults ?? "";
+  }
   return withInjected({ ...pod, metadata: { ...pod.metadata, annotations }, spec }, injected);
 }
 
-/** Doubts each update that changes an injector's setting for CPU or memory, such as `sidecar.istio.io/proxyCPU`. */
-export function resizedInjectionRemarks(given: readonly KubeObject[], running: readonly ClusterPod[]): Remark[] {
+/** Returns remarks on the updates that change an injector's settings in a way whose effect is unknown. */
+export function injectionRemarks(given: readonly KubeObject[], running: readonly ClusterPod[]): Remark[] {
   const podsByOwner = Map.groupBy(running, ({ owner }) => ownerText(owner));
-  const resized = given.filter((after) => {
+  const resized: string[] = [];
+  const unmatched: string[] = [];
+  for (const after of given) {
     const own = podsByOwner.get(nameOf(after)) ?? [];
     const before = own[0]?.owner.object;
-    const keys = changedSettingsOf(before, after).filter((key) => /\/.*(cpu|mem)/i.test(key));
-    if (before === undefined || keys.length === 0) return false;
-    const injected = injectedAfterUpdate(own.map(({ pod }) => pod), before, after);
-    return allContainers(injected?.spec).some(({ name }) => keys.some((key) => isAbout(key, name)));
-  });
-  return remarkOn("unknown", "injection-resized", resized.map(nameOf)).map((each) => ({
-    ...each,
-    doubtsRefusal: true,
-  }));
+    const pods = own.map(({ pod }) => pod);
+    if (allContainers(injectedAfterUpdate(pods, before, after)?.spec).length === 0) continue;
+    if (changedSettingsOf(before, after).some((key) => sizeSetting.test(key))) resized.push(nameOf(after));
+    const names = allContainers(injectedBefore(pods, before)?.spec).map(({ name }) => name);
+    if (optOutsOf(before, after).some((key) => !names.some((name) => isAbout(key, name)))) {
+      unmatched.push(nameOf(after));
+    }
+  }
+  return [...remarkOn("unknown", "injection-resized", resized), ...remarkOn("fits", "injection-may-end", unmatched)]
+    .map((each) => ({ ...each, doubtsRefusal: true }));
 }

@@ -40,10 +40,19 @@ Deno.test("injectedInto() takes the newest pod that has more than its template",
   assert.equal(injectedInto(pods, undefined), undefined);
 });
 
-Deno.test("injectedInto() ignores the containers of an earlier revision", () => {
+Deno.test("injectedInto() ignores the containers that another revision lacks", () => {
   const old = podAt(1, sidecar("removed"));
   setPath(asRecord(old), ["metadata", "labels", "controller-revision-hash"], "old");
   assert.equal(injectedInto([old, podAt(2)], template), undefined);
+  assert.equal(injectedInto([old, podAt(0)], template), undefined);
+});
+
+Deno.test("an outdated pod's hostPath volume counts as injected only if an injected container mounts it", () => {
+  const volumesOf = (...sidecars: Container[]) =>
+    injectedInto([{ spec: { containers: sidecars, volumes: [logs] } }], template, { mayBeOutdated: true })?.spec
+      ?.volumes;
+  assert.deepEqual(volumesOf(sidecar("agent")), []);
+  assert.deepEqual(volumesOf({ ...sidecar("agent"), volumeMounts: [{ name: "logs", mountPath: "/logs" }] }), [logs]);
 });
 
 Deno.test("injectedInto() keeps hostPath volumes, and the priority class by which a quota may be scoped", () => {
@@ -115,5 +124,16 @@ Deno.test("an update that resizes an injected container is unknown", async () =>
   }
   assert.equal(await verdictWith("sidecar.istio.io/proxyCPU"), "unknown");
   assert.equal(await verdictWith("sidecar.istio.io/logLevel"), "fits");
-  assert.equal(await verdictWith("config.linkerd.io/proxy-cpu-request"), "fits");
+  assert.equal(await verdictWith("dapr.io/sidecar-cpu-request"), "unknown");
+  assert.equal(await verdictWith("vault.hashicorp.com/agent-inject-secret-memcached"), "fits");
+});
+
+Deno.test("an opt-out that names no injected container leaves a refusal unknown", async () => {
+  async function verdictWith(cpu: string): Promise<string> {
+    const quota = objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "requests.cpu": cpu } } });
+    const dump = [node("n0"), web(), podAt(1, sidecar("envoy")), quota];
+    const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+    return answerIn(await benchOn(dump, add, { "app.yaml": [web({ "mesh.example/inject": "false" })] })).verdict;
+  }
+  assert.deepEqual([await verdictWith("3"), await verdictWith("9")], ["unknown", "fits"]);
 });

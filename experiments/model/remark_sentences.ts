@@ -81,9 +81,15 @@ export const plainSentences = {
     ),
     "Keep each default in one LimitRange, or state the value in the template.",
   ),
+  "injection-may-end": withAdvice(
+    listing(
+      "The update turns an injector off for these workloads, but none of their containers is named after it, so all are counted",
+    ),
+    "Try a new pod with kubectl's --dry-run=server.",
+  ),
   "injection-resized": withAdvice(
     listing(
-      "The update changes the size of a container that a webhook injects into these workloads, and no webhook is called",
+      "The update may change the size of a container that a webhook injects into these workloads, and no webhook is called",
     ),
     "Try a new pod with kubectl's --dry-run=server.",
   ),

@@ -41,8 +41,9 @@ export class Replacements {
   readonly #failures = new Map<string, number>();
   /** Every trial that evicts a pod gets the same successor, which admission prepares once. */
   readonly #successors = new WeakMap<Readonly<Pod>, AdmittedPod>();
-  /** The cluster's pods, and what webhooks have last injected into them, by `templateKeyOf`. */
+  /** The cluster's pods by `templateKeyOf`. */
   readonly #siblings: ReadonlyMap<string, readonly Pod[]>;
+  /** The part that webhooks have last injected into each of those groups. */
   readonly #injected = new Map<string, Pod | undefined>();
 
   constructor({ objects, pods, replaced, listedKinds }: ClusterContents, features: Features) {
@@ -112,7 +113,7 @@ export class Replacements {
     this.release(source, pod);
     if (failure !== undefined) return { pod, refusal: failure, hasJobFailed: true };
     const next = controller?.kind === "StatefulSet" && this.#isOutdated(pod, controller as StatefulSet, staying)
-      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod)
+      ? this.#ofTemplate(pod, successorOf(pod, controller) ?? pod, { mayBeOutdated: true })
       : this.#successors.getOrInsertComputed(
         pod,
         () => this.#copyOf(pod, successorOf(pod, controller), source.owner),
@@ -156,8 +157,9 @@ export class Replacements {
     return equalJson(copy.pod.spec, original.spec) ? { ...copy, pod: { ...original, status: {} } } : copy;
   }
 
-  #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>): AdmittedPod {
-    return withOverheadOf(pod, this.#admission.prepare(withInjected(successor, pod)));
+  #ofTemplate(pod: Readonly<Pod>, successor: Readonly<Pod>, age = { mayBeOutdated: false }): AdmittedPod {
+    const injected = injectedInto([pod], successor, age) ?? {};
+    return withOverheadOf(pod, this.#admission.prepare(withInjected(successor, injected)));
   }
 
   /**

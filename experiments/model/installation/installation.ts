@@ -18,7 +18,7 @@ import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisi
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
 import { sentFormsOf } from "../helm/sent_forms.ts";
-import { resizedInjectionRemarks } from "../injection.ts";
+import { injectionRemarks } from "../injection.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -218,7 +218,7 @@ export async function installApplication(
         optionalSecret: release.isRendered ? undefined : nameOf(secret.object),
       }),
       ...onMerges,
-      ...resizedInjectionRemarks(given, contents.pods),
+      ...injectionRemarks(given, contents.pods),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "refused-without-helm", needingHelm),

@@ -16,16 +16,19 @@ import { maximumOf } from "../losses.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Doubt } from "../weakness.ts";
 
-/** An updated workload whose new pods get something injected. */
-interface Injection {
+/** A workload of the manifests, with the pods that it has in the cluster. */
+interface Change {
   readonly workload: Workload;
   readonly running: readonly Pod[];
-  readonly injected: Pod;
+  readonly injected: Pod | undefined;
+  /** Whether a rollout or a scale-up makes new pods. */
+  readonly makesPods: boolean;
 }
 
 /** Returns a doubt for each updated workload whose namespace may refuse its new pods with their injected containers. */
 export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
-  const injections = injectionsOf(subject);
+  const changes = changesOf(subject);
+  const injections = changes.filter(({ injected, makesPods }) => injected !== undefined && makesPods);
   if (injections.length === 0) return [];
   const all = subject.given.map(({ object }) => object);
   const objects = [...new Map(all.map((each) => [nameOf(each), each])).values()];
@@ -33,30 +36,42 @@ export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
   const present = ofKind<Pod>(all, "Pod").filter((pod) => !isPodTerminal(pod));
   const reported = ofKind<ResourceQuota>(all, "ResourceQuota").filter(({ status }) => status !== undefined);
   const limiting = ofKind<ResourceQuota>(objects, "ResourceQuota").filter(limitsAmounts);
-  const quotas = new Quotas(limiting, { present, reported, ended: [] });
   // The simulation shows it if the template names an object that is missing.
   const admission = new Readmission({ objects, listedKinds: new Set() }, defaultFeatures);
   const hasConflict = conflictingDefaultsTestOf(objects);
   const isInDoubt = doubtfulDefaultsTestOf({ objects, listedKinds });
 
-  /** The use of a quota peaks either at the start of a rollout, or when only new pods are left. */
-  function admitsAll({ workload, running, injected }: Injection): boolean {
-    const { namespace, template } = workload;
+  function newPodOf({ workload: { namespace, template }, injected = {} }: Change): Pod {
     const own = { ...template, metadata: { ...template.metadata, namespace } };
-    const given = withInjected(own, withoutKnownDefaults(injected, listedKinds));
-    const { pod, refusal } = admission.prepare(given);
-    if (refusal !== undefined || hasConflict(namespace, given) || isInDoubt(injected)) return false;
-    const admits = (count: number) => Array.from({ length: count }).every(() => quotas.charge(pods, pod) === undefined);
-    const peak = peakOf(workload, running.length);
-    const restore = quotas.save(namespace);
-    const hasRoomAtFirst = admits(peak - running.length);
-    for (const each of running) quotas.release(each);
-    const hasRoom = hasRoomAtFirst && admits(Math.min(running.length, peak));
-    restore();
-    return hasRoom;
+    return withInjected(own, withoutKnownDefaults(injected, listedKinds));
+  }
+  const countOf = ({ workload, running }: Change) => workload.replicas ?? running.length;
+  // The use of a quota peaks either at the start of a rollout, or when all workloads have only new pods.
+  const atFirst = new Quotas(limiting, { present, reported, ended: [] });
+  const atLast = new Quotas(limiting, { present, reported, ended: [] });
+  for (const change of limiting.length === 0 ? [] : changes.filter(({ makesPods }) => makesPods)) {
+    const pod = admission.prepare(newPodOf(change)).pod;
+    for (const each of change.running) atLast.release(each);
+    for (let i = 0; i < countOf(change); i++) atLast.count(pod);
   }
 
-  return injections.filter((each) => !admitsAll(each)).map(({ workload, injected: { spec } }): Doubt => {
+  function admitsAll(change: Change): boolean {
+    const { workload, running, injected = {} } = change;
+    const given = newPodOf(change);
+    const { pod, refusal } = admission.prepare(given);
+    if (refusal !== undefined || hasConflict(workload.namespace, given) || isInDoubt(injected)) return false;
+    function hasRoom(quotas: Quotas, released: number, added: number): boolean {
+      const restore = quotas.save(workload.namespace);
+      for (let i = 0; i < released; i++) quotas.release(pod);
+      const fits = Array.from({ length: added }).every(() => quotas.charge(pods, pod) === undefined);
+      restore();
+      return fits;
+    }
+    const peak = peakOf(workload, running.length);
+    return hasRoom(atFirst, 0, peak - running.length) && hasRoom(atLast, countOf(change), peak);
+  }
+
+  return injections.filter((each) => !admitsAll(each)).map(({ workload, injected: { spec } = {} }): Doubt => {
     const names = [...allContainers(spec), ...spec?.volumes ?? []].map(({ name }) => name).join(", ");
     return {
       blamed: workload,
@@ -69,15 +84,13 @@ export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
   });
 }
 
-function injectionsOf({ updates, application: { workloads } }: SurveySubject): Injection[] {
-  return workloads.flatMap((workload) => {
+function changesOf({ updates, application: { workloads } }: SurveySubject): Change[] {
+  return workloads.map((workload) => {
     const { before, pods = [], unchangedTemplate } = updates?.get(workload.name) ?? {};
     const running = pods.filter((pod) => !isPodTerminal(pod));
     const grows = Math.max(workload.replicas ?? 0, maximumOf(workload)) > running.length;
     const injected = injectedAfterUpdate(running, before, workload.object);
-    return injected !== undefined && (grows || unchangedTemplate === undefined)
-      ? [{ workload, running, injected }]
-      : [];
+    return { workload, running, injected, makesPods: grows || unchangedTemplate === undefined };
   });
 }
 

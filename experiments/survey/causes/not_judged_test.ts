@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { objectOf } from "../../../tests/kit/objects.ts";
+import { objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { sightingsOf } from "../findings.ts";
 import { app, asManifests, examined, fixture, quotaOn } from "../testing.ts";
 import { notJudged, unjudgeableOf } from "./not_judged.ts";
@@ -98,4 +98,25 @@ Deno.test("notJudged warns of different defaults that only an injected container
   const pods = app({ pod: { containers: [own, proxy] } }).slice(1)
     .map((pod) => ({ ...pod, metadata: { ...pod.metadata, annotations } }));
   assert.match((await fixture([[web, ...pods], ranges])).atRest(notJudged), /different defaults/);
+});
+
+Deno.test("notJudged adds up the injected containers of all updated workloads under one quota", async () => {
+  const proxy = { name: "proxy", image: "proxy", resources: { requests: { cpu: "1" } } };
+  const own = requesting(1);
+  async function doubtsWith(hard: number): Promise<number> {
+    const names = ["a", "b"];
+    const manifests = names.flatMap((name) => app({ name, on: ["n0", "n0", "n1", "n1"] }));
+    const { scene } = await fixture([manifests, [quotaOn("requests.cpu", hard, 8)]], asManifests);
+    const updates = new Map(names.map((name) => [`deployment/${name}`, {
+      before: workload("Deployment", name, 2, own),
+      pods: podsOf("Deployment", name, ["n0", "n1"], { containers: [...own.containers, proxy] }),
+      kept: [],
+      unsure: [],
+      unchangedTemplate: undefined,
+      hadPods: true,
+      unreadyHosts: [],
+    }]));
+    return unjudgeableOf({ ...scene.subject, updates }).length;
+  }
+  assert.deepEqual([await doubtsWith(15), await doubtsWith(18)], [2, 0]);
 });
