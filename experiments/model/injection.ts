@@ -12,10 +12,10 @@ import { isLarger, limitRangerAnnotation } from "./default_resources.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
 /** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
-const commonWords = new Set(["sidecar", "proxy", "agent", "config", "io", "com", "org", "dev", "sh"]);
+const commonWords = new Set(["sidecar", "proxy", "agent", "config"]);
 
 /** This matches keys such as `sidecar.istio.io/proxyCPU` and `dapr.io/sidecar-memory-limit`. */
-const sizeSetting = /\/.*(cpu|mem(ory)?)(-?(limit|request)s?)?$/i;
+const sizeSetting = /\/.*(cpu|mem(ory)?)($|[^a-z]|limit|request)/i;
 
 /** Returns the name of a pod's controller and revision. The pods that share it come from one template. */
 export function templateKeyOf(pod: Readonly<Pod>): string {
@@ -36,7 +36,7 @@ export function injectedInto(
   const namesOf = (all: readonly { name: string }[] = []) => new Set(all.map(({ name }) => name));
   const stated = namesOf(allContainers(template.spec));
   const statedVolumes = namesOf(template.spec?.volumes);
-  // A container that some revision lacks is from another template, and not from a webhook.
+  // A container that some revision lacks may be from another template, and not from a webhook.
   const revisions = [...Map.groupBy(running, templateKeyOf).values()]
     .map((pods) => namesOf(pods.flatMap(({ spec }) => allContainers(spec))));
   const isInjected = (name: string) => !stated.has(name) && revisions.every((names) => names.has(name));
@@ -109,7 +109,8 @@ function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): s
 /** Injectors name their containers after themselves, so `sidecar.istio.io/inject` is about `istio-proxy`. */
 function isAbout(key: string, name: string): boolean {
   const [domain = ""] = key.split("/");
-  return domain.split(".").some((word) => !commonWords.has(word) && name.includes(word));
+  const words = domain.replace(/\.[^.]*$/, "").split(".");
+  return words.some((word) => !commonWords.has(word) && `-${name}`.includes(`-${word}`));
 }
 
 /** Returns a successor with the containers and hostPath volumes that webhooks have added to the running pod. */
@@ -158,22 +159,37 @@ export function withLaterInjection(pod: Readonly<Pod>, injected: Readonly<Pod> |
   return withInjected({ ...pod, metadata: { ...pod.metadata, annotations }, spec }, injected);
 }
 
-/** Returns remarks on the updates that change an injector's settings in a way whose effect is unknown. */
+/** Returns remarks on the updated workloads of which the input does not show what the new pods get injected. */
 export function injectionRemarks(given: readonly KubeObject[], running: readonly ClusterPod[]): Remark[] {
   const podsByOwner = Map.groupBy(running, ({ owner }) => ownerText(owner));
   const resized: string[] = [];
   const unmatched: string[] = [];
+  const mixed: string[] = [];
   for (const after of given) {
     const own = podsByOwner.get(nameOf(after)) ?? [];
     const before = own[0]?.owner.object;
     const pods = own.map(({ pod }) => pod);
+    const names = allContainers(injectedBefore(pods, before)?.spec).map(({ name }) => name);
+    const template = podPartOf(before ?? {})?.pod;
+    const known = new Set([...names, ...allContainers(template?.spec).map(({ name }) => name)]);
+    const hasOthers = ({ spec }: Pod) => allContainers(spec).some(({ name }) => !known.has(name));
+    if (template !== undefined && pods.some(hasOthers) && hasSeveralRevisions(pods)) mixed.push(nameOf(after));
     if (allContainers(injectedAfterUpdate(pods, before, after)?.spec).length === 0) continue;
     if (changedSettingsOf(before, after).some((key) => sizeSetting.test(key))) resized.push(nameOf(after));
-    const names = allContainers(injectedBefore(pods, before)?.spec).map(({ name }) => name);
     if (optOutsOf(before, after).some((key) => !names.some((name) => isAbout(key, name)))) {
       unmatched.push(nameOf(after));
     }
   }
-  return [...remarkOn("unknown", "injection-resized", resized), ...remarkOn("fits", "injection-may-end", unmatched)]
-    .map((each) => ({ ...each, doubtsRefusal: true }));
+  const doubts = [
+    ...remarkOn("unknown", "injection-resized", resized),
+    ...remarkOn("fits", "injection-may-end", unmatched),
+  ];
+  return [
+    ...doubts.map((each) => ({ ...each, doubtsRefusal: true })),
+    ...remarkOn("unknown", "injection-mixed", mixed),
+  ];
+}
+
+function hasSeveralRevisions(pods: readonly Pod[]): boolean {
+  return new Set(pods.map(templateKeyOf)).size > 1;
 }

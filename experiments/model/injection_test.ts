@@ -70,6 +70,7 @@ Deno.test("an update turns off only the injector that its new key names", () => 
   assert.equal(after("sidecar.istio.io/inject", "false"), "vault-agent=1");
   assert.equal(after("vault.hashicorp.com/agent-inject", "false"), "istio-proxy=1");
   assert.equal(after("linkerd.io/inject", "disabled"), both);
+  assert.equal(after("mesh.ult.is/inject", "false"), both);
   assert.equal(after("sidecar.istio.io/inject", "true"), both);
   assert.equal(after("sidecar.istio.io/rewrite", "false"), both);
   assert.equal(after("sidecar.istio.io/inject", "false", web({ "sidecar.istio.io/inject": "false" })), both);
@@ -124,6 +125,7 @@ Deno.test("an update that resizes an injected container is unknown", async () =>
   }
   assert.equal(await verdictWith("sidecar.istio.io/proxyCPU"), "unknown");
   assert.equal(await verdictWith("sidecar.istio.io/logLevel"), "fits");
+  assert.equal(await verdictWith("mesh.example/proxy-cpu-ratio"), "unknown");
   assert.equal(await verdictWith("dapr.io/sidecar-cpu-request"), "unknown");
   assert.equal(await verdictWith("vault.hashicorp.com/agent-inject-secret-memcached"), "fits");
 });
@@ -136,4 +138,15 @@ Deno.test("an opt-out that names no injected container leaves a refusal unknown"
     return answerIn(await benchOn(dump, add, { "app.yaml": [web({ "mesh.example/inject": "false" })] })).verdict;
   }
   assert.deepEqual([await verdictWith("3"), await verdictWith("9")], ["unknown", "fits"]);
+});
+
+Deno.test("an update is unknown while only some revisions have a further container", async () => {
+  async function verdictWith(...sidecars: Container[]): Promise<string> {
+    const old = podAt(1, ...sidecars);
+    setPath(asRecord(old), ["metadata", "labels", "controller-revision-hash"], "old");
+    const dump = [node("n0"), web(), old, podAt(2, sidecar("proxy"))];
+    const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+    return answerIn(await benchOn(dump, add, { "app.yaml": [web({ a: "b" })] })).verdict;
+  }
+  assert.deepEqual([await verdictWith(), await verdictWith(sidecar("proxy"))], ["unknown", "fits"]);
 });

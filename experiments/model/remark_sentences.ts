@@ -87,6 +87,12 @@ export const plainSentences = {
     ),
     "Try a new pod with kubectl's --dry-run=server.",
   ),
+  "injection-mixed": withAdvice(
+    listing(
+      "Only some revisions of these workloads have a further container, which a webhook may inject into the new pods too",
+    ),
+    "Ask again when their rollouts have finished.",
+  ),
   "injection-resized": withAdvice(
     listing(
       "The update may change the size of a container that a webhook injects into these workloads, and no webhook is called",
