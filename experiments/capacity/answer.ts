@@ -14,6 +14,7 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
+import { replacedInjectionRemarks } from "../model/injection_doubts.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
   evictionPolicyRemarks,
@@ -104,6 +105,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       created: created.map(({ source }) => source),
       added: [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))],
     }),
+    replacedInjectionRemarks(replacements.map(({ source }) => source).filter(({ isNew }) => !isNew)),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(

@@ -1,21 +1,16 @@
 /** No webhook is called, so what one injects into a new pod is inferred from the running pods of its workload. */
 import type { Container, Pod } from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { revisionOf } from "../../controllers/core/stateful_pods.ts";
-import { nameOf, ownerNameOf, podPartOf } from "../objects/objects.ts";
-import { ownerText } from "../objects/owners.ts";
+import { ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { hasUnfinishedRollout } from "../objects/workloads.ts";
 import { requestsOf } from "./amounts.ts";
-import type { ClusterPod } from "./contents.ts";
-import { isLarger, limitRangerAnnotation } from "./default_resources.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { limitRangerAnnotation } from "./default_resources.ts";
 
 /** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
 const commonWords = new Set(["sidecar", "proxy", "agent", "config"]);
-
-/** This matches keys such as `sidecar.istio.io/proxyCPU` and `dapr.io/sidecar-memory-limit`. */
-const sizeSetting = /\/.*(cpu|mem(ory)?)($|[^a-z]|limit|request)/i;
 
 /** Returns the name of a pod's controller and revision. The pods that share it come from one template. */
 export function templateKeyOf(pod: Readonly<Pod>): string {
@@ -65,8 +60,13 @@ function partOf(
   const kept = (all: readonly Container[] = []): Container[] =>
     all.filter(({ name }) => keepsContainer(name))
       .map(({ volumeMounts: _mounts, volumeDevices: _devices, ...container }) => container);
-  const containers = kept(pod.spec?.containers);
-  const initContainers = kept(pod.spec?.initContainers);
+  // A native sidecar behind the template's init containers adds nothing to those, just like an ordinary container.
+  const all = pod.spec?.initContainers ?? [];
+  const lastOwn = all.findLastIndex(({ name }) => !keepsContainer(name));
+  const isLate = ({ restartPolicy }: Container, i: number) => restartPolicy === "Always" && lastOwn >= 0 && i > lastOwn;
+  const late = all.filter(isLate).map(({ restartPolicy: _policy, ...container }) => container);
+  const containers = kept([...pod.spec?.containers ?? [], ...late]);
+  const initContainers = kept(all.filter((each, i) => !isLate(each, i)));
   const volumes = pod.spec?.volumes?.filter(({ name, hostPath }) => hostPath !== undefined && keepsVolume(name)) ?? [];
   if (containers.length + initContainers.length + volumes.length === 0) return undefined;
   return { ...pod, spec: { ...pod.spec, containers, initContainers, volumes } };
@@ -81,33 +81,37 @@ export function injectedAfterUpdate(
   const injected = injectedBefore(running, before);
   if (injected === undefined) return undefined;
   const optOuts = optOutsOf(before, after);
-  const stays = (name: string) => !optOuts.some((key) => isAbout(key, name));
-  return partOf(injected, stays, stays);
+  const staying = <T extends { name: string }>(all: readonly T[] = []) =>
+    all.filter(({ name }) => !optOuts.some((key) => isAbout(key, name)));
+  const { containers, initContainers, volumes } = injected.spec ?? {};
+  const spec = { containers: staying(containers), initContainers: staying(initContainers), volumes: staying(volumes) };
+  return Object.values(spec).flat().length === 0 ? undefined : { ...injected, spec: { ...injected.spec, ...spec } };
 }
 
-function injectedBefore(running: readonly Pod[], before: KubeObject = {}): Pod | undefined {
+export function injectedBefore(running: readonly Pod[], before: KubeObject = {}): Pod | undefined {
   return injectedInto(running, podPartOf(before)?.pod, { mayBeOutdated: hasUnfinishedRollout(before) });
 }
 
-function optOutsOf(before: KubeObject | undefined, after: KubeObject): string[] {
+export function optOutsOf(before: KubeObject | undefined, after: KubeObject): string[] {
   const settings = settingsOf(after);
   return changedSettingsOf(before, after)
     .filter((key) => /inject(ion)?$/.test(key) && /^(false|disabled)$/.test(settings[key] ?? ""));
 }
 
-function settingsOf(workload: KubeObject = {}): Readonly<Record<string, string>> {
-  const { labels, annotations } = podPartOf(workload)?.pod.metadata ?? {};
+/** Returns the labels and annotations of a pod, or of a workload's template. */
+export function settingsOf(object: KubeObject = {}): Readonly<Record<string, string>> {
+  const { labels, annotations } = (podPartOf(object)?.pod ?? object).metadata ?? {};
   return { ...labels, ...annotations };
 }
 
-function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): string[] {
+export function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): string[] {
   const old = settingsOf(before);
   const next = settingsOf(after);
   return Object.keys({ ...old, ...next }).filter((key) => old[key] !== next[key]);
 }
 
 /** Injectors name their containers after themselves, so `sidecar.istio.io/inject` is about `istio-proxy`. */
-function isAbout(key: string, name: string): boolean {
+export function isAbout(key: string, name: string): boolean {
   const [domain = ""] = key.split("/");
   const words = domain.replace(/\.[^.]*$/, "").split(".");
   return words.some((word) => !commonWords.has(word) && `-${name}`.includes(`-${word}`));
@@ -124,30 +128,34 @@ export function withInjected(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
     spec: {
       ...next.spec,
       containers: [...containers, ...running.spec?.containers.filter(isNew) ?? []],
-      initContainers: [...initContainers, ...running.spec?.initContainers?.filter(isNew) ?? []],
+      // A native sidecar that starts first adds to each of the template's init containers.
+      initContainers: [...running.spec?.initContainers?.filter(isNew) ?? [], ...initContainers],
       ...mounted.length > 0 && { volumes: [...volumes, ...mounted] },
     },
   };
 }
 
-/** Returns the pod with what {@linkcode injectedInto} has found, if that has more than its own. Otherwise returns the pod. */
-export function withLaterInjection(pod: Readonly<Pod>, injected: Readonly<Pod> | undefined): Readonly<Pod> {
+/** Returns the pod with the injected part of its newest sibling in place of its own, or itself if those are equal. */
+export function withLaterInjection(
+  pod: Readonly<Pod>,
+  injected: Readonly<Pod> | undefined,
+  template: Readonly<Pod> | undefined,
+): Readonly<Pod> {
   if (injected === undefined) return pod;
-  const present = new Map(allContainers(pod.spec).map((each) => [each.name, each]));
-  const hasGrown = ({ name, resources }: Container) =>
-    !present.has(name) ||
-    (["requests", "limits"] as const).some((kind) =>
-      Object.entries(resources?.[kind] ?? {})
-        .some(([resource, amount]) => isLarger(amount, present.get(name)?.resources?.[kind]?.[resource] ?? "0"))
-    );
-  const grown = new Set(allContainers(injected.spec).filter(hasGrown).map(({ name }) => name));
-  const hasVolume = ({ name }: { name: string }) => pod.spec?.volumes?.some((each) => each.name === name);
-  if (grown.size === 0 && (injected.spec?.volumes ?? []).every(hasVolume)) return pod;
-  const others = (all: readonly Container[] = []) => all.filter(({ name }) => !grown.has(name));
+  const own = injectedInto([pod], template);
+  // Variables and arguments differ from pod to pod, and decide nothing here.
+  const outlineOf = ({ spec }: Readonly<Pod> = {}) => [
+    allContainers(spec).map(({ name, resources = {}, securityContext = {} }) => [name, resources, securityContext]),
+    spec?.volumes ?? [],
+  ];
+  if (equalJson(outlineOf(own), outlineOf(injected))) return pod;
+  const without = <T extends { name: string }>(all: readonly T[] = [], gone: readonly T[] = []) =>
+    all.filter(({ name }) => !gone.some((each) => each.name === name));
   const spec = {
     ...pod.spec,
-    containers: others(pod.spec?.containers),
-    initContainers: others(pod.spec?.initContainers),
+    containers: without(pod.spec?.containers, allContainers(own?.spec)),
+    initContainers: without(pod.spec?.initContainers, allContainers(own?.spec)),
+    volumes: without(pod.spec?.volumes, own?.spec?.volumes),
   };
   // The old pod's annotation would mark the wrong values of the new containers as defaults. An empty one still says
   // that the pod's own containers have defaults.
@@ -157,39 +165,4 @@ export function withLaterInjection(pod: Readonly<Pod>, injected: Readonly<Pod> |
     annotations[limitRangerAnnotation] = defaults ?? "";
   }
   return withInjected({ ...pod, metadata: { ...pod.metadata, annotations }, spec }, injected);
-}
-
-/** Returns remarks on the updated workloads of which the input does not show what the new pods get injected. */
-export function injectionRemarks(given: readonly KubeObject[], running: readonly ClusterPod[]): Remark[] {
-  const podsByOwner = Map.groupBy(running, ({ owner }) => ownerText(owner));
-  const resized: string[] = [];
-  const unmatched: string[] = [];
-  const mixed: string[] = [];
-  for (const after of given) {
-    const own = podsByOwner.get(nameOf(after)) ?? [];
-    const before = own[0]?.owner.object;
-    const pods = own.map(({ pod }) => pod);
-    const names = allContainers(injectedBefore(pods, before)?.spec).map(({ name }) => name);
-    const template = podPartOf(before ?? {})?.pod;
-    const known = new Set([...names, ...allContainers(template?.spec).map(({ name }) => name)]);
-    const hasOthers = ({ spec }: Pod) => allContainers(spec).some(({ name }) => !known.has(name));
-    if (template !== undefined && pods.some(hasOthers) && hasSeveralRevisions(pods)) mixed.push(nameOf(after));
-    if (allContainers(injectedAfterUpdate(pods, before, after)?.spec).length === 0) continue;
-    if (changedSettingsOf(before, after).some((key) => sizeSetting.test(key))) resized.push(nameOf(after));
-    if (optOutsOf(before, after).some((key) => !names.some((name) => isAbout(key, name)))) {
-      unmatched.push(nameOf(after));
-    }
-  }
-  const doubts = [
-    ...remarkOn("unknown", "injection-resized", resized),
-    ...remarkOn("fits", "injection-may-end", unmatched),
-  ];
-  return [
-    ...doubts.map((each) => ({ ...each, doubtsRefusal: true })),
-    ...remarkOn("unknown", "injection-mixed", mixed),
-  ];
-}
-
-function hasSeveralRevisions(pods: readonly Pod[]): boolean {
-  return new Set(pods.map(templateKeyOf)).size > 1;
 }

@@ -5,6 +5,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { requestsOf } from "./amounts.ts";
 import { injectedAfterUpdate, injectedInto, withInjected, withLaterInjection } from "./injection.ts";
 
 const template = { spec: requesting(1) };
@@ -82,12 +83,31 @@ Deno.test("withInjected() adds no container that the successor has in either lis
   assert.deepEqual(withInjected(next, running).spec, { ...next.spec, containers: [sidecar("a"), sidecar("proxy", 2)] });
 });
 
-Deno.test("withLaterInjection() takes a newer pod's container only if that is larger or further", () => {
+Deno.test("withLaterInjection() takes a newer pod's containers in place of the old pod's", () => {
   const pod = podAt(1, sidecar("proxy", 2));
-  const after = (...all: Container[]) => withLaterInjection(pod, injectedInto([podAt(2, ...all)], template));
-  assert.equal(after(sidecar("proxy", 1)), pod);
-  assert.match(sizesOf(after(sidecar("proxy", 3))), /^\S+ proxy=3$/);
-  assert.match(sizesOf(after(sidecar("proxy", 1), sidecar("agent"))), /^\S+ proxy=2 agent=1$/);
+  const after = (...all: Container[]) => withLaterInjection(pod, injectedInto([podAt(2, ...all)], template), template);
+  assert.equal(after({ ...sidecar("proxy", 2), args: ["web-2"] }), pod);
+  assert.equal(after(), pod);
+  assert.match(sizesOf(after(sidecar("proxy", 1))), /^\S+ proxy=1$/);
+  assert.match(sizesOf(after(sidecar("agent"))), /^\S+ agent=1$/);
+  const securityContext = { privileged: true };
+  assert.deepEqual(
+    after({ ...sidecar("proxy", 2), securityContext }).spec?.containers[1]?.securityContext,
+    securityContext,
+  );
+});
+
+Deno.test("a native sidecar adds to an init container unless the running pod starts it later", () => {
+  const proxy = { ...sidecar("proxy", 2), restartPolicy: "Always" };
+  const withInit = (...initContainers: Container[]) => ({ spec: requesting(1, { initContainers }) });
+  const next = withInit(sidecar("migrate", 5));
+  const cpuAfter = (running: Pod) => requestsOf(withInjected(next, injectedInto([running], next) ?? {}))["cpu"];
+  const migrate = sidecar("migrate");
+  assert.deepEqual([withInit(proxy), withInit(proxy, migrate), withInit(migrate, proxy)].map(cpuAfter), [
+    7000,
+    7000,
+    5000,
+  ]);
 });
 
 async function verdictOnDrain(...objects: KubeObject[]): Promise<string> {
@@ -149,4 +169,23 @@ Deno.test("an update is unknown while only some revisions have a further contain
     return answerIn(await benchOn(dump, add, { "app.yaml": [web({ a: "b" })] })).verdict;
   }
   assert.deepEqual([await verdictWith(), await verdictWith(sidecar("proxy"))], ["unknown", "fits"]);
+});
+
+Deno.test("an update is unknown if it turns an injector on, or keeps a size that no pod shows yet", async () => {
+  async function verdictOn(before: KubeObject, after: KubeObject, ...sidecars: Container[]): Promise<string> {
+    const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+    return answerIn(await benchOn([node("n0"), before, podAt(1, ...sidecars)], add, { "app.yaml": [after] })).verdict;
+  }
+  assert.equal(await verdictOn(web(), web({ "mesh.example/inject": "true" })), "unknown");
+  assert.equal(await verdictOn(web({ "mesh.example/inject": "false" }), web()), "unknown");
+  const sized = web({ "mesh.example/proxyCPU": "2" });
+  assert.equal(await verdictOn(sized, sized, sidecar("mesh")), "unknown");
+  assert.equal(await verdictOn(sized, sized), "fits");
+});
+
+Deno.test("a drain says that it copies a sidecar, and is unknown if the template has resized that since", async () => {
+  const pod = podAt(1, sidecar("mesh"));
+  const { summary } = answerIn(await benchOn([node("n0"), node("n1"), web(), pod], () => ({ withoutNodes: ["n0"] })));
+  assert.match(summary, /^(?!.*new setting).*No webhook is called.*deployment\/web/);
+  assert.equal(await verdictOnDrain(web({ "mesh.example/proxyCPU": "2" }), pod), "unknown");
 });

@@ -93,11 +93,13 @@ export const plainSentences = {
     ),
     "Ask again when their rollouts have finished.",
   ),
-  "injection-resized": withAdvice(
-    listing(
-      "The update may change the size of a container that a webhook injects into these workloads, and no webhook is called",
-    ),
+  "injection-changed": withAdvice(
+    listing("These workloads have a new setting for a webhook that injects containers, and no webhook is called"),
     "Try a new pod with kubectl's --dry-run=server.",
+  ),
+  "injection-copied": withAdvice(
+    listing("No webhook is called, so the new pods of these workloads get what was injected into their newest pod"),
+    "If an injector has changed since, restart one pod and dump again.",
   ),
   "defaults-in-doubt": withAdvice(
     listing(

@@ -144,7 +144,7 @@ export class Replacements {
     const template = hasTemplate ? successor : settledTemplateOf(owner);
     const injected = this.#injected
       .getOrInsertComputed(templateKeyOf(pod), (key) => injectedInto(this.#siblings.get(key) ?? [], template));
-    const original = withLaterInjection(withoutEdits(pod, successor), injected);
+    const original = withLaterInjection(withoutEdits(pod, successor), injected, template);
     const { overhead: _overhead, ...spec } = original.spec ?? { containers: [] };
     const given = { ...original, spec, status: {} };
     const same = this.#admission.prepare(given);

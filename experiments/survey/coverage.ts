@@ -3,6 +3,7 @@ import type { Service } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/cache.ts";
 import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
 import { injectedInto } from "../model/injection.ts";
+import { injectedOwnersOf } from "../model/injection_doubts.ts";
 import { groupOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
@@ -255,6 +256,12 @@ function limitsOfLosses(
       "admission policies that may refuse replacement pods",
       (text) =>
         `These bindings of admission policies may refuse or change a replacement pod, and were not evaluated: ${text}.`,
+    ),
+    ...about(
+      injectedOwnersOf(input.contents?.pods ?? []).copied.map(({ owner }) => ownerText(owner)),
+      "changes of injecting webhooks",
+      (text) =>
+        `No webhook is called, so the new pods of these workloads get what was injected into their newest pod: ${text}.`,
     ),
     ...about(
       [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, podPartOf(before)?.pod)).map((

@@ -25,21 +25,37 @@ const seeds = seedsOfVariable("SURVEY_DEFAULTS", 40, numberVariable("SURVEY_SEED
 const units = { cpu: "00m", memory: "00Mi" };
 const maximum = 4;
 
-function proxyWith(resources: string): string {
-  return `containers: [Object.spec.containers{name: "proxy", image: "proxy",
-    resources: Object.spec.containers.resources{${resources}}}]`;
+/** @param more further fields of the pod's spec */
+function proxyWith(resources: string, more = ""): object {
+  const expression =
+    `Object{spec: Object.spec{${more} containers: [Object.spec.containers{name: "proxy", image: "proxy",
+    resources: Object.spec.containers.resources{${resources}}}]}}`;
+  return { patchType: "ApplyConfiguration", applyConfiguration: { expression } };
 }
 
-/** The fields that are injected into the pods of a namespace, by the value of its label `inject`. */
+/** @param index its place among the init containers, or "-" for the last */
+function nativeProxyAt(index: string): object {
+  const expression = `[JSONPatch{op: "add", path: "/spec/initContainers/${index}",
+    value: Object.spec.initContainers{name: "proxy", image: "proxy", restartPolicy: "Always",
+      resources: Object.spec.initContainers.resources{requests: {"memory": "200Mi"}}}}]`;
+  return { patchType: "JSONPatch", jsonPatch: { expression } };
+}
+
+/** The mutation of a namespace's pods, by the value of its label `inject`. */
 const injections = {
   plain: proxyWith('requests: {"memory": "200Mi"}'),
   large: proxyWith('requests: {"cpu": "400m", "memory": "400Mi"}, limits: {"cpu": "400m", "memory": "400Mi"}'),
-  mounting: `${proxyWith('requests: {"memory": "200Mi"}')},
-    volumes: [Object.spec.volumes{name: "logs", hostPath: Object.spec.volumes.hostPath{path: "/logs"}}]`,
+  small: proxyWith('requests: {"cpu": "50m", "memory": "50Mi"}'),
+  first: nativeProxyAt("0"),
+  last: nativeProxyAt("-"),
+  mounting: proxyWith(
+    'requests: {"memory": "200Mi"}',
+    'volumes: [Object.spec.volumes{name: "logs", hostPath: Object.spec.volumes.hostPath{path: "/logs"}}],',
+  ),
 };
 
 /** These policies stand in for a webhook. */
-const injectors = Object.entries(injections).flatMap(([name, fields]) => [
+const injectors = Object.entries(injections).flatMap(([name, mutation]) => [
   objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicy", name, {
     spec: {
       matchConstraints: {
@@ -47,10 +63,7 @@ const injectors = Object.entries(injections).flatMap(([name, fields]) => [
         resourceRules: [{ apiGroups: [""], apiVersions: ["v1"], operations: ["CREATE"], resources: ["pods"] }],
       },
       reinvocationPolicy: "Never",
-      mutations: [{
-        patchType: "ApplyConfiguration",
-        applyConfiguration: { expression: `Object{spec: Object.spec{${fields}}}` },
-      }],
+      mutations: [mutation],
     },
   }),
   objectOf("admissionregistration.k8s.io/v1beta1", "MutatingAdmissionPolicyBinding", name, {
@@ -68,9 +81,9 @@ interface Case {
   readonly deployment: KubeObject;
   /** The Deployment with another image, if the case is an update and not a scale-up. */
   readonly update: KubeObject | undefined;
-  readonly injection: "none" | "plain" | "mounting";
-  /** Whether the injected container grows, which only one of the two pods then shows. */
-  readonly grows: boolean;
+  readonly injection: "none" | "plain" | "first" | "last" | "mounting";
+  /** The injection that takes its place, which only one of the two pods then shows. */
+  readonly laterInjection: "large" | "small" | undefined;
   /** Whether the namespace later forbids the injected hostPath volume. */
   readonly isEnforced: boolean;
   readonly later: readonly KubeObject[];
@@ -121,18 +134,27 @@ function caseOf(seed: number): Case {
   const spec = choose<object>({ hard }, { hard }, { hard }, scoped);
   const updated = containers.map((each) => ({ ...each, image: "app:2" }));
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
-  const injection = isInjected ? choose<Case["injection"]>("plain", "plain", "plain", "mounting") : "none";
-  const update = workload("Deployment", `${namespace}/web`, 2, { containers: updated });
+  const injection = isInjected
+    ? choose<Case["injection"]>("plain", "plain", "plain", "first", "last", "mounting")
+    : "none";
+  const migration = (memory: string) =>
+    injection === "first" || injection === "last"
+      ? [{ name: "migrate", image: "app", resources: { limits: { cpu: "100m", memory } } }]
+      : [];
+  const initContainers = migration("500Mi");
+  const update = workload("Deployment", `${namespace}/web`, 2, { containers: updated, initContainers });
   // This turns off another injector than the one at work here.
   const annotations = choose({}, {}, { "linkerd.io/inject": "disabled" });
   setPath(asRecord(update), ["spec", "template", "metadata", "annotations"], annotations);
   return {
     namespace,
     first: rangesOf(before),
-    deployment: workload("Deployment", `${namespace}/web`, 2, { containers }),
+    deployment: workload("Deployment", `${namespace}/web`, 2, { containers, initContainers: migration("100Mi") }),
     update: choose(undefined, update),
     injection,
-    grows: injection === "plain" && choose(false, false, true),
+    laterInjection: injection === "plain"
+      ? choose<Case["laterInjection"]>(undefined, undefined, "large", "small")
+      : undefined,
     isEnforced: injection === "mounting" && choose(false, true),
     later: [
       ...rangesOf(after),
@@ -178,7 +200,7 @@ async function runInKubernetes(
   // The apiserver reads LimitRanges from a cache, which must have them before a pod is created.
   await cluster.settle();
   await until(async () => {
-    const { namespace } = cases.find(({ injection }) => injection !== "none") ?? {};
+    const { namespace } = cases.find(({ injection }) => injection === "plain") ?? {};
     const trial = ["run", "trial", "--image=app", `--namespace=${namespace}`, "--dry-run=server", "-o=json"];
     return namespace === undefined || (await cluster.kubectl(...trial)).includes('"proxy"');
   }, { description: "the injector is in force", timeoutMs: 60_000 });
@@ -191,13 +213,13 @@ async function runInKubernetes(
   const podsByNamespace = Map.groupBy(await allPods(), ({ metadata }) => metadata?.namespace);
   const label = (name: string, labels: object) =>
     cluster.client.patch(resources.namespaces, { name }, "merge", { metadata: { labels } });
-  for (const { namespace, grows, isEnforced } of cases) {
-    if (grows) await label(namespace, { inject: "large" });
+  for (const { namespace, laterInjection, isEnforced } of cases) {
+    if (laterInjection !== undefined) await label(namespace, { inject: laterInjection });
     if (isEnforced) await label(namespace, { "pod-security.kubernetes.io/enforce": "baseline" });
   }
   // The apiserver's cache must have the labels, and creation times count whole seconds.
   await cluster.settle({ quietMs: 2_000 });
-  for (const { namespace } of cases.filter(({ grows }) => grows)) {
+  for (const { namespace } of cases.filter(({ laterInjection }) => laterInjection !== undefined)) {
     const name = podsByNamespace.get(namespace)?.[0]?.metadata?.name ?? "";
     await cluster.kubectl("delete", "pod", name, `--namespace=${namespace}`, "--force");
   }

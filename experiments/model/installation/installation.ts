@@ -18,7 +18,7 @@ import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisi
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
 import { sentFormsOf } from "../helm/sent_forms.ts";
-import { injectionRemarks } from "../injection.ts";
+import { injectionRemarks } from "../injection_doubts.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Remark, remarkOn } from "../remark.ts";

@@ -1,5 +1,6 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { reasonUnchecked } from "../../model/placement/simulation.ts";
+import { injectedOwnersOf } from "../../model/injection_doubts.ts";
 import {
   conflictingDefaultsTestOf,
   hasDefaults,
@@ -48,8 +49,10 @@ export function unjudgeableOf(subject: SurveySubject): Doubt[] {
     const inDoubt = new Set(
       contents && podsWithDefaultsInDoubt(contents, contents.pods).map(({ owner }) => workloadNameOf(owner)),
     );
+    const pending = new Set(injectedOwnersOf(contents?.pods ?? []).changed.map(({ owner }) => workloadNameOf(owner)));
     return [
       ...atRandom,
+      ...replaced.filter(({ name }) => pending.has(name)).map(withPendingInjection),
       ...replaced.flatMap(unplaceable),
       ...replaced.filter(({ name }) => inDoubt.has(name)).map(withDefaultsInDoubt),
       ...replaced.filter(({ name }) => edited.has(name)).map(withEditedImage),
@@ -84,6 +87,17 @@ function withEditedImage(workload: Workload): Doubt {
     severity: "warning",
     explanation: "A pod's image was changed in place, so the template's image may not become ready in a replacement.",
     remedy: advice("Put that image into the template before a drain."),
+  };
+}
+
+function withPendingInjection(workload: Workload): Doubt {
+  return {
+    blamed: workload,
+    workload,
+    severity: "warning",
+    explanation:
+      "Its template has a setting for an injecting webhook that some of its pods lack, so new pods may be larger.",
+    remedy: advice("Finish its rollout, and survey again."),
   };
 }
 
