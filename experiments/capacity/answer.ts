@@ -88,7 +88,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const replacements = pods.filter(({ isEvicted, state }) => isEvicted && state === "bound");
+  const replaced = pods.filter(({ isEvicted, state }) => isEvicted && state !== "gone");
+  const replacements = replaced.filter(({ state }) => state === "bound");
   const created = pods.filter(({ isEvicted, source, state }) =>
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
@@ -105,7 +106,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       created: created.map(({ source }) => source),
       added: [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))],
     }),
-    replacedInjectionRemarks(replacements.map(({ source }) => source).filter(({ isNew }) => !isNew)),
+    replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     remarkOn(

@@ -1,6 +1,6 @@
 /** Lists the annotations that Sauropod reads. A published object keeps these, because they can change an answer. */
 
-/** Each entry is a name, or a prefix if it ends with `*`. */
+/** Each entry is a name, in which `*` stands for any text. */
 const readAnnotations: readonly string[] = [
   "sauropod.dev/*",
   // Workloads and their pods.
@@ -39,6 +39,13 @@ const readAnnotations: readonly string[] = [
   "scheduler.alpha.kubernetes.io/*",
   "seccomp.security.alpha.kubernetes.io/pod",
   "vpaUpdates",
+  // Webhooks that inject containers.
+  "*inject",
+  "*injection",
+  "config.linkerd.io/proxy-cpu-*",
+  "config.linkerd.io/proxy-memory-*",
+  "sidecar.istio.io/proxyCPU*",
+  "sidecar.istio.io/proxyMemory*",
   // Nodes and storage.
   "csi.alpha.kubernetes.io/node-id",
   "csi.volume.kubernetes.io/nodeid",

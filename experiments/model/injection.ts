@@ -12,6 +12,10 @@ import { limitRangerAnnotation } from "./default_resources.ts";
 /** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
 const commonWords = new Set(["sidecar", "proxy", "agent", "config"]);
 
+/** Istio, Linkerd, Vault and others are turned on and off by such labels or annotations. */
+export const switchSetting = /inject(ion)?$/;
+export const offValue = /^(false|disabled|no|off)$/;
+
 /** Returns the name of a pod's controller and revision. The pods that share it come from one template. */
 export function templateKeyOf(pod: Readonly<Pod>): string {
   return `${ownerNameOf(pod)} ${revisionOf(pod)}`;
@@ -60,7 +64,8 @@ function partOf(
   const kept = (all: readonly Container[] = []): Container[] =>
     all.filter(({ name }) => keepsContainer(name))
       .map(({ volumeMounts: _mounts, volumeDevices: _devices, ...container }) => container);
-  // A native sidecar behind the template's init containers adds nothing to those, just like an ordinary container.
+  // A native sidecar that starts after the template's init containers adds nothing to those, so it becomes an ordinary
+  // container.
   const all = pod.spec?.initContainers ?? [];
   const lastOwn = all.findLastIndex(({ name }) => !keepsContainer(name));
   const isLate = ({ restartPolicy }: Container, i: number) => restartPolicy === "Always" && lastOwn >= 0 && i > lastOwn;
@@ -95,7 +100,7 @@ export function injectedBefore(running: readonly Pod[], before: KubeObject = {})
 export function optOutsOf(before: KubeObject | undefined, after: KubeObject): string[] {
   const settings = settingsOf(after);
   return changedSettingsOf(before, after)
-    .filter((key) => /inject(ion)?$/.test(key) && /^(false|disabled)$/.test(settings[key] ?? ""));
+    .filter((key) => switchSetting.test(key) && offValue.test(settings[key] ?? ""));
 }
 
 /** Returns the labels and annotations of a pod, or of a workload's template. */
@@ -121,6 +126,10 @@ export function isAbout(key: string, name: string): boolean {
 export function withInjected(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
   const { containers = [], initContainers = [], volumes = [] } = next.spec ?? {};
   const isNew = ({ name }: Container) => !allContainers(next.spec).some((each) => each.name === name);
+  const { sidecars = [], others = [] } = Object.groupBy(
+    running.spec?.initContainers?.filter(isNew) ?? [],
+    ({ restartPolicy }) => restartPolicy === "Always" ? "sidecars" : "others",
+  );
   const mounted = running.spec?.volumes
     ?.filter(({ name, hostPath }) => hostPath !== undefined && !volumes.some((each) => each.name === name)) ?? [];
   return {
@@ -128,8 +137,8 @@ export function withInjected(next: Readonly<Pod>, running: Readonly<Pod>): Pod {
     spec: {
       ...next.spec,
       containers: [...containers, ...running.spec?.containers.filter(isNew) ?? []],
-      // A native sidecar that starts first adds to each of the template's init containers.
-      initContainers: [...running.spec?.initContainers?.filter(isNew) ?? [], ...initContainers],
+      // A native sidecar adds to each init container that starts after it, so this order needs the most.
+      initContainers: [...sidecars, ...initContainers, ...others],
       ...mounted.length > 0 && { volumes: [...volumes, ...mounted] },
     },
   };

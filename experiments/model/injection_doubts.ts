@@ -10,18 +10,16 @@ import {
   injectedAfterUpdate,
   injectedBefore,
   isAbout,
+  offValue,
   optOutsOf,
   settingsOf,
+  switchSetting,
   templateKeyOf,
 } from "./injection.ts";
-import { type Remark, remarkOn } from "./remark.ts";
+import { objectsOf, type Remark, remarkOn } from "./remark.ts";
 
 /** This matches keys such as `sidecar.istio.io/proxyCPU` and `dapr.io/sidecar-memory-limit`. */
 const sizeSetting = /\/.*(cpu|mem(ory)?)($|[^a-z]|limit|request)/i;
-
-function turnsOn(key: string, value: string | undefined): boolean {
-  return /inject(ion)?$/.test(key) && !/^(false|disabled)$/.test(value ?? "");
-}
 
 /** Returns the keys that a workload's template has with another value than one of its pods. */
 function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[] {
@@ -30,10 +28,23 @@ function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[]
     .flatMap(([key, value]) => all.some((each) => each[key] !== value) ? key : []);
 }
 
-/** Whether one of these keys of a template may give its pods a further or larger container. */
-function mayInjectMore(keys: readonly string[], workload: KubeObject, hasInjected: boolean): boolean {
-  const settings = settingsOf(workload);
-  return keys.some((key) => turnsOn(key, settings[key]) || hasInjected && sizeSetting.test(key));
+/**
+ * Whether one of these keys of a template may give its pods a further or larger container.
+ * @param injected the names of the containers that they have got so far
+ */
+function mayInjectMore(
+  keys: readonly string[],
+  after: KubeObject,
+  injected: readonly string[],
+  before = after,
+): boolean {
+  const old = settingsOf(before);
+  const next = settingsOf(after);
+  function turnsOn(key: string): boolean {
+    if (!switchSetting.test(key) || injected.some((name) => isAbout(key, name))) return false;
+    return next[key] === undefined ? offValue.test(old[key] ?? "") : !offValue.test(next[key]);
+  }
+  return keys.some((key) => turnsOn(key) || injected.length > 0 && sizeSetting.test(key));
 }
 
 /** Returns remarks on the workloads of the manifests that have pods in the cluster. */
@@ -49,8 +60,8 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
   });
   const where = (test: (update: typeof updates[number]) => boolean) =>
     updates.filter(test).map(({ after }) => nameOf(after));
-  const changed = where(({ before, after, pods, isInjected }) =>
-    mayInjectMore([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, isInjected)
+  const changed = where(({ before, after, pods, names }) =>
+    mayInjectMore([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, names, before)
   );
   const unmatched = where(({ before, after, names, isInjected }) =>
     isInjected && optOutsOf(before, after).some((key) => !names.some((name) => isAbout(key, name)))
@@ -60,7 +71,7 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
     return new Set(pods.map(templateKeyOf)).size > 1 &&
       pods.some(({ spec }) => allContainers(spec).some(({ name }) => !known.has(name)));
   });
-  // A refusal may be due to the copied containers, which only the workloads that have some can show.
+  // A refusal is in doubt only if copied containers may have caused it.
   const injected = new Set(where(({ isInjected }) => isInjected));
   const mayBeSmaller = (names: readonly string[]) => names.some((name) => injected.has(name));
   return [
@@ -90,19 +101,29 @@ export function injectedOwnersOf(running: readonly ClusterPod[]): InjectedOwners
     if (first?.owner.managedBy !== "controller" || first.owner.object === undefined) continue;
     const { object } = first.owner;
     const pods = own.map(({ pod }) => pod);
-    const hasInjected = injectedBefore(pods, object) !== undefined;
-    if (hasInjected) copied.push(first);
-    if (mayInjectMore(pendingSettingsOf(object, pods), object, hasInjected)) changed.push(first);
+    const injected = injectedBefore(pods, object);
+    const names = allContainers(injected?.spec).map(({ name }) => name);
+    if (injected !== undefined) copied.push(first);
+    if (mayInjectMore(pendingSettingsOf(object, pods), object, names)) changed.push(first);
   }
   return { copied, changed };
 }
 
-/** @param evicted the running pods that are replaced */
-export function replacedInjectionRemarks(evicted: readonly ClusterPod[]): Remark[] {
-  const { copied, changed } = injectedOwnersOf(evicted);
-  const namesOf = (all: readonly ClusterPod[]) => all.map(({ owner }) => ownerText(owner));
+/** @param others the answer's remarks so far, which may name the same workloads */
+export function replacedInjectionRemarks(
+  running: readonly ClusterPod[],
+  evicted: readonly ClusterPod[],
+  others: readonly Remark[],
+): Remark[] {
+  const namesOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
+  const owners = namesOf(evicted);
+  const { copied, changed } = injectedOwnersOf(
+    running.filter(({ owner, isNew }) => !isNew && owners.has(ownerText(owner))),
+  );
+  const named = new Set(others.filter(({ code }) => code === "injection-copied").flatMap(objectsOf));
+  const doubtsRefusal = !namesOf(changed).isDisjointFrom(namesOf(copied));
   return [
-    ...remarkOn("unknown", "injection-changed", namesOf(changed)),
-    ...remarkOn("fits", "injection-copied", namesOf(copied)),
+    ...remarkOn("unknown", "injection-changed", namesOf(changed)).map((each) => ({ ...each, doubtsRefusal })),
+    ...remarkOn("fits", "injection-copied", namesOf(copied).difference(named)),
   ];
 }

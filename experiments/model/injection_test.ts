@@ -103,6 +103,7 @@ Deno.test("a native sidecar adds to an init container unless the running pod sta
   const next = withInit(sidecar("migrate", 5));
   const cpuAfter = (running: Pod) => requestsOf(withInjected(next, injectedInto([running], next) ?? {}))["cpu"];
   const migrate = sidecar("migrate");
+  assert.equal(requestsOf(withInjected(withInit(proxy), withInit(sidecar("setup", 3))))["cpu"], 5000);
   assert.deepEqual([withInit(proxy), withInit(proxy, migrate), withInit(migrate, proxy)].map(cpuAfter), [
     7000,
     7000,
@@ -178,6 +179,9 @@ Deno.test("an update is unknown if it turns an injector on, or keeps a size that
   }
   assert.equal(await verdictOn(web(), web({ "mesh.example/inject": "true" })), "unknown");
   assert.equal(await verdictOn(web({ "mesh.example/inject": "false" }), web()), "unknown");
+  assert.equal(await verdictOn(web({ "mesh.example/inject": "true" }), web()), "fits");
+  assert.equal(await verdictOn(web(), web({ "mesh.example/inject": "off" })), "fits");
+  assert.equal(await verdictOn(web(), web({ "mesh.example/inject": "true" }), sidecar("mesh")), "fits");
   const sized = web({ "mesh.example/proxyCPU": "2" });
   assert.equal(await verdictOn(sized, sized, sidecar("mesh")), "unknown");
   assert.equal(await verdictOn(sized, sized), "fits");
@@ -188,4 +192,5 @@ Deno.test("a drain says that it copies a sidecar, and is unknown if the template
   const { summary } = answerIn(await benchOn([node("n0"), node("n1"), web(), pod], () => ({ withoutNodes: ["n0"] })));
   assert.match(summary, /^(?!.*new setting).*No webhook is called.*deployment\/web/);
   assert.equal(await verdictOnDrain(web({ "mesh.example/proxyCPU": "2" }), pod), "unknown");
+  assert.equal(await verdictOnDrain(web({ "mesh.example/proxyCPU": "2" }), podAt(1, sidecar("mesh", 99))), "unknown");
 });
