@@ -5,6 +5,7 @@ import { allContainers } from "../../api/pods.ts";
 import { nameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import type { ClusterPod } from "./contents.ts";
+import { settledTemplateOf } from "./default_resources.ts";
 import {
   changedSettingsOf,
   injectedAfterUpdate,
@@ -83,6 +84,31 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
     ...remarkOn("unknown", "injection-mixed", mixed),
     ...remarkOn("fits", "injection-copied", injected),
   ];
+}
+
+/** Returns the fields of a pod that restrict where it runs, or which quota counts it. */
+function placementFieldsOf({ spec }: Readonly<Pod> = {}): string[] {
+  const fields = ["affinity", "priorityClassName", "runtimeClassName", "topologySpreadConstraints"] as const;
+  return [...fields.filter((field) => spec?.[field]), ...Object.keys(spec?.nodeSelector ?? {})];
+}
+
+/**
+ * Doubts each workload whose running pods have a field for their placement from neither their template nor the API's
+ * own admission. A webhook has probably set it, and will do so again.
+ * @param created the new pods, as the API has admitted them
+ */
+export function injectedFieldRemarks(running: readonly ClusterPod[], created: readonly ClusterPod[]): Remark[] {
+  const nextOf = new Map(
+    created.flatMap(({ pod, owner, refusal }) => refusal === undefined ? [[ownerText(owner), pod]] : []),
+  );
+  const doubted = running.filter(({ pod, owner }) => {
+    const next = nextOf.get(ownerText(owner));
+    const template = settledTemplateOf(owner);
+    if (next === undefined || template === undefined) return false;
+    const explained = new Set([template, next].flatMap(placementFieldsOf));
+    return placementFieldsOf(pod).some((field) => !explained.has(field));
+  });
+  return remarkOn("unknown", "injection-of-fields", new Set(doubted.map(({ owner }) => ownerText(owner))));
 }
 
 export interface InjectedOwners {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import type { Container, Pod } from "../../api/gen/types.ts";
+import type { Container, Pod, PodSpec } from "../../api/gen/types.ts";
 import { asRecord, setPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
@@ -193,4 +193,18 @@ Deno.test("a drain says that it copies a sidecar, and is unknown if the template
   assert.match(summary, /^(?!.*new setting).*No webhook is called.*deployment\/web/);
   assert.equal(await verdictOnDrain(web({ "mesh.example/proxyCPU": "2" }), pod), "unknown");
   assert.equal(await verdictOnDrain(web({ "mesh.example/proxyCPU": "2" }), podAt(1, sidecar("mesh", 99))), "unknown");
+});
+
+Deno.test("an update is unknown if a webhook has restricted where the running pods go", async () => {
+  async function verdictWith(fields: Partial<PodSpec>, stated: Partial<PodSpec> = {}): Promise<string> {
+    const pods = podsOf("Deployment", "web", ["n0"], requesting(1, fields));
+    const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+    const manifests = { "app.yaml": [workload("Deployment", "web", 2, requesting(1, stated))] };
+    return answerIn(await benchOn([node("n0"), web(), ...pods], add, manifests)).verdict;
+  }
+  const pinned = { nodeSelector: { "kubernetes.io/hostname": "n0" } };
+  assert.equal(await verdictWith({}), "fits");
+  assert.equal(await verdictWith(pinned), "unknown");
+  assert.equal(await verdictWith({ priorityClassName: "high" }), "unknown");
+  assert.equal(await verdictWith(pinned, pinned), "fits");
 });

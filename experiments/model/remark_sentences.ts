@@ -87,6 +87,12 @@ export const plainSentences = {
     ),
     "Try a new pod with kubectl's --dry-run=server.",
   ),
+  "injection-of-fields": withAdvice(
+    listing(
+      "The pods of these workloads have a node selector, an affinity or a class that their template lacks, and that a webhook may give the new pods too",
+    ),
+    "Write it into the manifests, and ask again.",
+  ),
   "injection-mixed": withAdvice(
     listing(
       "Only some revisions of these workloads have a further container, which a webhook may inject into the new pods too",
@@ -98,7 +104,9 @@ export const plainSentences = {
     "Try a new pod with kubectl's --dry-run=server.",
   ),
   "injection-copied": withAdvice(
-    listing("No webhook is called, so the new pods of these workloads get what was injected into their newest pod"),
+    listing(
+      "No webhook is called, so the new pods of these workloads get the containers that were injected into their newest pod",
+    ),
     "If an injector has changed since, restart one pod and dump again.",
   ),
   "defaults-in-doubt": withAdvice(

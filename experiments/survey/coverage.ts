@@ -261,7 +261,7 @@ function limitsOfLosses(
       injectedOwnersOf(input.contents?.pods ?? []).copied.map(({ owner }) => ownerText(owner)),
       "changes of injecting webhooks",
       (text) =>
-        `No webhook is called, so the new pods of these workloads get what was injected into their newest pod: ${text}.`,
+        `No webhook is called, so the new pods of these workloads get the containers that were injected into their newest pod: ${text}.`,
     ),
     ...about(
       [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, podPartOf(before)?.pod)).map((

@@ -18,7 +18,7 @@ import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisi
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
 import { sentFormsOf } from "../helm/sent_forms.ts";
-import { injectionRemarks } from "../injection_doubts.ts";
+import { injectedFieldRemarks, injectionRemarks } from "../injection_doubts.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -219,6 +219,10 @@ export async function installApplication(
       }),
       ...onMerges,
       ...injectionRemarks(given, contents.pods),
+      ...injectedFieldRemarks(contents.pods, [
+        ...added,
+        ...[...whole.successors].map(([each, pod]) => ({ ...each, pod })),
+      ]),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "refused-without-helm", needingHelm),

@@ -7,6 +7,7 @@ import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { withoutKnownDefaults } from "../../model/default_resources.ts";
 import { injectedAfterUpdate, withInjected } from "../../model/injection.ts";
 import { Quotas } from "../../model/placement/quotas.ts";
+import { objectsOf, type Remark } from "../../model/remark.ts";
 import { conflictingDefaultsTestOf, doubtfulDefaultsTestOf } from "../../model/uncertain_defaults.ts";
 import { Readmission } from "../../model/writes/readmission.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
@@ -25,8 +26,27 @@ interface Change {
   readonly makesPods: boolean;
 }
 
-/** Returns a doubt for each updated workload whose namespace may refuse its new pods with their injected containers. */
+/** The model's remarks on updates of which it does not know what a webhook makes. */
+const unknownInjections = new Set<Remark["code"]>(["injection-changed", "injection-mixed", "injection-of-fields"]);
+
+/** Returns at most one doubt for each updated workload. */
 export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
+  const { remarks = [], application: { workloads } } = subject;
+  const unknown = new Set(remarks.filter(({ code }) => unknownInjections.has(code)).flatMap(objectsOf));
+  return [
+    ...workloads.filter(({ name }) => unknown.has(name)).map((workload): Doubt => ({
+      blamed: workload,
+      workload,
+      severity: "warning",
+      explanation: "A webhook may change its new pods in a way that the simulation leaves out.",
+      remedy: advice("Try a new pod with kubectl's --dry-run=server."),
+    })),
+    ...refusalDoubtsOf(subject).filter(({ blamed }) => !unknown.has(blamed.name)),
+  ];
+}
+
+/** Returns a doubt for each updated workload whose namespace may refuse its new pods with their injected containers. */
+function refusalDoubtsOf(subject: SurveySubject): Doubt[] {
   const changes = changesOf(subject);
   const injections = changes.filter(({ injected, makesPods }) => injected !== undefined && makesPods);
   if (injections.length === 0) return [];

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { type Remark, remarkOn } from "../../model/remark.ts";
 import { sightingsOf } from "../findings.ts";
 import { app, asManifests, examined, fixture, quotaOn } from "../testing.ts";
 import { notJudged, unjudgeableOf } from "./not_judged.ts";
@@ -119,4 +120,11 @@ Deno.test("notJudged adds up the injected containers of all updated workloads un
     return unjudgeableOf({ ...scene.subject, updates }).length;
   }
   assert.deepEqual([await doubtsWith(15), await doubtsWith(18)], [2, 0]);
+});
+
+Deno.test("notJudged warns of an update of which the model does not know what a webhook makes", async () => {
+  const { scene } = await fixture([app()], asManifests);
+  const countWith = (remarks: Remark[]) => unjudgeableOf({ ...scene.subject, remarks }).length;
+  assert.equal(countWith(remarkOn("unknown", "injection-of-fields", ["deployment/web"])), 1);
+  assert.equal(countWith(remarkOn("fits", "injection-copied", ["deployment/web"])), 0);
 });
