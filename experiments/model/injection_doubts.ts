@@ -5,7 +5,6 @@ import { allContainers } from "../../api/pods.ts";
 import { nameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import type { ClusterPod } from "./contents.ts";
-import { settledTemplateOf } from "./default_resources.ts";
 import {
   changedSettingsOf,
   injectedAfterUpdate,
@@ -86,10 +85,21 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
   ];
 }
 
-/** Returns the fields of a pod that restrict where it runs, or which quota counts it. */
+/** Returns a text for each setting of a pod that restricts where it runs, or which quota counts it. */
 function placementFieldsOf({ spec }: Readonly<Pod> = {}): string[] {
-  const fields = ["affinity", "priorityClassName", "runtimeClassName", "topologySpreadConstraints"] as const;
-  return [...fields.filter((field) => spec?.[field]), ...Object.keys(spec?.nodeSelector ?? {})];
+  const { nodeAffinity, podAffinity, podAntiAffinity } = spec?.affinity ?? {};
+  const required = "requiredDuringSchedulingIgnoredDuringExecution";
+  // The API adds to the label selectors of terms, and a DaemonSet adds the node's name in `matchFields`.
+  const nodeTerms = nodeAffinity?.[required]?.nodeSelectorTerms.flatMap((term) => term.matchExpressions ?? []) ?? [];
+  return [
+    ...(["priorityClassName", "runtimeClassName"] as const).flatMap((name) => spec?.[name] ? [[name, spec[name]]] : []),
+    ...Object.entries(spec?.nodeSelector ?? {}),
+    ...nodeTerms.map(({ key, operator, values = [] }) => [key, operator, ...values]),
+    ...podAffinity?.[required]?.map(({ topologyKey }) => ["affinity", topologyKey]) ?? [],
+    ...podAntiAffinity?.[required]?.map(({ topologyKey }) => ["anti-affinity", topologyKey]) ?? [],
+    ...spec?.topologySpreadConstraints?.map(({ topologyKey, whenUnsatisfiable }) => [whenUnsatisfiable, topologyKey]) ??
+      [],
+  ].map((parts) => parts.join(" "));
 }
 
 /**
@@ -101,14 +111,22 @@ export function injectedFieldRemarks(running: readonly ClusterPod[], created: re
   const nextOf = new Map(
     created.flatMap(({ pod, owner, refusal }) => refusal === undefined ? [[ownerText(owner), pod]] : []),
   );
-  const doubted = running.filter(({ pod, owner }) => {
-    const next = nextOf.get(ownerText(owner));
-    const template = settledTemplateOf(owner);
+  const doubted = [...Map.groupBy(running, ({ owner }) => ownerText(owner))].filter(([name, all]) => {
+    const next = nextOf.get(name);
+    const { object = {} } = all[0]?.owner ?? {};
+    const template = podPartOf(object)?.pod;
+    const revisions = Map.groupBy(all, ({ pod }) => templateKeyOf(pod));
     if (next === undefined || template === undefined) return false;
     const explained = new Set([template, next].flatMap(placementFieldsOf));
-    return placementFieldsOf(pod).some((field) => !explained.has(field));
+    // A field that some revision lacks is from another template.
+    const [first = [], ...others] = [...revisions.values()].map((own) =>
+      own.flatMap(({ pod }) => placementFieldsOf(pod))
+    );
+    return [...new Set(first)].some((field) =>
+      !explained.has(field) && others.every((fields) => fields.includes(field))
+    );
   });
-  return remarkOn("unknown", "injection-of-fields", new Set(doubted.map(({ owner }) => ownerText(owner))));
+  return remarkOn("unknown", "injection-of-fields", doubted.map(([name]) => name));
 }
 
 export interface InjectedOwners {
