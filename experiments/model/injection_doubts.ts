@@ -90,7 +90,7 @@ function placementFieldsOf({ spec }: Readonly<Pod> = {}): string[] {
   const { nodeAffinity, podAffinity, podAntiAffinity } = spec?.affinity ?? {};
   const required = "requiredDuringSchedulingIgnoredDuringExecution";
   // The API adds to the label selectors of terms, and a DaemonSet adds the node's name in `matchFields`.
-  const nodeTerms = nodeAffinity?.[required]?.nodeSelectorTerms.flatMap((term) => term.matchExpressions ?? []) ?? [];
+  const nodeTerms = nodeAffinity?.[required]?.nodeSelectorTerms?.flatMap((term) => term.matchExpressions ?? []) ?? [];
   return [
     ...(["priorityClassName", "runtimeClassName"] as const).flatMap((name) => spec?.[name] ? [[name, spec[name]]] : []),
     ...Object.entries(spec?.nodeSelector ?? {}),
