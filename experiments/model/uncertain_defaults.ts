@@ -8,7 +8,6 @@ import { matchesQuotaScopes } from "../../api/quota.ts";
 import { pods } from "../../api/resources.ts";
 import { setPodDefaults } from "../../api/rules/pod_defaults.ts";
 import { setDefaultLimits } from "../../apiserver/admission/limit_ranger.ts";
-import { revisionOf } from "../../controllers/core/stateful_pods.ts";
 import { nameOf, namespaceOf, ofKind, ownerNameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { messageOf } from "./api_errors.ts";
@@ -25,7 +24,7 @@ import {
   withoutFields,
   withoutKnownDefaults,
 } from "./default_resources.ts";
-import { injectedInto } from "./injection.ts";
+import { injectedInto, templateKeyOf } from "./injection.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
@@ -112,8 +111,7 @@ export function samplesOf(all: readonly ClusterPod[]): ClusterPod[] {
   const groupOf = ({ pod, owner }: ClusterPod) =>
     JSON.stringify([
       ownerText(owner),
-      ownerNameOf(pod),
-      revisionOf(pod),
+      templateKeyOf(pod),
       pod.metadata?.annotations?.[limitRangerAnnotation],
       isSizedByAutoscaler(pod),
       allContainers(pod.spec).map(({ name, resources }) => [name, resources]),
@@ -205,10 +203,10 @@ function copiedPartsOf({ pods, replaced }: ClusterContents, added: readonly Clus
   const nextOf = new Map(added.map(({ pod, owner }) => [ownerText(owner), pod]));
   const namesIn = (pod?: Readonly<Pod>) => new Set(allContainers(pod?.spec).map(({ name }) => name));
   const running = [...replaced, ...pods].filter((each) => !isAdded.has(each) && nextOf.has(ownerText(each.owner)));
-  return [...Map.groupBy(running, ({ owner }) => ownerText(owner))].flatMap(([name, own]) =>
-    own.slice(0, 1).flatMap((first) => {
-      const pod = injectedInto(own.map((each) => each.pod), podPartOf(first.owner.object ?? {})?.pod);
-      return pod === undefined || namesIn(pod).isDisjointFrom(namesIn(nextOf.get(name))) ? [] : [{ ...first, pod }];
-    })
-  );
+  return [...Map.groupBy(running, ({ owner }) => ownerText(owner))].flatMap(([name, own]) => {
+    const [first] = own;
+    if (first === undefined) return [];
+    const pod = injectedInto(own.map((each) => each.pod), podPartOf(first.owner.object ?? {})?.pod);
+    return pod === undefined || namesIn(pod).isDisjointFrom(namesIn(nextOf.get(name))) ? [] : [{ ...first, pod }];
+  });
 }
