@@ -9,13 +9,6 @@ import { hasUnfinishedRollout } from "../objects/workloads.ts";
 import { requestsOf } from "./amounts.ts";
 import { limitRangerAnnotation } from "./default_resources.ts";
 
-/** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
-const commonWords = new Set(["sidecar", "proxy", "agent", "config"]);
-
-/** Istio, Linkerd, Vault and others are turned on and off by such labels or annotations. */
-export const switchSetting = /inject(ion)?$/;
-export const offValue = /^(false|disabled|no|off)$/;
-
 /** Returns the name of a pod's controller and revision. The pods that share it come from one template. */
 export function templateKeyOf(pod: Readonly<Pod>): string {
   return `${ownerNameOf(pod)} ${revisionOf(pod)}`;
@@ -77,49 +70,9 @@ function partOf(
   return { ...pod, spec: { ...pod.spec, containers, initContainers, volumes } };
 }
 
-/** Returns what {@linkcode injectedInto} does for the workload as it was, less what its update turns off. */
-export function injectedAfterUpdate(
-  running: readonly Pod[],
-  before: KubeObject | undefined,
-  after: KubeObject,
-): Pod | undefined {
-  const injected = injectedBefore(running, before);
-  if (injected === undefined) return undefined;
-  const optOuts = optOutsOf(before, after);
-  const staying = <T extends { name: string }>(all: readonly T[] = []) =>
-    all.filter(({ name }) => !optOuts.some((key) => isAbout(key, name)));
-  const { containers, initContainers, volumes } = injected.spec ?? {};
-  const spec = { containers: staying(containers), initContainers: staying(initContainers), volumes: staying(volumes) };
-  return Object.values(spec).flat().length === 0 ? undefined : { ...injected, spec: { ...injected.spec, ...spec } };
-}
-
+/** Returns what {@linkcode injectedInto} does for the workload as the cluster has it. */
 export function injectedBefore(running: readonly Pod[], before: KubeObject = {}): Pod | undefined {
   return injectedInto(running, podPartOf(before)?.pod, { mayBeOutdated: hasUnfinishedRollout(before) });
-}
-
-export function optOutsOf(before: KubeObject | undefined, after: KubeObject): string[] {
-  const settings = settingsOf(after);
-  return changedSettingsOf(before, after)
-    .filter((key) => switchSetting.test(key) && offValue.test(settings[key] ?? ""));
-}
-
-/** Returns the labels and annotations of a pod, or of a workload's template. */
-export function settingsOf(object: KubeObject = {}): Readonly<Record<string, string>> {
-  const { labels, annotations } = (podPartOf(object)?.pod ?? object).metadata ?? {};
-  return { ...labels, ...annotations };
-}
-
-export function changedSettingsOf(before: KubeObject | undefined, after: KubeObject): string[] {
-  const old = settingsOf(before);
-  const next = settingsOf(after);
-  return Object.keys({ ...old, ...next }).filter((key) => old[key] !== next[key]);
-}
-
-/** Injectors name their containers after themselves, so `sidecar.istio.io/inject` is about `istio-proxy`. */
-export function isAbout(key: string, name: string): boolean {
-  const [domain = ""] = key.split("/");
-  const words = domain.replace(/\.[^.]*$/, "").split(".");
-  return words.some((word) => !commonWords.has(word) && `-${name}`.includes(`-${word}`));
 }
 
 /** Returns a successor with the containers and hostPath volumes that webhooks have added to the running pod. */

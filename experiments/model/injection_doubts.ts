@@ -5,21 +5,42 @@ import { allContainers } from "../../api/pods.ts";
 import { nameOf, podPartOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import type { ClusterPod } from "./contents.ts";
-import {
-  changedSettingsOf,
-  injectedAfterUpdate,
-  injectedBefore,
-  isAbout,
-  offValue,
-  optOutsOf,
-  settingsOf,
-  switchSetting,
-  templateKeyOf,
-} from "./injection.ts";
+import { injectedBefore, templateKeyOf } from "./injection.ts";
 import { objectsOf, type Remark, remarkOn } from "./remark.ts";
+
+/** These parts of a key's domain name no injector, as in `sidecar.istio.io` and `config.linkerd.io`. */
+const commonWords = new Set(["sidecar", "proxy", "agent", "config"]);
+
+/** Istio, Linkerd, Vault and others are turned on and off by such labels or annotations. */
+const switchSetting = /inject(ion)?$/;
+const offValue = /^(false|disabled|no|off)$/;
 
 /** This matches keys such as `sidecar.istio.io/proxyCPU` and `dapr.io/sidecar-memory-limit`. */
 const sizeSetting = /\/.*(cpu|mem(ory)?)($|[^a-z]|limit|request)/i;
+
+/** Returns the labels and annotations of a pod, or of a workload's template. */
+function settingsOf(object: KubeObject = {}): Readonly<Record<string, string>> {
+  const { labels, annotations } = (podPartOf(object)?.pod ?? object).metadata ?? {};
+  return { ...labels, ...annotations };
+}
+
+function changedSettingsOf(before: KubeObject, after: KubeObject): string[] {
+  const old = settingsOf(before);
+  const next = settingsOf(after);
+  return Object.keys({ ...old, ...next }).filter((key) => old[key] !== next[key]);
+}
+
+/** Injectors name their containers after themselves, so `sidecar.istio.io/inject` is about `istio-proxy`. */
+function isAbout(key: string, name: string): boolean {
+  const [domain = ""] = key.split("/");
+  const words = domain.replace(/\.[^.]*$/, "").split(".");
+  return words.some((word) => !commonWords.has(word) && `-${name}`.includes(`-${word}`));
+}
+
+function hasOptOut(before: KubeObject, after: KubeObject): boolean {
+  const settings = settingsOf(after);
+  return changedSettingsOf(before, after).some((key) => switchSetting.test(key) && offValue.test(settings[key] ?? ""));
+}
 
 /** Returns the keys that a workload's template has with another value than one of its pods. */
 function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[] {
@@ -55,17 +76,16 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
     const before = own[0]?.owner.object;
     if (before === undefined) return [];
     const pods = own.map(({ pod }) => pod);
-    const names = allContainers(injectedBefore(pods, before)?.spec).map(({ name }) => name);
-    return { before, after, pods, names, isInjected: injectedAfterUpdate(pods, before, after) !== undefined };
+    const injected = injectedBefore(pods, before);
+    const names = allContainers(injected?.spec).map(({ name }) => name);
+    return { before, after, pods, names, isInjected: injected !== undefined };
   });
   const where = (test: (update: typeof updates[number]) => boolean) =>
     updates.filter(test).map(({ after }) => nameOf(after));
   const changed = where(({ before, after, pods, names }) =>
     mayInjectMore([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, names, before)
   );
-  const unmatched = where(({ before, after, names, isInjected }) =>
-    isInjected && optOutsOf(before, after).some((key) => !names.some((name) => isAbout(key, name)))
-  );
+  const optedOut = where(({ before, after, isInjected }) => isInjected && hasOptOut(before, after));
   const mixed = where(({ before, pods, names }) => {
     const known = new Set([...names, ...allContainers(podPartOf(before)?.pod.spec).map(({ name }) => name)]);
     return new Set(pods.map(templateKeyOf)).size > 1 &&
@@ -79,7 +99,7 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
       ...each,
       doubtsRefusal: mayBeSmaller(changed),
     })),
-    ...remarkOn("fits", "injection-may-end", unmatched).map((each) => ({ ...each, doubtsRefusal: true })),
+    ...remarkOn("fits", "injection-may-end", optedOut).map((each) => ({ ...each, doubtsRefusal: true })),
     ...remarkOn("unknown", "injection-mixed", mixed),
     ...remarkOn("fits", "injection-copied", injected),
   ];

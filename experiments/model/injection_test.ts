@@ -6,7 +6,7 @@ import { allContainers } from "../../api/pods.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { requestsOf } from "./amounts.ts";
-import { injectedAfterUpdate, injectedInto, withInjected, withLaterInjection } from "./injection.ts";
+import { injectedInto, withInjected, withLaterInjection } from "./injection.ts";
 
 const template = { spec: requesting(1) };
 const logs = { name: "logs", hostPath: { path: "/logs" } };
@@ -61,20 +61,6 @@ Deno.test("injectedInto() keeps hostPath volumes, and the priority class by whic
   const { volumes, priorityClassName } = injectedInto([pod], template)?.spec ?? {};
   assert.deepEqual([volumes, priorityClassName], [[logs], "high"]);
   assert.equal(injectedInto([pod], pod), undefined);
-});
-
-Deno.test("an update turns off only the injector that its new key names", () => {
-  const pods = [podAt(1, sidecar("istio-proxy"), sidecar("vault-agent"))];
-  const after = (key: string, value: string, before = web()) =>
-    sizesOf(injectedAfterUpdate(pods, before, web({ [key]: value })));
-  const both = "istio-proxy=1 vault-agent=1";
-  assert.equal(after("sidecar.istio.io/inject", "false"), "vault-agent=1");
-  assert.equal(after("vault.hashicorp.com/agent-inject", "false"), "istio-proxy=1");
-  assert.equal(after("linkerd.io/inject", "disabled"), both);
-  assert.equal(after("mesh.ult.is/inject", "false"), both);
-  assert.equal(after("sidecar.istio.io/inject", "true"), both);
-  assert.equal(after("sidecar.istio.io/rewrite", "false"), both);
-  assert.equal(after("sidecar.istio.io/inject", "false", web({ "sidecar.istio.io/inject": "false" })), both);
 });
 
 Deno.test("withInjected() adds no container that the successor has in either list", () => {
@@ -151,14 +137,19 @@ Deno.test("an update that resizes an injected container is unknown", async () =>
   assert.equal(await verdictWith("vault.hashicorp.com/agent-inject-secret-memcached"), "fits");
 });
 
-Deno.test("an opt-out that names no injected container leaves a refusal unknown", async () => {
-  async function verdictWith(cpu: string): Promise<string> {
+Deno.test("an opt-out keeps the injected containers, and leaves a refusal unknown", async () => {
+  async function verdictWith(cpu: string, annotations: Record<string, string>): Promise<string> {
     const quota = objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "requests.cpu": cpu } } });
-    const dump = [node("n0"), web(), podAt(1, sidecar("envoy")), quota];
+    const dump = [node("n0"), web(), podAt(1, sidecar("vault-env")), quota];
     const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
-    return answerIn(await benchOn(dump, add, { "app.yaml": [web({ "mesh.example/inject": "false" })] })).verdict;
+    return answerIn(await benchOn(dump, add, { "app.yaml": [web(annotations)] })).verdict;
   }
-  assert.deepEqual([await verdictWith("3"), await verdictWith("9")], ["unknown", "fits"]);
+  // The container may be from another injector, although it is named after the key's domain.
+  for (const key of ["mesh.example/inject", "vault.hashicorp.com/agent-inject"]) {
+    const optOut = { [key]: "false" };
+    assert.deepEqual([await verdictWith("3", optOut), await verdictWith("9", optOut)], ["unknown", "fits"], key);
+  }
+  assert.equal(await verdictWith("3", { "vault.hashicorp.com/rewrite": "false" }), "does not fit");
 });
 
 Deno.test("an update is unknown while only some revisions have a further container", async () => {

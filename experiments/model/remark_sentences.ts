@@ -83,7 +83,7 @@ export const plainSentences = {
   ),
   "injection-may-end": withAdvice(
     listing(
-      "The update turns an injector off for these workloads, but none of their containers is named after it, so all are counted",
+      "The update turns an injector off for these workloads, but no webhook is called, so their injected containers are still counted",
     ),
     "Try a new pod with kubectl's --dry-run=server.",
   ),
@@ -244,8 +244,11 @@ export const plainSentences = {
   ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
-  "quota-before-deletion": listing(
-    "A quota may refuse these pods, because helm upgrade creates them before it deletes a workload",
+  "quota-before-deletion": withAdvice(
+    listing(
+      "A quota may refuse these, because it counts deleted and finished objects for a while, and nothing retries",
+    ),
+    "Raise the quota, or run such a pod as a Job.",
   ),
   "namespace-lacking": withAdvice(
     listing("Namespaces that the cluster lacks, and Helm does not create"),

@@ -24,7 +24,7 @@ import {
   withoutFields,
   withoutKnownDefaults,
 } from "./default_resources.ts";
-import { injectedInto, templateKeyOf } from "./injection.ts";
+import { injectedBefore, templateKeyOf } from "./injection.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { type Remark, remarkOn } from "./remark.ts";
 
@@ -206,7 +206,7 @@ function copiedPartsOf({ pods, replaced }: ClusterContents, added: readonly Clus
   return [...Map.groupBy(running, ({ owner }) => ownerText(owner))].flatMap(([name, own]) => {
     const [first] = own;
     if (first === undefined) return [];
-    const pod = injectedInto(own.map((each) => each.pod), podPartOf(first.owner.object ?? {})?.pod);
+    const pod = injectedBefore(own.map((each) => each.pod), first.owner.object);
     return pod === undefined || namesIn(pod).isDisjointFrom(namesIn(nextOf.get(name))) ? [] : [{ ...first, pod }];
   });
 }

@@ -2,9 +2,9 @@
 import type { Service } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/cache.ts";
 import { bindingsOnReplacements } from "../model/installation/unmodelled_admission.ts";
-import { injectedInto } from "../model/injection.ts";
+import { injectedBefore } from "../model/injection.ts";
 import { injectedOwnersOf } from "../model/injection_doubts.ts";
-import { groupOf, podPartOf } from "../objects/objects.ts";
+import { groupOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
@@ -264,7 +264,7 @@ function limitsOfLosses(
         `No webhook is called, so the new pods of these workloads get the containers that were injected into their newest pod: ${text}.`,
     ),
     ...about(
-      [...input.updates ?? []].filter(([, { pods, before }]) => injectedInto(pods, podPartOf(before)?.pod)).map((
+      [...input.updates ?? []].filter(([, { pods, before }]) => injectedBefore(pods, before)).map((
         [name],
       ) => name),
       "injected containers",

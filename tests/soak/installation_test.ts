@@ -138,7 +138,15 @@ class Batch {
   }
 
   /** Returns why the application does not run, or null if it does. */
-  async #failureOf({ namespace, application, loss }: Installation, pods: readonly Pod[]): Promise<string | null> {
+  async #failureOf(
+    { namespace, application, rules, loss }: Installation,
+    pods: readonly Pod[],
+  ): Promise<string | null> {
+    // The quota controller may overwrite a quota's status from a stale cache. The API then admits a pod too many.
+    const [had = 0, has = 0] = [this.#podsBefore, pods]
+      .map((all) => all.filter(({ metadata }) => metadata?.namespace === namespace).length);
+    const limits = rules.flatMap((rule) => getPath(rule, "spec", "hard", "count/pods") ?? []).map(Number);
+    if (has > had && limits.some((limit) => has > limit)) return `the namespace has ${has} pods, more than its quota`;
     if (loss !== undefined) {
       const countIn = (all: readonly Pod[]) =>
         all.filter(({ metadata, spec }) => metadata?.namespace === namespace && spec?.nodeName).length;
@@ -206,7 +214,7 @@ class Batch {
       const failureNow = async () => errors[i] ?? this.#helm.failureOf(each) ?? await this.#failureOf(each, pods);
       let failure = await failureNow();
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
-      const mayBeUnknown = each.mayBeUnknown ||
+      const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
       // Helm's output may go to kubectl, which does not fail for Helm's reasons.
@@ -243,6 +251,13 @@ class Batch {
     }
     return { wrong, fitting };
   }
+}
+
+/** Helm creates a pod only once, perhaps before the quota has given back what an old pod or an earlier hook has used. */
+function mayRaceWithQuota(installation: Installation): boolean {
+  if (!isRelease(installation) || ofKind(installation.rules, "ResourceQuota").length === 0) return false;
+  const { hooks, earlier } = installation;
+  return ofKind(hooks, "Pod").length > 0 && (earlier.length > 0 || hooks.length > 1);
 }
 
 /** A controller whose update is denied retries it, and leaves no condition that would show that. */

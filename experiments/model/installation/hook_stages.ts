@@ -55,6 +55,7 @@ export async function withSteps(
     outgrowing,
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
+    early: [...new Set([...first.early, ...later.early])],
     contents: {
       ...later.contents,
       pods: [

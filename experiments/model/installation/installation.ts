@@ -8,7 +8,7 @@ import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
 import type { Input } from "../../input/types.ts";
-import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
+import { nameOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
@@ -158,14 +158,6 @@ export async function installApplication(
   const knowsNamespaces = release.isRendered && contents.listedKinds.has("Namespace");
   const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
     .filter(({ metadata }) => metadata?.name !== release.namespace);
-  // Helm creates a bare pod before it deletes a workload, whose quota the simulation has freed by then.
-  const quotas = ofKind(present, "ResourceQuota");
-  const counting = new Set(quotas.filter((each) => getPath(each, "spec", "hard", "count/pods")).map(namespaceOf));
-  const charged = [...contents.pods, ...contents.finished.filter(({ pod }) => counting.has(namespaceOf(pod)))];
-  const ending = charged.filter(({ owner }) => release.isRendered && release.deleted.has(ownerText(owner)));
-  const limited = new Set(quotas.map(namespaceOf))
-    .intersection(new Set(ending.map(({ pod }) => namespaceOf(pod))));
-  const earlyPods = ofKind(given, "Pod").filter((each) => !isHook(each) && limited.has(namespaceOf(each)));
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
   const onUpdates = updateRemarks(application, release, present);
   const mayExist = namesThatMayExist(given, release, present, contents);
@@ -229,7 +221,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
-      ...remarkOn("unknown", "quota-before-deletion", earlyPods.map(nameOf)),
+      ...remarkOn("unknown", "quota-before-deletion", whole.early),
       ...conflicts.remarks,
       ...remarkOn(
         "unknown",

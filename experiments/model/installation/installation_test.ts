@@ -146,6 +146,37 @@ Deno.test("an upgrade has the hooks of helm upgrade, and an installation those o
   assert.match(await add(installed, [web, hook("pre-install")]), /^fits/);
 });
 
+Deno.test("an object that is created only once is doubted if it needs quota that is just being freed", async () => {
+  const once = requesting(1, { restartPolicy: "Never" });
+  const hook = (type: string, name: string, when: string, spec: object) =>
+    objectOf(type, "", { metadata: { name, annotations: { "helm.sh/hook": when } }, spec });
+  const pod = (name: string, when: string) => hook("v1 Pod", name, when, once);
+  const job = (when: string) => hook("batch/v1 Job", "task", when, { template: { spec: once } });
+  const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
+  const smaller = workload("Deployment", "web", 1, requesting(0.5), { strategy: { type: "Recreate" } });
+  const finished = { ...pod("a", "pre-upgrade"), status: { phase: "Succeeded" } };
+  const cases: [resource: string, present: object[], application: object[], verdicts: string][] = [
+    // The old pod of the rollout may still be terminating.
+    ["pods", [], [smaller, pod("a", "post-upgrade")], "does unknown fits"],
+    ["pods", [], [smaller, objectOf("v1 Pod", "a", { spec: once })], "does unknown fits"],
+    // The Job controller tries again.
+    ["pods", [], [smaller, job("post-upgrade")], "does fits fits"],
+    ["pods", [], [pod("a", "post-install")], "does fits fits"],
+    ["pods", [], [web, pod("a", "pre-upgrade"), pod("b", "pre-upgrade")], "does unknown fits"],
+    ["count/pods", [], [web, pod("a", "pre-upgrade"), pod("b", "pre-upgrade")], "does does fits"],
+    ["count/pods", [finished], [web, pod("a", "pre-upgrade")], "does unknown fits"],
+    ["count/jobs.batch", [job("pre-upgrade")], [web, job("pre-upgrade")], "unknown fits fits"],
+  ];
+  for (const [resource, present, application, expected] of cases) {
+    const verdicts: string[] = [];
+    for (const limit of ["1", "2", "3"]) {
+      const answer = await add([...installed, ...present, quota({ [resource]: limit })], application);
+      verdicts.push(/^\w+/.exec(answer)?.[0] ?? "");
+    }
+    assert.equal(verdicts.join(" "), expected, JSON.stringify([resource, application]));
+  }
+});
+
 testWith(
   ["mkfifo"],
   "in a pipe, a hook of one command of Helm does not displace the other's hook of the same name",

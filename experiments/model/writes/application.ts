@@ -17,7 +17,7 @@ import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
 import { withoutKnownDefaults } from "../default_resources.ts";
-import { injectedAfterUpdate, withInjected } from "../injection.ts";
+import { injectedBefore, withInjected } from "../injection.ts";
 import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
@@ -53,6 +53,8 @@ export interface WithObjects {
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
+  /** The names of those that a quota refuses until its controller has seen that others are gone. */
+  readonly early: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The usage of the quotas afterwards. */
@@ -128,7 +130,7 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
     const fresh = newPodsOf(object, nodes, candidates[0]?.pod.metadata?.labels?.[templateHashLabel]);
-    const sample = injectedAfterUpdate(podsIn(existing), before, object);
+    const sample = injectedBefore(podsIn(existing), before);
     // LimitRanger runs again after the webhooks, so the injected containers get the present defaults.
     const injected = sample && withoutKnownDefaults(sample, contents.listedKinds);
     const wanted = injected === undefined ? fresh.pods : fresh.pods.map((each) => withInjected(each, injected));
@@ -227,6 +229,7 @@ function carryOut(
   return {
     refusals,
     unsure,
+    early: writes.early,
     successors: writes.successors,
     quotas,
     contents: {

@@ -5,7 +5,7 @@ import { allContainers, isPodTerminal } from "../../../api/pods.ts";
 import { pods } from "../../../api/resources.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { withoutKnownDefaults } from "../../model/default_resources.ts";
-import { injectedAfterUpdate, withInjected } from "../../model/injection.ts";
+import { injectedBefore, withInjected } from "../../model/injection.ts";
 import { Quotas } from "../../model/placement/quotas.ts";
 import { objectsOf, type Remark } from "../../model/remark.ts";
 import { conflictingDefaultsTestOf, doubtfulDefaultsTestOf } from "../../model/uncertain_defaults.ts";
@@ -109,7 +109,7 @@ function changesOf({ updates, application: { workloads } }: SurveySubject): Chan
     const { before, pods = [], unchangedTemplate } = updates?.get(workload.name) ?? {};
     const running = pods.filter((pod) => !isPodTerminal(pod));
     const grows = Math.max(workload.replicas ?? 0, maximumOf(workload)) > running.length;
-    const injected = injectedAfterUpdate(running, before, workload.object);
+    const injected = injectedBefore(running, before);
     return { workload, running, injected, makesPods: grows || unchangedTemplate === undefined };
   });
 }
