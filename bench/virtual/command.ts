@@ -13,9 +13,18 @@ export type Measure = (...args: string[]) => Promise<Cost>;
 /** Exit code 4 reports a finding or a broken expectation, after a whole run. */
 const completeCodes = [0, 4];
 
-/** The command's process writes its own use of resources when it exits, which costs nothing until then. */
+/**
+ * The command's process writes its own use of resources when it exits, which costs nothing until then. On Linux, a
+ * process inherits `maxRSS` from its parent, which may hold a large input, whereas `VmHWM` starts anew with the program.
+ */
 const reporter = `import process from "node:process";
-addEventListener("unload", () => Deno.writeTextFileSync("usage.json", JSON.stringify(process.resourceUsage())));`;
+addEventListener("unload", () => {
+  const usage = process.resourceUsage();
+  if (process.platform === "linux") {
+    usage.maxRSS = Number(/^VmHWM:\\s*(\\d+)/m.exec(Deno.readTextFileSync("/proc/self/status"))[1]);
+  }
+  Deno.writeTextFileSync("usage.json", JSON.stringify(usage));
+});`;
 
 /** @param directory a scratch directory, in which the command runs */
 export function measureIn(checkout: string, directory: string, signal: AbortSignal): Measure {
