@@ -369,7 +369,7 @@ function summaryOf(
       `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
-    "The manifests add no pod to those of the cluster.",
+    "The number of pods does not grow, and no pod needs another node.",
     isScenario && (added.size > 0 || preemptions.length > 0) && preemptedText(preemptions.length),
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,
