@@ -70,7 +70,7 @@ function partOf(
   return { ...pod, spec: { ...pod.spec, containers, initContainers, volumes } };
 }
 
-/** Returns what {@linkcode injectedInto} does for the workload as the cluster has it. */
+/** Returns the injected part of the running pods, given their workload as it is before any update. */
 export function injectedBefore(running: readonly Pod[], before: KubeObject = {}): Pod | undefined {
   return injectedInto(running, podPartOf(before)?.pod, { mayBeOutdated: hasUnfinishedRollout(before) });
 }

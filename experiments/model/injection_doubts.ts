@@ -37,11 +37,6 @@ function isAbout(key: string, name: string): boolean {
   return words.some((word) => !commonWords.has(word) && `-${name}`.includes(`-${word}`));
 }
 
-function hasOptOut(before: KubeObject, after: KubeObject): boolean {
-  const settings = settingsOf(after);
-  return changedSettingsOf(before, after).some((key) => switchSetting.test(key) && offValue.test(settings[key] ?? ""));
-}
-
 /** Returns the keys that a workload's template has with another value than one of its pods. */
 function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[] {
   const all = pods.map(settingsOf);
@@ -50,10 +45,10 @@ function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[]
 }
 
 /**
- * Whether one of these keys of a template may give its pods a further or larger container.
+ * Whether one of these keys of a template may change which containers its pods get, or their size.
  * @param injected the names of the containers that they have got so far
  */
-function mayInjectMore(
+function mayChangeInjection(
   keys: readonly string[],
   after: KubeObject,
   injected: readonly string[],
@@ -61,11 +56,12 @@ function mayInjectMore(
 ): boolean {
   const old = settingsOf(before);
   const next = settingsOf(after);
-  function turnsOn(key: string): boolean {
-    if (!switchSetting.test(key) || injected.some((name) => isAbout(key, name))) return false;
-    return next[key] === undefined ? offValue.test(old[key] ?? "") : !offValue.test(next[key]);
+  function switches(key: string): boolean {
+    if (!switchSetting.test(key)) return false;
+    const isOn = next[key] === undefined ? offValue.test(old[key] ?? "") : !offValue.test(next[key]);
+    return isOn ? !injected.some((name) => isAbout(key, name)) : injected.length > 0;
   }
-  return keys.some((key) => turnsOn(key) || injected.length > 0 && sizeSetting.test(key));
+  return keys.some((key) => switches(key) || injected.length > 0 && sizeSetting.test(key));
 }
 
 /** Returns remarks on the workloads of the manifests that have pods in the cluster. */
@@ -83,9 +79,8 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
   const where = (test: (update: typeof updates[number]) => boolean) =>
     updates.filter(test).map(({ after }) => nameOf(after));
   const changed = where(({ before, after, pods, names }) =>
-    mayInjectMore([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, names, before)
+    mayChangeInjection([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, names, before)
   );
-  const optedOut = where(({ before, after, isInjected }) => isInjected && hasOptOut(before, after));
   const mixed = where(({ before, pods, names }) => {
     const known = new Set([...names, ...allContainers(podPartOf(before)?.pod.spec).map(({ name }) => name)]);
     return new Set(pods.map(templateKeyOf)).size > 1 &&
@@ -99,7 +94,6 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
       ...each,
       doubtsRefusal: mayBeSmaller(changed),
     })),
-    ...remarkOn("fits", "injection-may-end", optedOut).map((each) => ({ ...each, doubtsRefusal: true })),
     ...remarkOn("unknown", "injection-mixed", mixed),
     ...remarkOn("fits", "injection-copied", injected),
   ];
@@ -168,7 +162,7 @@ export function injectedOwnersOf(running: readonly ClusterPod[]): InjectedOwners
     const injected = injectedBefore(pods, object);
     const names = allContainers(injected?.spec).map(({ name }) => name);
     if (injected !== undefined) copied.push(first);
-    if (mayInjectMore(pendingSettingsOf(object, pods), object, names)) changed.push(first);
+    if (mayChangeInjection(pendingSettingsOf(object, pods), object, names)) changed.push(first);
   }
   return { copied, changed };
 }

@@ -137,7 +137,7 @@ Deno.test("an update that resizes an injected container is unknown", async () =>
   assert.equal(await verdictWith("vault.hashicorp.com/agent-inject-secret-memcached"), "fits");
 });
 
-Deno.test("an opt-out keeps the injected containers, and leaves a refusal unknown", async () => {
+Deno.test("an opt-out is unknown, whether or not the injected containers fit", async () => {
   async function verdictWith(cpu: string, annotations: Record<string, string>): Promise<string> {
     const quota = objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "requests.cpu": cpu } } });
     const dump = [node("n0"), web(), podAt(1, sidecar("vault-env")), quota];
@@ -147,7 +147,7 @@ Deno.test("an opt-out keeps the injected containers, and leaves a refusal unknow
   // The container may be from another injector, although it is named after the key's domain.
   for (const key of ["mesh.example/inject", "vault.hashicorp.com/agent-inject"]) {
     const optOut = { [key]: "false" };
-    assert.deepEqual([await verdictWith("3", optOut), await verdictWith("9", optOut)], ["unknown", "fits"], key);
+    assert.deepEqual([await verdictWith("3", optOut), await verdictWith("9", optOut)], ["unknown", "unknown"], key);
   }
   assert.equal(await verdictWith("3", { "vault.hashicorp.com/rewrite": "false" }), "does not fit");
 });

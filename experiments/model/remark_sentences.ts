@@ -81,12 +81,6 @@ export const plainSentences = {
     ),
     "Keep each default in one LimitRange, or state the value in the template.",
   ),
-  "injection-may-end": withAdvice(
-    listing(
-      "The update turns an injector off for these workloads, but no webhook is called, so their injected containers are still counted",
-    ),
-    "Try a new pod with kubectl's --dry-run=server.",
-  ),
   "injection-of-fields": withAdvice(
     listing(
       "The pods of these workloads have a node selector, an affinity or a class that their template lacks, and that a webhook may give the new pods too",
@@ -244,11 +238,11 @@ export const plainSentences = {
   ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
-  "quota-before-deletion": withAdvice(
+  "quota-delayed": withAdvice(
     listing(
-      "A quota may refuse these, because it counts deleted and finished objects for a while, and nothing retries",
+      "These objects fit only once a quota has given back what others used, or has its new limit, and Helm and kubectl do not wait for that",
     ),
-    "Raise the quota, or run such a pod as a Job.",
+    "Raise the quota beforehand.",
   ),
   "namespace-lacking": withAdvice(
     listing("Namespaces that the cluster lacks, and Helm does not create"),

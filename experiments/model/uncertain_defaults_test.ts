@@ -1,8 +1,7 @@
 import assert from "node:assert/strict";
-import type { Deployment, Pod } from "../../api/gen/types.ts";
+import type { Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { setPodTemplateDefaults } from "../../api/rules/pod_defaults.ts";
-import { must } from "../../base/assert.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import type { ClusterPod } from "./contents.ts";
@@ -123,11 +122,6 @@ Deno.test("an injected container's defaults are in doubt only for new pods that 
   const dump = [{ ...web(1), status }, ...meshedPods(), limitsQuota];
   assert.equal(await verdictOnAdding(dump, web(1)), "fits");
   assert.equal(await verdictOnAdding(dump, web(2)), "unknown");
-  const optedOut: Deployment = web(1);
-  must(optedOut.spec?.template.metadata, "the template has labels").annotations = {
-    "mesh.example/inject": "false",
-  };
-  assert.equal(await verdictOnAdding(dump, optedOut), "fits");
 });
 
 function ownedBy(object: KubeObject, pod: Pod): ClusterPod {

@@ -8,12 +8,15 @@ import { isDeletedOnSuccess, runsToCompletion, type Steps } from "../helm/hooks.
 import type { FinishedPods } from "../placement/quotas.ts";
 import { type Manifests, podsIn, withManifests, type WithObjects } from "../writes/application.ts";
 import { outgrowingQuotas, podsLeftBy } from "./finished_jobs.ts";
+import { refusedByDelayedQuotas } from "./quota_delay.ts";
 
 export interface WithSteps extends Omit<WithObjects, "quotas"> {
   /** The finished pods that come and go before the rollouts end. */
   readonly finished: FinishedPods;
   /** The names of the Jobs and CronJobs that may leave more behind than a quota allows. */
   readonly outgrowing: ReadonlySet<string>;
+  /** The names of the manifests that a quota may refuse, because it is not yet up to date when they are sent. */
+  readonly racingQuotas: readonly string[];
 }
 
 /** @param isPrepared whether an object of the main step exists before the first hook, as a stand-in does */
@@ -45,7 +48,17 @@ export async function withSteps(
     ...first === undefined ? [] : outgrowingQuotas(lasting, first.contents.pods, later),
     ...outgrowingQuotas([...main, ...post], later.contents.pods, later),
   ]);
-  if (first === undefined) return { ...later, finished, outgrowing };
+  const isSent = (each: KubeObject) => manifests.names.has(nameOf(each)) && !manifests.refused.has(nameOf(each));
+  const racingQuotas = refusedByDelayedQuotas(
+    contents,
+    [
+      { sent: prepared, result: later },
+      ...pre.map((hook) => ({ sent: [hook], result: first ?? later })),
+      { sent: [...new Set(main).difference(new Set(prepared))], result: later },
+      ...post.map((hook) => ({ sent: [hook], result: later })),
+    ].map(({ sent, result }) => ({ sent: sent.filter(isSent), result })),
+  );
+  if (first === undefined) return { ...later, finished, outgrowing, racingQuotas };
   const hookPods = first.contents.pods.filter(({ hook }) => hook !== undefined);
   const replaced = new Set([...first.contents.replaced, ...later.contents.replaced]);
   const names = new Set(later.contents.objects.map(nameOf));
@@ -53,9 +66,9 @@ export async function withSteps(
     ...later,
     finished,
     outgrowing,
+    racingQuotas,
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
-    early: [...new Set([...first.early, ...later.early])],
     contents: {
       ...later.contents,
       pods: [

@@ -221,7 +221,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
-      ...remarkOn("unknown", "quota-before-deletion", whole.early),
+      ...remarkOn("unknown", "quota-delayed", whole.racingQuotas),
       ...conflicts.remarks,
       ...remarkOn(
         "unknown",

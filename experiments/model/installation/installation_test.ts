@@ -89,7 +89,7 @@ Deno.test("an upgrade does not fit if it changes an immutable field, or its new 
     database(1, "1Gi"),
     ...podsOf("StatefulSet", "db", ["n0"], requesting(1)),
   ];
-  assert.match(await add(cluster, [database(1, "1Gi")]), /^fits.*add no pod.*rollout.*statefulset\/db/);
+  assert.match(await add(cluster, [database(1, "1Gi")]), /^fits.*does not grow.*rollout.*statefulset\/db/);
   assert.match(await add(cluster, [database(1, "2Gi")]), /^does not fit.*statefulset\/db is invalid/);
   const lower = range({ type: "Container", max: { cpu: "500m" } });
   assert.match(await add([...cluster, lower], [database(1, "1Gi")]), /^does not fit/);
@@ -146,7 +146,7 @@ Deno.test("an upgrade has the hooks of helm upgrade, and an installation those o
   assert.match(await add(installed, [web, hook("pre-install")]), /^fits/);
 });
 
-Deno.test("an object that is created only once is doubted if it needs quota that is just being freed", async () => {
+Deno.test("an object that is sent only once is doubted if it needs quota that is just being freed or raised", async () => {
   const once = requesting(1, { restartPolicy: "Never" });
   const hook = (type: string, name: string, when: string, spec: object) =>
     objectOf(type, "", { metadata: { name, annotations: { "helm.sh/hook": when } }, spec });
@@ -154,11 +154,18 @@ Deno.test("an object that is created only once is doubted if it needs quota that
   const job = (when: string) => hook("batch/v1 Job", "task", when, { template: { spec: once } });
   const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
   const smaller = workload("Deployment", "web", 1, requesting(0.5), { strategy: { type: "Recreate" } });
+  const grown = workload("Deployment", "web", 2, requesting(0.5), { strategy: { type: "Recreate" } });
+  const bare = objectOf("v1 Pod", "bare", { spec: once });
+  const service = (name: string) => objectOf("v1 Service", name, { spec: { ports: [{ port: 80 }] } });
   const finished = { ...pod("a", "pre-upgrade"), status: { phase: "Succeeded" } };
   const cases: [resource: string, present: object[], application: object[], verdicts: string][] = [
-    // The old pod of the rollout may still be terminating.
+    // The quota may still count the old pod of the rollout.
     ["pods", [], [smaller, pod("a", "post-upgrade")], "does unknown fits"],
-    ["pods", [], [smaller, objectOf("v1 Pod", "a", { spec: once })], "does unknown fits"],
+    ["pods", [], [smaller, bare], "does unknown fits"],
+    ["pods", [], [grown, pod("a", "post-upgrade")], "does does unknown unknown fits"],
+    ["pods", [], [pod("a", "pre-install"), bare], "does unknown fits"],
+    ["count/jobs.batch", [], [job("pre-install,post-install")], "unknown fits"],
+    ["services", [service("a")], [bare, quota({ services: "9" }), service("b")], "unknown fits"],
     // The Job controller tries again.
     ["pods", [], [smaller, job("post-upgrade")], "does fits fits"],
     ["pods", [], [pod("a", "post-install")], "does fits fits"],
@@ -169,8 +176,8 @@ Deno.test("an object that is created only once is doubted if it needs quota that
   ];
   for (const [resource, present, application, expected] of cases) {
     const verdicts: string[] = [];
-    for (const limit of ["1", "2", "3"]) {
-      const answer = await add([...installed, ...present, quota({ [resource]: limit })], application);
+    for (let limit = 1; limit <= expected.split(" ").length; limit++) {
+      const answer = await add([...installed, ...present, quota({ [resource]: `${limit}` })], application);
       verdicts.push(/^\w+/.exec(answer)?.[0] ?? "");
     }
     assert.equal(verdicts.join(" "), expected, JSON.stringify([resource, application]));
@@ -480,8 +487,8 @@ Deno.test("the further pods of an upgrade get the sidecar that a webhook has inj
     setPath(asRecord(set), ["spec", "template", "metadata", "annotations"], { "sidecar.istio.io/inject": "false" });
     return set;
   };
-  assert.match(await add(cluster, [optedOut(database(3))]), /^fits/);
-  assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^does not fit/);
+  assert.match(await add(cluster, [optedOut(database(3))]), /^unknown.*new setting/);
+  assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^unknown.*new setting/);
 });
 
 Deno.test("a waiting claim cannot be bound while it violates a LimitRange", async () => {

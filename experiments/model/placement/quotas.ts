@@ -39,14 +39,10 @@ export function asFinished(pod: Readonly<Pod>): Pod {
   return { ...pod, status: { phase: "Succeeded" } };
 }
 
-type Combine = (used: Quantity, own: Quantity) => Quantity;
-
 const zero = parseQuantity("0");
 
 export class Quotas {
   readonly #byNamespace: Map<string, readonly ResourceQuota[]>;
-  /** The amounts that were given back to each quota, by its key. The quota controller sees them only later. */
-  readonly #freed = new Map<string, Map<string, Quantity>>();
 
   constructor(objects: readonly KubeObject[], { present, reported, ended }: QuotaUsers) {
     const statuses = new Map(reported.map((each) => [keyOf(each), each.status?.used]));
@@ -55,7 +51,6 @@ export class Quotas {
     const quotas = ofKind<ResourceQuota>(objects, "ResourceQuota").map((quota) => {
       const counted = usageIn(quota, presentBy.get(namespaceOf(quota)));
       const freed = usageIn(quota, endedBy.get(namespaceOf(quota)));
-      this.#freed.set(keyOf(quota), freed);
       const hard = quota.spec?.hard ?? {};
       const used = Object.keys(hard).map((name) => {
         const own = counted.get(name) ?? zero;
@@ -79,14 +74,6 @@ export class Quotas {
   /** Gives back what an object has used. */
   release(object: KubeObject): void {
     this.#adjust(object, subtractQuantities);
-    this.#adjustFreed(object, addQuantities);
-  }
-
-  /** Gives back what a pod has used, except for `count/pods`. */
-  finish(pod: Readonly<Pod>): void {
-    this.release(pod);
-    this.count(asFinished(pod));
-    this.#adjustFreed(asFinished(pod), subtractQuantities);
   }
 
   /** Counts an object that exists already, whether or not the quotas have room for it. */
@@ -99,25 +86,15 @@ export class Quotas {
     for (const each of added) this.count(each);
   }
 
-  /** Returns whether the quotas have room for a new object even while they still count all that was given back. */
-  hasRoomAtOnce(info: ResourceInfo, object: KubeObject): boolean {
-    const quotas = info.namespaced ? this.#byNamespace.get(namespaceOf(object)) ?? [] : [];
-    return quotas.every((quota) => {
-      const outdated = withUsed(quota, this.#freed.get(keyOf(quota)), addQuantities);
-      return messageOf(() => charged(outdated, info, object, usageOf(info, object, 0))) === undefined;
+  #adjust(object: KubeObject, combine: (used: Quantity, own: Quantity) => Quantity): void {
+    const quotas = this.#byNamespace.get(namespaceOf(object))?.map((quota) => {
+      const own = usageIn(quota, [object]);
+      const used = Object.entries(quota.status?.used ?? {}).map(([name, amount]) => [
+        name,
+        formatQuantity(combine(parseQuantity(amount), own.get(name) ?? zero)),
+      ]);
+      return { ...quota, status: { ...quota.status, used: Object.fromEntries(used) } };
     });
-  }
-
-  #adjustFreed(object: KubeObject, combine: Combine): void {
-    for (const quota of this.#byNamespace.get(namespaceOf(object)) ?? []) {
-      const freed = this.#freed.get(keyOf(quota));
-      for (const [name, own] of usageIn(quota, [object])) freed?.set(name, combine(freed.get(name) ?? zero, own));
-    }
-  }
-
-  #adjust(object: KubeObject, combine: Combine): void {
-    const quotas = this.#byNamespace.get(namespaceOf(object))
-      ?.map((quota) => withUsed(quota, usageIn(quota, [object]), combine));
     if (quotas !== undefined) this.#byNamespace.set(namespaceOf(object), quotas);
   }
 
@@ -142,14 +119,6 @@ export class Quotas {
       this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));
     });
   }
-}
-
-function withUsed(quota: ResourceQuota, amounts: Amounts | undefined, combine: Combine): ResourceQuota {
-  const used = Object.entries(quota.status?.used ?? {}).map(([name, amount]) => [
-    name,
-    formatQuantity(combine(parseQuantity(amount), amounts?.get(name) ?? zero)),
-  ]);
-  return { ...quota, status: { ...quota.status, used: Object.fromEntries(used) } };
 }
 
 function usageIn(quota: ResourceQuota, objects: readonly KubeObject[] = []): Map<string, Quantity> {

@@ -53,8 +53,6 @@ export interface WithObjects {
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
-  /** The names of those that a quota refuses until its controller has seen that others are gone. */
-  readonly early: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The usage of the quotas afterwards. */
@@ -229,7 +227,6 @@ function carryOut(
   return {
     refusals,
     unsure,
-    early: writes.early,
     successors: writes.successors,
     quotas,
     contents: {

@@ -7,10 +7,9 @@ import { splitKey } from "../../../client/cache.ts";
 import { infoOfObject, nameOf, objectText } from "../../objects/objects.ts";
 import { ownerText, type PodOwner } from "../../objects/owners.ts";
 import type { ClusterPod } from "../contents.ts";
-import { isHook } from "../helm/hooks.ts";
 import { withInjected } from "../injection.ts";
 import { ephemeralClaimsOf, needsMore } from "../new_pods.ts";
-import type { Quotas } from "../placement/quotas.ts";
+import { asFinished, type Quotas } from "../placement/quotas.ts";
 import { isKeptOff } from "../same_place.ts";
 import { classDefaulterOf } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
@@ -38,11 +37,6 @@ export class Writes {
   readonly claims: PersistentVolumeClaim[] = [];
   /** The admitted successor of each renewed pod. */
   readonly successors = new Map<ClusterPod, Pod>();
-  /**
-   * The names of the objects that need quota which is just being freed. Helm and kubectl create an object only once,
-   * whereas a controller tries again.
-   */
-  readonly early: string[] = [];
   readonly #admission: Admission;
   readonly #quotas: Quotas;
   readonly #present: ReadonlyMap<string, KubeObject>;
@@ -72,10 +66,6 @@ export class Writes {
     return this.#refusals.getOrInsertComputed(nameOf(object), () => {
       const sent = isClaim ? this.#withClass(object, before && storageClassNameOf(before)) : object;
       const refusal = exists ? undefined : this.#admit(sent, before);
-      // Helm deletes a hook, and creates it again at once.
-      if (before !== undefined && isHook(object) && refusal === undefined && !this.#hasRoomAtOnce(sent)) {
-        this.early.push(nameOf(object));
-      }
       if (isClaim && before === undefined && refusal === undefined) this.claims.push(object);
       return refusal;
     });
@@ -111,23 +101,16 @@ export class Writes {
       const renewalRefusal = ephemeralClaimsOf(given).filter((each) => this.#present.has(nameOf(each)))
         .map((each) => this.#admission.refusalOf(this.#withClass(each))).find(Boolean);
       const prepared = this.#admission.prepare(given, owner);
-      const isEarly = owner.kind === "Pod" && !this.#quotas.hasRoomAtOnce(resources.pods, prepared.pod);
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
       ).find(Boolean) ??
         renewalRefusal ?? prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
-      if (isEarly && refusal === undefined) this.early.push(ownerText(owner));
       if (isBrief && refusal === undefined) {
-        if (expires) this.#quotas.release(prepared.pod);
-        else this.#quotas.finish(prepared.pod);
+        this.#quotas.release(prepared.pod);
+        if (!expires) this.#quotas.count(asFinished(prepared.pod));
       }
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
-  }
-
-  #hasRoomAtOnce(object: KubeObject): boolean {
-    const info = infoOfObject(object);
-    return info === undefined || this.#quotas.hasRoomAtOnce(info, object);
   }
 
   #admit(object: KubeObject, before?: KubeObject): string | undefined {
