@@ -1,7 +1,7 @@
 /**
- * Kubernetes runs two pods in each of many namespaces, some with an injected container. The LimitRanges, the quota,
- * the injector or the Pod Security level are then changed. From the dump, the survey judges a scale-up or `bench` an update, and must not pass one that
- * Kubernetes then refuses.
+ * Kubernetes runs two pods in each of many namespaces, some with an injected container, node selector or
+ * PriorityClass. The LimitRanges, the quota, the injector or the Pod Security level are then changed. From the dump,
+ * the survey judges a scale-up or `bench` an update, and must not pass one that Kubernetes then cannot finish.
  */
 import assert from "node:assert/strict";
 import type { Deployment, ReplicaSet } from "../../api/gen/types.ts";
@@ -11,6 +11,7 @@ import * as resources from "../../api/resources.ts";
 import { must } from "../../base/assert.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import { hostLabel } from "../../experiments/objects/shapes.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { manifestText, objectOf, workload } from "../kit/objects.ts";
@@ -41,6 +42,13 @@ function nativeProxyAt(index: string): object {
   return { patchType: "JSONPatch", jsonPatch: { expression } };
 }
 
+function specField(name: string, value: string): object {
+  return {
+    patchType: "JSONPatch",
+    jsonPatch: { expression: `[JSONPatch{op: "add", path: "/spec/${name}", value: ${value}}]` },
+  };
+}
+
 /** The mutation of a namespace's pods, by the value of its label `inject`. */
 const injections = {
   plain: proxyWith('requests: {"memory": "200Mi"}'),
@@ -48,6 +56,8 @@ const injections = {
   small: proxyWith('requests: {"cpu": "50m", "memory": "50Mi"}'),
   first: nativeProxyAt("0"),
   last: nativeProxyAt("-"),
+  pinning: specField("nodeSelector", `{"${hostLabel}": request.namespace}`),
+  ranking: specField("priorityClassName", '"ranked"'),
   mounting: proxyWith(
     'requests: {"memory": "200Mi"}',
     'volumes: [Object.spec.volumes{name: "logs", hostPath: Object.spec.volumes.hostPath{path: "/logs"}}],',
@@ -81,7 +91,9 @@ interface Case {
   readonly deployment: KubeObject;
   /** The Deployment with another image, if the case is an update and not a scale-up. */
   readonly update: KubeObject | undefined;
-  readonly injection: "none" | "plain" | "first" | "last" | "mounting";
+  readonly injection: "none" | "plain" | "first" | "last" | "mounting" | "pinning" | "ranking";
+  /** The number of pods that fit the namespace's own node, to which an injector may pin them. */
+  readonly ownRoom: number;
   /** The injection that takes its place, which only one of the two pods then shows. */
   readonly laterInjection: "large" | "small" | undefined;
   /** Whether the namespace later forbids the injected hostPath volume. */
@@ -131,27 +143,36 @@ function caseOf(seed: number): Case {
   const hard = { [`${choose("requests", "limits")}.${limited}`]: `${choose(6, 10, 14, 99, 99)}${units[limited]}` };
   // A pod that loses all its defaults may move from one of these scopes to the other.
   const scoped = { hard: { pods: `${choose(1, 2, 3, 9)}` }, scopes: [choose("BestEffort", "NotBestEffort")] };
-  const spec = choose<object>({ hard }, { hard }, { hard }, scoped);
+  const anyQuota = choose<object>({ hard }, { hard }, { hard }, scoped);
   const updated = containers.map((each) => ({ ...each, image: "app:2" }));
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const injection = isInjected
     ? choose<Case["injection"]>("plain", "plain", "plain", "first", "last", "mounting")
-    : "none";
+    : choose<Case["injection"]>("none", "none", "none", "none", "pinning", "ranking");
+  const matchExpressions = [{ scopeName: "PriorityClass", operator: "In", values: ["ranked"] }];
+  const spec = injection === "ranking" ? { hard: scoped.hard, scopeSelector: { matchExpressions } } : anyQuota;
+  // The other pods must stay off the nodes of the pinned ones.
+  const placement = injection === "pinning" ? {} : { nodeSelector: { [hostLabel]: "n0" } };
   const migration = (memory: string) =>
     injection === "first" || injection === "last"
       ? [{ name: "migrate", image: "app", resources: { limits: { cpu: "100m", memory } } }]
       : [];
   const initContainers = migration("500Mi");
-  const update = workload("Deployment", `${namespace}/web`, 2, { containers: updated, initContainers });
+  const update = workload("Deployment", `${namespace}/web`, 2, { ...placement, containers: updated, initContainers });
   // This turns off another injector than the one at work here.
   const annotations = choose({}, {}, { "linkerd.io/inject": "disabled" });
   setPath(asRecord(update), ["spec", "template", "metadata", "annotations"], annotations);
   return {
     namespace,
     first: rangesOf(before),
-    deployment: workload("Deployment", `${namespace}/web`, 2, { containers, initContainers: migration("100Mi") }),
+    deployment: workload("Deployment", `${namespace}/web`, 2, {
+      ...placement,
+      containers,
+      initContainers: migration("100Mi"),
+    }),
     update: choose(undefined, update),
     injection,
+    ownRoom: choose(2, 3, 9),
     laterInjection: injection === "plain"
       ? choose<Case["laterInjection"]>(undefined, undefined, "large", "small")
       : undefined,
@@ -168,6 +189,13 @@ function caseOf(seed: number): Case {
     isListed: choose(true, false),
     hasReplicaSets: choose(true, true, false),
   };
+}
+
+function nodeForPods(name: string, count: number): KubeObject {
+  const allocatable = { cpu: "9999", memory: "9999Gi", pods: `${count}` };
+  const node = nodeOf(name, "general", "a");
+  node.status = { ...node.status, allocatable, capacity: allocatable };
+  return node;
 }
 
 /** Returns the dump after the changes, and the namespaces whose Deployment then finished its scale-up or update. */
@@ -187,11 +215,13 @@ async function runInKubernetes(
     "-f",
     scratch.write(JSON.stringify({ apiVersion: "v1", kind: "List", items: injectors })),
   );
-  const allocatable = { cpu: "9999", memory: "9999Gi", pods: "9999" };
-  const node = nodeOf("n0", "general", "a");
-  node.status = { ...node.status, allocatable, capacity: allocatable };
   await cluster.create([
-    node,
+    nodeForPods("n0", 9_999),
+    ...cases.filter(({ injection }) => injection === "pinning").map((each) =>
+      nodeForPods(each.namespace, each.ownRoom)
+    ),
+    // The Priority plug-in has already set the priority 0 when a policy names this class.
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "ranked", { value: 0 }),
     ...cases.map(({ namespace, injection }) =>
       objectOf("v1", "Namespace", namespace, { metadata: { labels: { inject: injection } } })
     ),
@@ -254,7 +284,9 @@ async function runInKubernetes(
     return await progress() === before;
   }, { description: "no rollout makes progress", timeoutMs: 600_000 });
   const { items } = await cluster.client.list<Deployment>(resources.deployments);
-  const finished = items.filter(({ spec, status }) => status?.updatedReplicas === spec?.replicas);
+  const finished = items.filter(({ spec, status }) =>
+    [status?.updatedReplicas, status?.readyReplicas].every((count) => count === spec?.replicas)
+  );
   return { dump, finished: new Set(finished.map(({ metadata }) => metadata?.namespace ?? "")) };
 }
 
@@ -264,6 +296,7 @@ async function verdictOn(
   scratch: Scratch,
 ): Promise<string> {
   const own = all.filter(({ metadata }) => [namespace, "default"].includes(metadata?.namespace ?? "default"))
+    .filter(({ kind, metadata }) => kind !== "Node" || ["n0", namespace].includes(metadata?.name ?? ""))
     .filter(({ kind }) => hasReplicaSets || kind !== "ReplicaSet");
   const other = objectOf("v1", "LimitRange", "other", { metadata: { namespace: "default" }, spec: { limits: [] } });
   const dump = isListed ? [...own, other] : own;
@@ -274,7 +307,8 @@ async function verdictOn(
     return { "fits": "passed", "does not fit": "error", "unknown": "not judged" }[must(answer, "there is one").verdict];
   }
   const { findings, green } = await surveyOf([], { dump, only: ["scale"] });
-  if (findings.some(({ severity }) => severity === "error")) return "error";
+  // A scale-up that lacks room is only a warning, because further nodes could help.
+  if (findings.some(({ severity, cause }) => severity === "error" || cause === "cannot scale")) return "error";
   return green ? "passed" : "not judged";
 }
 

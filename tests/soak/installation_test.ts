@@ -253,7 +253,7 @@ class Batch {
   }
 }
 
-/** Helm creates a pod only once, perhaps before the quota has given back what an old pod or an earlier hook has used. */
+/** Helm creates a pod only once, perhaps before a quota has given back what an old pod or an earlier hook has used. */
 function mayRaceWithQuota(installation: Installation): boolean {
   if (!isRelease(installation) || ofKind(installation.rules, "ResourceQuota").length === 0) return false;
   const { hooks, earlier } = installation;
