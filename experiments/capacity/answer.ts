@@ -122,7 +122,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const overcounts = isUnfit && !isRefused ? overcountsIn(remarks, pods) : [];
   const mayBeSpurious = overcounts.length > 0 && explainsFailures(overcounts, pods, contents.nodes, simulation);
   const doubts = remarks.filter(({ verdict, doubtsRefusal, overcount }) =>
-    doubtsRefusal && (isUnfit || verdict === "unknown") || mayBeSpurious && overcount && overcounts.includes(overcount)
+    (doubtsRefusal === true || doubtsRefusal && !isRefused) && (isUnfit || verdict === "unknown") ||
+    mayBeSpurious && overcount && overcounts.includes(overcount)
   );
   const textsOf = (verdict: Remark["verdict"]) =>
     remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
@@ -369,7 +370,7 @@ function summaryOf(
       `and the lower bound by arithmetic is ${fewestNodes.lowerBound.nodes}.`,
     isScenario && added.size > 0 && `${outOf(pods.filter(({ source }) => added.has(source)))} added pods get a node.`,
     isScenario && hasQuestion && added.size + removedNodes.size === 0 &&
-    "The number of pods does not grow, and no pod needs another node.",
+    "The manifests neither increase the number of pods nor move any.",
     isScenario && (added.size > 0 || preemptions.length > 0) && preemptedText(preemptions.length),
     isScenario && removedNodes.size > 0 && `${nodes.length} of ${nodes.length + removedNodes.size} nodes are left.`,
     isScenario && (removedNodes.size > 0 || evicted.length > 0) && `${outOf(evicted)} evicted pods get another node.`,

@@ -46,22 +46,23 @@ function pendingSettingsOf(workload: KubeObject, pods: readonly Pod[]): string[]
 
 /**
  * Whether one of these keys of a template may change which containers its pods get, or their size.
- * @param injected the names of the containers that they have got so far
+ * @param injected the part that they have got so far
  */
 function mayChangeInjection(
   keys: readonly string[],
   after: KubeObject,
-  injected: readonly string[],
+  injected: Readonly<Pod> | undefined,
   before = after,
 ): boolean {
   const old = settingsOf(before);
   const next = settingsOf(after);
+  const names = allContainers(injected?.spec).map(({ name }) => name);
   function switches(key: string): boolean {
     if (!switchSetting.test(key)) return false;
     const isOn = next[key] === undefined ? offValue.test(old[key] ?? "") : !offValue.test(next[key]);
-    return isOn ? !injected.some((name) => isAbout(key, name)) : injected.length > 0;
+    return isOn ? !names.some((name) => isAbout(key, name)) : injected !== undefined;
   }
-  return keys.some((key) => switches(key) || injected.length > 0 && sizeSetting.test(key));
+  return keys.some((key) => switches(key) || names.length > 0 && sizeSetting.test(key));
 }
 
 /** Returns remarks on the workloads of the manifests that have pods in the cluster. */
@@ -72,30 +73,34 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
     const before = own[0]?.owner.object;
     if (before === undefined) return [];
     const pods = own.map(({ pod }) => pod);
-    const injected = injectedBefore(pods, before);
-    const names = allContainers(injected?.spec).map(({ name }) => name);
-    return { before, after, pods, names, isInjected: injected !== undefined };
+    return { before, after, pods, injected: injectedBefore(pods, before) };
   });
   const where = (test: (update: typeof updates[number]) => boolean) =>
     updates.filter(test).map(({ after }) => nameOf(after));
-  const changed = where(({ before, after, pods, names }) =>
-    mayChangeInjection([...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)], after, names, before)
+  const changed = where(({ before, after, pods, injected }) =>
+    mayChangeInjection(
+      [...changedSettingsOf(before, after), ...pendingSettingsOf(after, pods)],
+      after,
+      injected,
+      before,
+    )
   );
-  const mixed = where(({ before, pods, names }) => {
-    const known = new Set([...names, ...allContainers(podPartOf(before)?.pod.spec).map(({ name }) => name)]);
+  const mixed = where(({ before, pods, injected }) => {
+    const containers = [injected, podPartOf(before)?.pod].flatMap((each) => allContainers(each?.spec));
+    const known = new Set(containers.map(({ name }) => name));
     return new Set(pods.map(templateKeyOf)).size > 1 &&
       pods.some(({ spec }) => allContainers(spec).some(({ name }) => !known.has(name)));
   });
   // A refusal is in doubt only if copied containers may have caused it.
-  const injected = new Set(where(({ isInjected }) => isInjected));
-  const mayBeSmaller = (names: readonly string[]) => names.some((name) => injected.has(name));
+  const copied = new Set(where(({ injected }) => injected !== undefined));
+  const doubtsRefusal = changed.some((name) => copied.has(name)) && "of pods" as const;
   return [
     ...remarkOn("unknown", "injection-changed", changed).map((each) => ({
       ...each,
-      doubtsRefusal: mayBeSmaller(changed),
+      doubtsRefusal,
     })),
     ...remarkOn("unknown", "injection-mixed", mixed),
-    ...remarkOn("fits", "injection-copied", injected),
+    ...remarkOn("fits", "injection-copied", copied),
   ];
 }
 
@@ -160,9 +165,8 @@ export function injectedOwnersOf(running: readonly ClusterPod[]): InjectedOwners
     const { object } = first.owner;
     const pods = own.map(({ pod }) => pod);
     const injected = injectedBefore(pods, object);
-    const names = allContainers(injected?.spec).map(({ name }) => name);
     if (injected !== undefined) copied.push(first);
-    if (mayChangeInjection(pendingSettingsOf(object, pods), object, names)) changed.push(first);
+    if (mayChangeInjection(pendingSettingsOf(object, pods), object, injected)) changed.push(first);
   }
   return { copied, changed };
 }

@@ -152,6 +152,14 @@ Deno.test("an opt-out is unknown, whether or not the injected containers fit", a
   assert.equal(await verdictWith("3", { "vault.hashicorp.com/rewrite": "false" }), "does not fit");
 });
 
+Deno.test("an opt-out is unknown if only a volume was injected", async () => {
+  const pod = podAt(1);
+  setPath(asRecord(pod), ["spec", "volumes"], [logs]);
+  const add = (directory: string) => ({ add: [`${directory}/app.yaml`] });
+  const manifests = { "app.yaml": [web({ "logs.example/inject": "false" })] };
+  assert.equal(answerIn(await benchOn([node("n0"), web(), pod], add, manifests)).verdict, "unknown");
+});
+
 Deno.test("an update is unknown while only some revisions have a further container", async () => {
   async function verdictWith(...sidecars: Container[]): Promise<string> {
     const old = podAt(1, ...sidecars);

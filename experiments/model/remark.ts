@@ -17,8 +17,11 @@ interface CommonFields {
   readonly verdict: CapacityAnswer["verdict"];
   /** It has every object, although a sentence names only a few. It is empty for a remark on the whole input. */
   readonly about: readonly Mention[];
-  /** Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. */
-  readonly doubtsRefusal?: boolean;
+  /**
+   * Whether the answer may be for other objects than the real ones, so that it is never `does not fit` either. If only
+   * the pods may differ, the refusal of another object still holds.
+   */
+  readonly doubtsRefusal?: boolean | "of pods";
   readonly overcount?: Overcount;
 }
 

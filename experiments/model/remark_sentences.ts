@@ -240,7 +240,7 @@ export const plainSentences = {
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
   "quota-delayed": withAdvice(
     listing(
-      "These objects fit only once a quota has given back what others used, or has its new limit, and Helm and kubectl do not wait for that",
+      "A quota takes a while to notice a deletion or a higher limit, so it may refuse these objects, which Helm and kubectl send only once",
     ),
     "Raise the quota beforehand.",
   ),

@@ -42,6 +42,8 @@ Deno.test("the first hooks meet only those objects of the main step that are pre
   const closed = objectOf("v1", "ResourceQuota", "a", { metadata, spec: { hard: { pods: "0" } } });
   equal(podsAfter(await install([closed, hook], true)), ["pre migrate refused"]);
   equal(podsAfter(await install([closed, hook], false)), ["pre migrate"]);
+  const withoutJobs = objectOf("v1", "ResourceQuota", "a", { metadata, spec: { hard: { "count/jobs.batch": "0" } } });
+  equal((await install([withoutJobs, hook], false)).racingQuotas, []);
 });
 
 Deno.test("a hook that is not deleted leaves a finished pod, and so does a new Job", async () => {

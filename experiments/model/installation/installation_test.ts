@@ -9,7 +9,7 @@ import { uncheckedInput } from "../../input/testing.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { contentsOf } from "../contents.ts";
 import type { Release } from "../helm/releases.ts";
-import { releaseWith } from "../helm/testing.ts";
+import { asHook, releaseWith } from "../helm/testing.ts";
 import { installApplication } from "./installation.ts";
 
 /** Returns the verdict, the summary and the reasons. */
@@ -89,7 +89,7 @@ Deno.test("an upgrade does not fit if it changes an immutable field, or its new 
     database(1, "1Gi"),
     ...podsOf("StatefulSet", "db", ["n0"], requesting(1)),
   ];
-  assert.match(await add(cluster, [database(1, "1Gi")]), /^fits.*does not grow.*rollout.*statefulset\/db/);
+  assert.match(await add(cluster, [database(1, "1Gi")]), /^fits.*neither increase.*rollout.*statefulset\/db/);
   assert.match(await add(cluster, [database(1, "2Gi")]), /^does not fit.*statefulset\/db is invalid/);
   const lower = range({ type: "Container", max: { cpu: "500m" } });
   assert.match(await add([...cluster, lower], [database(1, "1Gi")]), /^does not fit/);
@@ -157,6 +157,13 @@ Deno.test("an object that is sent only once is doubted if it needs quota that is
   const grown = workload("Deployment", "web", 2, requesting(0.5), { strategy: { type: "Recreate" } });
   const bare = objectOf("v1 Pod", "bare", { spec: once });
   const service = (name: string) => objectOf("v1 Service", name, { spec: { ports: [{ port: 80 }] } });
+  const deletedJob = (spec: object) => asHook(objectOf("batch/v1 Job", "task", { spec }), "hook-succeeded");
+  const storage = [classOf("disks.example.com")];
+  const claiming = {
+    ...once,
+    volumes: [{ name: "a", ephemeral: { volumeClaimTemplate: { spec: claimSpec("1Gi") } } }],
+  };
+  const lateClaim = hook("v1 PersistentVolumeClaim", "data", "post-install", claimSpec("1Gi"));
   const finished = { ...pod("a", "pre-upgrade"), status: { phase: "Succeeded" } };
   const cases: [resource: string, present: object[], application: object[], verdicts: string][] = [
     // The quota may still count the old pod of the rollout.
@@ -165,6 +172,13 @@ Deno.test("an object that is sent only once is doubted if it needs quota that is
     ["pods", [], [grown, pod("a", "post-upgrade")], "does does unknown unknown fits"],
     ["pods", [], [pod("a", "pre-install"), bare], "does unknown fits"],
     ["count/jobs.batch", [], [job("pre-install,post-install")], "unknown fits"],
+    ["count/pods", [], [deletedJob({ completions: 2, template: { spec: once } }), bare], "does unknown unknown fits"],
+    [
+      "persistentvolumeclaims",
+      storage,
+      [deletedJob({ template: { spec: claiming } }), lateClaim],
+      "unknown fits",
+    ],
     ["services", [service("a")], [bare, quota({ services: "9" }), service("b")], "unknown fits"],
     // The Job controller tries again.
     ["pods", [], [smaller, job("post-upgrade")], "does fits fits"],
@@ -489,6 +503,7 @@ Deno.test("the further pods of an upgrade get the sidecar that a webhook has inj
   };
   assert.match(await add(cluster, [optedOut(database(3))]), /^unknown.*new setting/);
   assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^unknown.*new setting/);
+  assert.match(await add(cluster, [optedOut(database(1, "1Gi"))]), /^does not fit.*statefulset\/db is invalid/);
 });
 
 Deno.test("a waiting claim cannot be bound while it violates a LimitRange", async () => {

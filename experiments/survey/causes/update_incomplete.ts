@@ -27,7 +27,8 @@ export const updateIncomplete: Cause = {
       remarks,
       (remark) => objectsOf(remark).find((name) => names.has(name)) ?? release,
     );
-    const isCertain = !remarks.some(({ doubtsRefusal }) => doubtsRefusal);
+    const doubts = new Set(remarks.map(({ doubtsRefusal }) => doubtsRefusal));
+    const isCertain = ({ code }: Remark) => !doubts.has(true) && !(doubts.has("of pods") && code === "pods-do-not-fit");
     return objects.flatMap((each): Doubt[] => {
       const update = updates.get(nameOf(each.object));
       const own = remarksByName.get(nameOf(each.object)) ?? [];
@@ -56,9 +57,9 @@ function diagnosis(severity: Severity, explanation: string, text: string): Diagn
   return { severity, explanation, remedy: advice(text) };
 }
 
-function ofRemarks(remarks: readonly Remark[], isCertain: boolean): Diagnosis[] {
+function ofRemarks(remarks: readonly Remark[], isCertain: (remark: Remark) => boolean): Diagnosis[] {
   if (remarks.length === 0) return [];
-  const fails = isCertain && remarks.some(({ verdict }) => verdict === "does not fit");
+  const fails = remarks.some((each) => each.verdict === "does not fit" && isCertain(each));
   return [
     diagnosis(
       fails ? "error" : "warning",
