@@ -65,6 +65,11 @@ export class Quotas {
     this.#byNamespace = Map.groupBy(quotas, namespaceOf);
   }
 
+  /** Returns the quotas of a namespace, with their present usage as their status. */
+  of(namespace: string): readonly ResourceQuota[] {
+    return this.#byNamespace.get(namespace) ?? [];
+  }
+
   /** Returns a function that restores the present usage of a namespace. */
   save(namespace: string): () => void {
     const quotas = this.#byNamespace.get(namespace);
@@ -121,7 +126,7 @@ export class Quotas {
   }
 }
 
-function usageIn(quota: ResourceQuota, objects: readonly KubeObject[] = []): Map<string, Quantity> {
+export function usageIn(quota: ResourceQuota, objects: readonly KubeObject[] = []): Map<string, Quantity> {
   const sum = new Map<string, Quantity>();
   for (const each of objects) {
     const info = infoOfObject(each);

@@ -16,6 +16,7 @@ import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts"
 import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "./quotas.ts";
+import { type Exchange, losersOfQuota, worstOrderOf } from "./rollout_races.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export interface RolloutPlan {
@@ -37,6 +38,12 @@ interface Batch {
   readonly created: PodState[];
   readonly maxPods: number;
   readonly minAvailable: number;
+}
+
+/** The batches that must finish one after another. A DaemonSet has such a queue for each node. */
+interface Queue {
+  readonly name: string;
+  readonly batches: Batch[];
 }
 
 /** A controller creates one such object for each template, before any pod. */
@@ -72,6 +79,16 @@ function batchOf(old: readonly PodState[], next: readonly ClusterPod[], surge: n
     created: [],
     maxPods: length + surge,
     minAvailable: length - unavailable,
+  };
+}
+
+function exchangeOf(name: string, batches: readonly Batch[]): Exchange {
+  const replacing = batches.find(({ old }) => old.length > 0);
+  return {
+    name,
+    old: batches.flatMap(({ old }) => old.map(({ pod }) => pod)),
+    next: batches.flatMap(({ missing }) => missing.map(({ pod }) => pod)),
+    unavailable: replacing === undefined ? 0 : replacing.missing.length - replacing.minAvailable,
   };
 }
 
@@ -113,8 +130,11 @@ export class Rollouts {
     if (plan.finished !== undefined) this.#quotas.countFinished(plan.finished);
   }
 
-  /** Returns the names of the workloads that do not get all their new pods. */
-  async run(added: ReadonlySet<ClusterPod>): Promise<string[]> {
+  /**
+   * Returns the names of the workloads that may not get all their new pods.
+   * @param scarce a resource of the nodes. With it, the rollouts run one by one, in the order that leaves least of it
+   */
+  async run(added: ReadonlySet<ClusterPod>, scarce?: string): Promise<string[]> {
     const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
@@ -140,21 +160,38 @@ export class Rollouts {
       const info = revisionResources[kind];
       return info !== undefined && !this.#charge(info, { metadata: { namespace, name } });
     });
-    let queues = [...new Set([...workloads.keys(), ...next.keys()])].flatMap((name) => {
+    const batchesByName = new Map([...new Set([...workloads.keys(), ...next.keys()])].map((name) => {
       const workload = workloads.get(name);
       const own = next.get(name) ?? [];
-      const batches = workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)];
+      return [name, workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)]];
+    }));
+    const exchanges = [...batchesByName].map(([name, batches]) => exchangeOf(name, batches));
+    const losers = losersOfQuota(exchanges, this.#quotas);
+    const queuesOf = (name: string): Queue[] => {
+      const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
-      return workload?.kind === "DaemonSet" ? batches.map((each) => ({ name, batches: [each] })) : { name, batches };
-    });
+      const isDaemon = workloads.get(name)?.kind === "DaemonSet";
+      return isDaemon ? batches.map((each) => ({ name, batches: [each] })) : [{ name, batches }];
+    };
+    const queues = new Map(batchesByName.keys().map((name) => [name, queuesOf(name)]));
     // The pods that replace none may win the race for the room that a rollout needs.
-    for (const { batches } of queues) if (batches[0]?.old.length === 0) this.#step(batches);
+    for (const { batches } of [...queues.values()].flat()) if (batches[0]?.old.length === 0) this.#step(batches);
+    const turns = scarce === undefined ? [[...queues.keys()]] : worstOrderOf(exchanges, scarce).map((name) => [name]);
+    const stuck = new Set([...withoutRevision.map(ownerText), ...losers]);
+    for (const names of turns) {
+      for (const { name } of await this.#play(names.flatMap((each) => queues.get(each) ?? []))) stuck.add(name);
+    }
+    return [...stuck];
+  }
+
+  /** Advances some queues together, and returns those that do not finish. */
+  async #play(queues: readonly Queue[]): Promise<readonly Queue[]> {
     for (let hasChanged = true; hasChanged;) {
       await this.#simulation.settle({ keepsOrdinals: false });
       hasChanged = queues.map(({ batches }) => this.#step(batches)).includes(true);
       queues = queues.filter(({ batches }) => batches.length > 0);
     }
-    return [...withoutRevision.map(ownerText), ...queues.map(({ name }) => name)];
+    return queues;
   }
 
   /** The casts follow a check of the kind. */
