@@ -37,7 +37,7 @@ export const plainSentences = {
   ),
   "quota-full-if-new": withAdvice(
     listing("A quota has no room for these, unless the cluster has them already"),
-    "Look for them with kubectl get.",
+    "Look for them with kubectl get. A Secret named sh.helm.release is Helm's record of a revision, and always new.",
   ),
   "quota-counts-finished": withAdvice(
     listing("A quota may refuse pods or Jobs later, because it also counts the finished ones of these"),
@@ -169,10 +169,14 @@ export const plainSentences = {
     "If they do change, delete the pods first.",
   ),
   "recreated": listing(
-    "Taken to be deleted first and created again, because the API refuses most changes of a Job or a pod",
+    "These Jobs are counted as if they ran again, although that happens only if they are deleted first",
+  ),
+  "pod-differs": withAdvice(
+    listing("These pods have finished or differ from their manifests, and the API refuses most changes of a pod"),
+    "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
   ),
   "pod-stays": listing(
-    "Pods that stay as they are, although the API refuses their manifests if those omit a field that the pods have",
+    "These pods are unchanged, unless their manifests drop a field, which the API would refuse",
   ),
   "incomplete-in-input": listing("Not compared with the cluster's version, which is incomplete in the input"),
   "default-class-kept": listing(
@@ -285,7 +289,7 @@ export const plainSentences = {
   "crd-deleted": listing("CRDs that helm upgrade would delete, with all their resources"),
   "probably-deleted": listing("helm upgrade probably deletes these, which the pods need and the chart lacks"),
   "perhaps-deleted": listing(
-    "The pods need these, which are taken to stay, although helm upgrade deletes them if an earlier revision had them",
+    "helm upgrade deletes these if an earlier revision of the chart created them, and the pods still need them",
   ),
   "second-installation": withAdvice(
     listing("This is a second installation of the chart, beside these releases of the namespace", itemAlone),

@@ -160,7 +160,7 @@ Deno.test("a running Job that does not change keeps its pods, despite the labels
   ];
   const answer = await add(cluster, [job(inMode("a"))]);
   assert.match(answer, /^fits/);
-  assert.doesNotMatch(answer, /deleted first/);
+  assert.doesNotMatch(answer, /deleted first|differ from/);
 });
 
 Deno.test("a release is an upgrade if any workload exists, and keeps its chart only if all have the same chart label", () => {

@@ -1,7 +1,8 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Container, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { allContainers } from "../../../api/pods.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
@@ -59,7 +60,7 @@ export function conflictsOf(
 ): Conflicts {
   const cluster = input.objects.map(({ object }) => object);
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
-  const recreated: string[] = [];
+  const recreated: KubeObject[] = [];
   const staying: string[] = [];
   const hidden: string[] = [];
   const unproven: string[] = [];
@@ -86,7 +87,7 @@ export function conflictsOf(
     } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
       (hashes === undefined && hasRedactableValues(object) ? hidden : staying).push(nameOf(object));
-    } else if (isFixed && !getPath(before, "status", "active")) recreated.push(nameOf(object));
+    } else if (isFixed && !getPath(before, "status", "active")) recreated.push(object);
   }
 
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
@@ -115,7 +116,11 @@ export function conflictsOf(
       unproven,
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
-    ...remarkOn("fits", "recreated", recreated),
+    // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
+    ...[
+      ...remarkOn("fits", "recreated", ofKind(recreated, "Job").map(nameOf)),
+      ...remarkOn("unknown", "pod-differs", ofKind(recreated, "Pod").map(nameOf)),
+    ].map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
     ...remarkOn("fits", "pod-stays", staying),
     ...remarkOn("fits", "incomplete-in-input", sketched),
   ];
@@ -160,7 +165,12 @@ function isSketch(object: KubeObject, rules: ApiRules): boolean {
 
 /** Admission has added to a running pod, so only the requests that the manifest states are compared. */
 function changedRequestsOf(pod: Pod, before: Pod): string | undefined {
-  const present = requestsOf(before);
+  const stated = new Set(allContainers(pod.spec).map(({ name }) => name));
+  const own = (all: readonly Container[] = []) => all.filter(({ name }) => stated.has(name));
+  const { containers, initContainers } = before.spec ?? {};
+  const present = requestsOf({
+    spec: { ...before.spec, containers: own(containers), initContainers: own(initContainers) },
+  });
   const isChanged = Object.entries(requestsOf(pod)).some(([name, amount]) => amount > 0 && amount !== present[name]);
   return isChanged && before.spec?.overhead === undefined ? "an update cannot change a pod's requests" : undefined;
 }

@@ -2,7 +2,7 @@ import assert from "node:assert/strict";
 import { node, objectOf, requesting } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
-Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise taken to be deleted first", async () => {
+Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise unknown", async () => {
   const spec = { nodeName: "n0", containers: [{ name: "c", image: "i" }] };
   const podOf = (app: string) => ({
     apiVersion: "v1",
@@ -11,9 +11,10 @@ Deno.test("an existing bare pod stays if its manifest is unchanged, and is other
     spec,
   });
   const cluster = [node("n0"), { ...podOf("old"), status: { phase: "Running" } }];
-  for (const [app, expected] of [["old", /Pods that stay/], ["new", /Taken to be deleted first/]] as const) {
+  for (const [app, expected] of [["old", /^fits.*pods are unchanged/], ["new", /^unknown.*pod\/p/]] as const) {
     const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [podOf(app)] });
-    assert.match(answerIn(outcome).summary, expected);
+    const { verdict, summary } = answerIn(outcome);
+    assert.match(`${verdict}: ${summary}`, expected);
   }
 });
 
@@ -24,12 +25,37 @@ Deno.test("an existing bare pod is doubted if a redacted dump hides whether its 
     metadata: { name: "p", namespace: "default" },
     spec: { nodeName: "n0", containers: [{ name: "c", image: "i", env: [{ name: "MODE", value }] }] },
   });
-  const cases = [["a", /^fits.*Pods that stay/], ["b", /^does not fit/], ["redacted-1", /^unknown.*pod\/p/]] as const;
+  const cases = [["a", /^fits.*pods are unchanged/], ["b", /^does not fit/], [
+    "redacted-1",
+    /^unknown.*pod\/p/,
+  ]] as const;
   for (const [value, expected] of cases) {
     const cluster = [node("n0"), { ...podOf(value), status: { phase: "Running" } }];
     const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [podOf("a")] });
     const { verdict, summary } = answerIn(outcome);
     assert.match(`${verdict}: ${summary}`, expected);
+  }
+});
+
+Deno.test("an injected container is no change of a bare pod's requests", async () => {
+  const spec = requesting(1, { nodeName: "n0" });
+  const containers = [...spec.containers, ...spec.containers.map((each) => ({ ...each, name: "proxy" }))];
+  const running = objectOf("v1", "Pod", "p", { metadata: { uid: "1" }, spec: { ...spec, containers } });
+  const manifests = { "app.yaml": [objectOf("v1", "Pod", "p", { spec })] };
+  const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+  assert.equal(answerIn(outcome).verdict, "fits");
+});
+
+Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {
+  const jobOf = (cpu: number, more: object = {}) =>
+    objectOf("batch/v1", "Job", "j", {
+      spec: { template: { spec: requesting(cpu, { restartPolicy: "Never" }) } },
+      ...more,
+    });
+  for (const [cpu, expected] of [[1, "fits"], [9, "unknown"]] as const) {
+    const cluster = [node("n0"), jobOf(cpu, { status: { conditions: [{ type: "Complete", status: "True" }] } })];
+    const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [jobOf(cpu)] });
+    assert.equal(answerIn(outcome).verdict, expected);
   }
 });
 
