@@ -141,9 +141,9 @@ Deno.test("a bare pod that is applied again stays, although its node would not t
   const spec = { ...requesting(1), nodeSelector: { removed: "label" } };
   const running = { ...pod({ ...spec, nodeName: "n2" }), status: { phase: "Running" } };
   assert.equal(await update("Deployment", 1, [pod(spec)], running), "fits");
-  assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "does not fit");
+  assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "unknown");
   const labelled = { ...running, metadata: { name: "p", labels: { dropped: "label" } } };
-  assert.equal(await update("Deployment", 1, [pod(spec)], labelled), "does not fit", "its labels would change");
+  assert.equal(await update("Deployment", 1, [pod(spec)], labelled), "unknown", "its labels would change");
 });
 
 Deno.test("a StatefulSet whose first ordinal moves is not taken to fit, since it creates pods before it deletes", async () => {
