@@ -42,7 +42,11 @@ export async function withSteps(
   // A Job that is made again gives back as many pods as it leaves.
   const presentNames = new Set(contents.objects.map(nameOf));
   const newJobs = ofKind(main, "Job").filter((each) => !presentNames.has(nameOf(each)));
-  const finished = { deleted: podsIn(deleted), added: podsIn([...added, ...podsLeftBy(newJobs, later.contents)]) };
+  // Without --wait, the last hooks run during the rollouts.
+  const hadRun = new Set(contents.finished.map(({ owner }) => ownerText(owner)));
+  const newHooks = post.filter((each) => !isDeletedOnSuccess(each) && !hadRun.has(nameOf(each)) && !pre.includes(each));
+  const left = podsLeftBy([...newJobs, ...newHooks], later.contents);
+  const finished = { deleted: podsIn(deleted), added: podsIn([...added, ...left]) };
   const outgrowing = new Set([
     ...first === undefined ? [] : outgrowingQuotas(pre, first.contents.pods, first),
     ...first === undefined ? [] : outgrowingQuotas(lasting, first.contents.pods, later),

@@ -1,6 +1,6 @@
 /**
  * Controllers roll their workloads out at the same time, so one that grows may take for good the room that another
- * needs for its next step. Arithmetic decides that for a quota, and a simulation of the worst order for the nodes.
+ * needs for its next step. Arithmetic decides that for a quota, and a simulation of some bad orders for the nodes.
  */
 import type { Pod, ResourceQuota } from "../../../api/gen/types.ts";
 import { parseQuantity } from "../../../api/quantity.ts";
@@ -19,12 +19,14 @@ export interface Exchange {
 
 /**
  * Returns the workloads' names in the order that leaves least of a resource. Those that grow go first, and the one that
- * needs most for its extra pod is the last of them. Those that keep their size come last, since they can wait.
+ * needs most for its extra pod is the last of them. Those that keep their size come last, since they can wait. Equal
+ * ones are reversed, because the play of all rollouts together favours the first.
  */
 export function worstOrderOf(exchanges: readonly Exchange[], resource: string): string[] {
-  const ranked = exchanges.map(({ name, old, next, unavailable }) => {
+  const ranked = exchanges.toReversed().map(({ name, old, next, unavailable }) => {
     const [before = 0, after = 0] = [old, next].map(([pod = {}]) => requestsOf(pod)[resource]);
-    const turn = after > before ? 0 : after < before ? 1 : 2;
+    const growth = after * next.length - before * old.length;
+    const turn = growth > 0 ? 0 : growth < 0 ? 1 : 2;
     return { name, turn, extra: unavailable > 0 ? 0 : Math.min(before, after) };
   });
   return ranked.sort((a, b) => a.turn - b.turn || a.extra - b.extra).map(({ name }) => name);

@@ -1,10 +1,11 @@
 /** An oracle tries every order in which the controllers of a few workloads can create and delete their pods. */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
-import { node, objectOf, podsOf, workload } from "../../../tests/kit/objects.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 
 type Size = readonly [cpu: number, memory: number];
 
@@ -99,3 +100,106 @@ for (const isQuota of [true, false]) {
     assert.ok(counts.stuck > 0 && counts.passed >= 0.7 * counts.safe, JSON.stringify(counts));
   });
 }
+
+const surging = { strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
+
+/** Returns a running workload with a pod on each of those nodes. */
+function running(kind: string, name: string, nodeNames: readonly string[], spec: PodSpec): object[] {
+  const object = { ...workload(kind, name, nodeNames.length, spec), status: { observedGeneration: 1 } };
+  return [object, ...podsOf(kind, name, nodeNames, spec)];
+}
+
+async function verdictOnAdding(cluster: readonly object[], ...manifests: object[]): Promise<string> {
+  return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })).verdict;
+}
+
+Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {
+  const cluster = (cpu: number) => [
+    node("n0", { cpu }),
+    ...running("Deployment", "a", ["n0"], requesting(3)),
+    ...running("Deployment", "b", ["n0"], requesting(1)),
+    ...running("Deployment", "c", ["n0"], requesting(1)),
+  ];
+  const manifests = [
+    workload("Deployment", "a", 1, requesting(4), surging),
+    workload("Deployment", "b", 1, requesting(2), surging),
+    workload("Deployment", "c", 3, requesting(1), { strategy: { type: "Recreate" } }),
+  ];
+  assert.equal(await verdictOnAdding(cluster(11), ...manifests), "unknown");
+  assert.equal(await verdictOnAdding(cluster(12), ...manifests), "fits");
+});
+
+Deno.test("a pod of the same size may move to the only node that another rollout can use", async () => {
+  const pinned = requesting(1, { nodeSelector: { [hostLabel]: "n0" } });
+  const cluster = [
+    node("n0", { cpu: 4 }),
+    node("n1", { cpu: 3 }),
+    ...running("Deployment", "a", ["n0"], pinned),
+    ...running("Deployment", "b", ["n1"], requesting(3)),
+  ];
+  const manifests = [
+    workload("Deployment", "a", 1, pinned, surging),
+    workload("Deployment", "b", 1, requesting(3), surging),
+  ];
+  assert.equal(await verdictOnAdding(cluster, ...manifests), "unknown");
+});
+
+Deno.test("a rollout is doubted if it preempts a pod in only one order", async () => {
+  const high = requesting(2, { priorityClassName: "high" });
+  const cluster = [
+    node("n0", { cpu: 6 }),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "high", { value: 9 }),
+    ...running("Deployment", "a", ["n0"], { ...high, priority: 9 }),
+    ...running("StatefulSet", "b", ["n0"], requesting(1)),
+  ];
+  const manifests = [workload("Deployment", "a", 1, high, surging), workload("StatefulSet", "b", 1, requesting(3))];
+  assert.equal(await verdictOnAdding(cluster, ...manifests), "unknown");
+});
+
+Deno.test("an old ReplicaSet that grows may take the quota that another workload's scale-down frees", async () => {
+  const cluster = [
+    node("n0", { cpu: 99 }),
+    objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: "8" } } }),
+    ...running("Deployment", "a", ["n0"], requesting(2)),
+    ...running("Deployment", "b", ["n0", "n0", "n0"], requesting(2)),
+  ];
+  const manifests = [
+    workload("Deployment", "a", 3, requesting(1), surging),
+    workload("Deployment", "b", 1, requesting(2), { strategy: { rollingUpdate: { maxSurge: 0, maxUnavailable: 1 } } }),
+  ];
+  assert.equal(await verdictOnAdding(cluster, ...manifests), "unknown");
+});
+
+Deno.test("the answer says that several rollouts were not tried in every order", async () => {
+  const cluster = [node("n0"), ...["a", "b"].flatMap((name) => running("Deployment", name, ["n0"], requesting(1)))];
+  for (const names of [["a"], ["a", "b"]]) {
+    const manifests = { "app.yaml": names.map((name) => workload("Deployment", name, 1, requesting(2))) };
+    const { summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
+    assert.equal(summary.includes("only a few orders"), names.length > 1);
+  }
+});
+
+Deno.test("a new workload may wait for the room that a rollout frees", async () => {
+  const cluster = [
+    node("n0"),
+    ...running("StatefulSet", "a", ["n0"], requesting(6)),
+    ...running("StatefulSet", "b", ["n0"], requesting(1)),
+  ];
+  const manifests = [
+    workload("Deployment", "new", 1, requesting(4)),
+    ...["a", "b"].map((name) => workload("StatefulSet", name, 1, requesting(1))),
+  ];
+  assert.equal(await verdictOnAdding(cluster, ...manifests), "fits");
+});
+
+Deno.test("the finished pod of a last hook may take the quota of a rollout for which Helm does not wait", async () => {
+  const quota = (count: string) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "count/pods": count } } });
+  const cluster = [node("n0"), ...running("Deployment", "a", ["n0", "n0"], requesting(1))];
+  const hook = objectOf("batch/v1", "Job", "task", {
+    metadata: { annotations: { "helm.sh/hook": "post-upgrade" } },
+    spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } },
+  });
+  const manifests = [workload("Deployment", "a", 2, requesting(1), surging), hook];
+  assert.equal(await verdictOnAdding([...cluster, quota("3")], ...manifests), "unknown");
+  assert.equal(await verdictOnAdding([...cluster, quota("4")], ...manifests), "fits");
+});

@@ -140,6 +140,8 @@ export class Rollouts {
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
     for (const pod of this.#simulation.pods) {
       if (rolls(pod.source) ? isEnding(pod.source) : replaced.has(pod.source)) this.#end(pod);
+      // Each step would retry all pending pods, and rollouts that run one by one take many steps.
+      else if (scarce !== undefined && pod.state === "waiting" && !rolls(pod.source)) this.#simulation.end(pod);
     }
     const old = Map.groupBy(
       this.#simulation.pods.filter(({ state }) => state !== "gone"),
@@ -160,12 +162,17 @@ export class Rollouts {
       const info = revisionResources[kind];
       return info !== undefined && !this.#charge(info, { metadata: { namespace, name } });
     });
-    const batchesByName = new Map([...new Set([...workloads.keys(), ...next.keys()])].map((name) => {
-      const workload = workloads.get(name);
-      const own = next.get(name) ?? [];
-      return [name, workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)]];
-    }));
-    const exchanges = [...batchesByName].map(([name, batches]) => exchangeOf(name, batches));
+    const names = [...new Set([...workloads.keys(), ...next.keys()])];
+    // A scale-down frees its quota at once, so the pods of a scale-up can take that.
+    const shrinks = (name: string) => Number((next.get(name)?.length ?? 0) < (old.get(name)?.length ?? 0));
+    const batchesByName = new Map(
+      names.toSorted((a, b) => shrinks(b) - shrinks(a)).map((name) => {
+        const workload = workloads.get(name);
+        const own = next.get(name) ?? [];
+        return [name, workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)]];
+      }),
+    );
+    const exchanges = names.map((name) => exchangeOf(name, batchesByName.get(name) ?? []));
     const losers = losersOfQuota(exchanges, this.#quotas);
     const queuesOf = (name: string): Queue[] => {
       const batches = batchesByName.get(name) ?? [];
@@ -173,13 +180,14 @@ export class Rollouts {
       const isDaemon = workloads.get(name)?.kind === "DaemonSet";
       return isDaemon ? batches.map((each) => ({ name, batches: [each] })) : [{ name, batches }];
     };
-    const queues = new Map(batchesByName.keys().map((name) => [name, queuesOf(name)]));
+    const queues = new Map(names.map((name) => [name, queuesOf(name)]));
     // The pods that replace none may win the race for the room that a rollout needs.
     for (const { batches } of [...queues.values()].flat()) if (batches[0]?.old.length === 0) this.#step(batches);
-    const turns = scarce === undefined ? [[...queues.keys()]] : worstOrderOf(exchanges, scarce).map((name) => [name]);
+    const rolling = exchanges.filter(({ name }) => workloads.has(name));
+    const turns = scarce === undefined ? [names] : worstOrderOf(rolling, scarce).map((name) => [name]);
     const stuck = new Set([...withoutRevision.map(ownerText), ...losers]);
-    for (const names of turns) {
-      for (const { name } of await this.#play(names.flatMap((each) => queues.get(each) ?? []))) stuck.add(name);
+    for (const turn of turns) {
+      for (const { name } of await this.#play(turn.flatMap((each) => queues.get(each) ?? []))) stuck.add(name);
     }
     return [...stuck];
   }

@@ -136,7 +136,12 @@ async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, de
   const { contents, rollouts, added } = scenario;
   if (rollouts.workloads.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
-  const play = (scarce?: string) => new Rollouts(simulation, contents, rollouts, deps.features).run(added, scarce);
+  const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
+  async function play(scarce?: string): Promise<string[]> {
+    const unfinished = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, scarce);
+    const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
+    return [...unfinished, ...ownersOf(preemptors)];
+  }
   const rolling = contents.pods.filter(({ owner }) => rollouts.workloads.has(ownerText(owner)));
   const requested = new Set(
     rolling.flatMap(({ pod }) => Object.entries(requestsOf(pod)).flatMap(([name, amount]) => amount > 0 ? name : [])),
@@ -146,10 +151,8 @@ async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, de
     for (const name of await simulation.trial(() => play(scarce))) stuck.add(name);
   }
   for (const name of await play()) stuck.add(name);
-  const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
-  const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
+  return [...stuck].filter((name) => !unfit.has(name));
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */

@@ -92,6 +92,8 @@ export function conflictsOf(
 
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
   const isDoubtful = (object: KubeObject) => object.kind === "StatefulSet" || release.objects.has(object);
+  const jobs = ofKind(recreated, "Job");
+  const pods = ofKind(recreated, "Pod");
   const remarks = [
     ...remarkOn("unknown", "strategy-keeps-settings", switched.filter(isDoubtful).map(nameOf)),
     ...remarkOn("fits", "strategy-keeps-settings", switched.filter((each) => !isDoubtful(each)).map(nameOf)),
@@ -117,10 +119,11 @@ export function conflictsOf(
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
     // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
-    ...[
-      ...remarkOn("fits", "recreated", ofKind(recreated, "Job").map(nameOf)),
-      ...remarkOn("unknown", "pod-differs", ofKind(recreated, "Pod").map(nameOf)),
-    ].map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
+    ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({ ...each, overcount: { workloads: jobs } })),
+    ...remarkOn("unknown", "pod-differs", pods.map(nameOf)).map((each) => ({
+      ...each,
+      overcount: { workloads: pods },
+    })),
     ...remarkOn("fits", "pod-stays", staying),
     ...remarkOn("fits", "incomplete-in-input", sketched),
   ];

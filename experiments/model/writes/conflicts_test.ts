@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, objectOf, requesting } from "../../../tests/kit/objects.ts";
+import { node, objectOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 
 Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise unknown", async () => {
@@ -52,11 +52,15 @@ Deno.test("a finished Job that is applied again is unknown if it has no room to 
       spec: { template: { spec: requesting(cpu, { restartPolicy: "Never" }) } },
       ...more,
     });
+  const finished = { status: { conditions: [{ type: "Complete", status: "True" }] } };
   for (const [cpu, expected] of [[1, "fits"], [9, "unknown"]] as const) {
-    const cluster = [node("n0"), jobOf(cpu, { status: { conditions: [{ type: "Complete", status: "True" }] } })];
+    const cluster = [node("n0"), jobOf(cpu, finished)];
     const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [jobOf(cpu)] });
     assert.equal(answerIn(outcome).verdict, expected);
   }
+  const manifests = { "app.yaml": [jobOf(1), workload("Deployment", "huge", 1, requesting(99))] };
+  const outcome = await benchOn([node("n0"), jobOf(1, finished)], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+  assert.equal(answerIn(outcome).verdict, "does not fit", "the Job does not explain this");
 });
 
 Deno.test("an update cannot change one request of a bare pod", async () => {

@@ -37,6 +37,8 @@ function hooksUnderPodCount(seed: number): Release {
     // Helm would wait for the earlier version's hooks before the cluster runs pods, so they are created without it.
     if (hook.kind === "Job" && draft.command === "upgrade" && random.int(4) > 0) draft.present.push(hook);
     needed++;
+    // The judge gives Helm --wait, without which this hook may take the quota of the rollout's extra pod.
+    draft.mayBeUnknown ||= draft.surges && hook.metadata?.annotations?.["helm.sh/hook"] === "post-upgrade";
   }
   const hard = { "count/pods": `${needed - random.int(2)}` };
   draft.rules.push(draft.object("v1 ResourceQuota", "pods", { spec: { hard } }));
