@@ -1,6 +1,8 @@
 /** Waits for the workloads before the first step, and names at once those that cannot start. */
 import { crashTestNeedText } from "../../../api/volume_binding.ts";
 import { CliError, notReadyError } from "../../../cluster/system/portable.ts";
+import { type MessageKind, messageKindsOf } from "../../model/message_kinds.ts";
+import { hasUnfinishedRollout } from "../../objects/workloads.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
@@ -11,6 +13,7 @@ import type { Subject } from "../subjects/subject.ts";
 /** An obstacle that two checks this far apart both find does not go away by itself among simulated pods. */
 const checkMs = 10_000;
 const namedMax = 10;
+const scarcities: readonly MessageKind[] = ["quota", "room"];
 
 interface StartContext {
   readonly subject: Subject;
@@ -25,7 +28,7 @@ export async function awaitStart(
   timeoutMs: number,
   context: StartContext,
 ): Promise<void> {
-  const { subject, steps, onWaiting } = context;
+  const { subject, view, steps, onWaiting } = context;
   let earlier: ReadonlyMap<string, string> = new Map();
   for (let waitedMs = checkMs;; waitedMs += checkMs) {
     try {
@@ -35,9 +38,13 @@ export async function awaitStart(
       const isLast = waitedMs >= timeoutMs;
       // Any obstacle fails the start, so one for each workload is enough.
       const obstacles = new Map([...await obstaclesOf(workloads, context)].map(([name, [why = ""]]) => [name, why]));
+      // Rollouts take turns in a tight quota or cluster, and a controller that was refused backs off for a while.
+      const isRollingOut = subject.system === "virtual" &&
+        workloads.some((each) => hasUnfinishedRollout(view.get(each) ?? {}));
+      const mayPass = (why: string) => isRollingOut && messageKindsOf(why).some((kind) => scarcities.includes(kind));
       // With real containers, a Job or an operator may still create what is missing, unless the machine lacks it.
       const lasting = [...obstacles].filter(([name, why]) =>
-        isLast || why.includes(crashTestNeedText) || subject.dial === null && earlier.get(name) === why
+        isLast || why.includes(crashTestNeedText) || subject.dial === null && earlier.get(name) === why && !mayPass(why)
       );
       earlier = obstacles;
       if (lasting.length > 0) {

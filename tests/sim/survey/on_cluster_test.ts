@@ -58,3 +58,12 @@ Deno.test("the worst placement of an update leaves each replica in the zone of i
   const set = withOwnDisks(app(quorum));
   assert.deepEqual(await findingsOf([set], [set, disksInZones(["a", "b", "c"])], "zone"), []);
 });
+
+Deno.test("slow rollouts may take turns in a quota", async () => {
+  const readinessProbe = { tcpSocket: { port: 80 }, initialDelaySeconds: 30 };
+  const appsWith = (image: string) => ["a", "b"].map((name) => app({ name, container: { image, readinessProbe } }));
+  const cluster = appsWith("app:1");
+  const pods = cluster.flat().filter(({ kind }) => kind === "Pod").length;
+  const quota = objectOf("v1", "ResourceQuota", "q", { spec: { hard: { pods: `${pods + 1}` } } });
+  assert.deepEqual(await findingsOf(appsWith("app:2"), [...cluster, quota], "installation"), []);
+});
