@@ -146,13 +146,9 @@ export const plainSentences = {
     return `Not every reason to refuse an update is checked${uncompared}; ` +
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
-  "rollout-orders-untried": withAdvice(
-    listing("These rollouts compete for the nodes, and were tried in only a few orders"),
-    "If the nodes are nearly full, update one workload at a time.",
-  ),
   "rollout-may-stick": withAdvice(
-    listing("Rollouts that may get stuck, because a step finds no free node or quota"),
-    "Make room, or let the rollout remove an old pod first (maxUnavailable). " +
+    listing("Rollouts that may get stuck, because a step may find no free node or quota"),
+    "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
       "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
   ),
   "strategy-keeps-settings": listing(

@@ -9,7 +9,7 @@ import { installApplication, type Installation } from "../model/installation/ins
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
-import { type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
 import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
@@ -92,10 +92,14 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     )
       .map(({ source }) => ownerText(source.owner)),
   );
+  // The model runs a finished Job or pod again, which an update does not.
+  const rerun = new Set(
+    installation.remarks.filter(({ code }) => code === "recreated" || code === "pod-differs").flatMap(objectsOf),
+  );
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
     ...[...reasons].map(([name, reason]): Remark => ({
-      verdict: dependsOnOrder || doubtful.has(name) ? "unknown" : "does not fit",
+      verdict: dependsOnOrder || doubtful.has(name) || rerun.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
       about: [{ object: name, reason: obstacleOfMessage(reason).text }],
     })),

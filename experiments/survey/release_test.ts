@@ -56,6 +56,23 @@ Deno.test("pods are not said not to fit for lack of the quota that a scale-down 
   }
 });
 
+Deno.test("a finished Job that is applied again is no certain failure, although it has no room", async () => {
+  const spec = { template: { spec: requesting(99, { restartPolicy: "Never" }) } };
+  const status = { conditions: [{ type: "Complete", status: "True" }] };
+  const job = objectOf("batch/v1", "Job", "task", { spec });
+  const dump = await clusterOf([objectOf("batch/v1", "Job", "task", { spec, status })]);
+  const path = await Deno.makeTempFile({ suffix: ".yaml" });
+  try {
+    await Deno.writeTextFile(path, manifestText([job, workload("Deployment", "web", 1, requesting(1))]));
+    const { remarks = [] } = await readForCluster(dump, { add: [path] });
+    assert.deepEqual(remarks.filter(({ code }) => code === "pods-do-not-fit").map(({ verdict }) => verdict), [
+      "unknown",
+    ]);
+  } finally {
+    await Deno.remove(path);
+  }
+});
+
 Deno.test("Helm's output deletes nothing, but names the workloads and Services of the release that it lacks", async () => {
   const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };

@@ -1,35 +1,27 @@
 /**
  * Controllers roll their workloads out at the same time, so one that grows may take for good the room that another
- * needs for its next step. Arithmetic decides that for a quota, and a simulation of some bad orders for the nodes.
+ * needs for its next step. A simulation shows only one order and one placement, whereas these bounds hold for all.
  */
-import type { Pod, ResourceQuota } from "../../../api/gen/types.ts";
+import type { Node, Pod, ResourceQuota } from "../../../api/gen/types.ts";
 import { parseQuantity } from "../../../api/quantity.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { namespaceOf } from "../../objects/objects.ts";
-import { requestsOf } from "../amounts.ts";
+import { requestsOf, resourcesOf, sumOf } from "../amounts.ts";
+import type { ResourceAmounts } from "../answer_types.ts";
+import { needsMore } from "../new_pods.ts";
+import { isKeptOff } from "../same_place.ts";
 import { type Quotas, usageIn } from "./quotas.ts";
 
 /** The pods that a workload has when its rollout begins, and those that it is going to create. */
 export interface Exchange {
   readonly name: string;
+  readonly isDaemon: boolean;
   readonly old: readonly Pod[];
+  readonly oldNodes: readonly string[];
   readonly next: readonly Pod[];
   /** How many old pods may end before a new one exists. */
   readonly unavailable: number;
-}
-
-/**
- * Returns the workloads' names in the order that leaves least of a resource. Those that grow go first, and the one that
- * needs most for its extra pod is the last of them. Those that keep their size come last, since they can wait. Equal
- * ones are reversed, because the play of all rollouts together favours the first.
- */
-export function worstOrderOf(exchanges: readonly Exchange[], resource: string): string[] {
-  const ranked = exchanges.toReversed().map(({ name, old, next, unavailable }) => {
-    const [before = 0, after = 0] = [old, next].map(([pod = {}]) => requestsOf(pod)[resource]);
-    const growth = after * next.length - before * old.length;
-    const turn = growth > 0 ? 0 : growth < 0 ? 1 : 2;
-    return { name, turn, extra: unavailable > 0 ? 0 : Math.min(before, after) };
-  });
-  return ranked.sort((a, b) => a.turn - b.turn || a.extra - b.extra).map(({ name }) => name);
 }
 
 /** Returns the names of the workloads that lack quota for a step if the others have grown first. */
@@ -61,4 +53,74 @@ function neededForStep({ old, next, unavailable }: Exchange, before: bigint, aft
   const newPod = after / BigInt(next.length);
   if (unavailable === 0) return oldPod < newPod ? oldPod : newPod;
   return newPod < oldPod ? (newPod - oldPod) * BigInt(Math.min(unavailable, old.length)) : 0n;
+}
+
+/**
+ * Returns the names of the workloads whose next pod may find no node, because the others have grown first and the
+ * scheduler has left too small a gap on each.
+ * @param staying the pods on each node that no rollout replaces
+ */
+export function losersOfNodes(
+  exchanges: readonly Exchange[],
+  nodes: readonly Node[],
+  staying: ReadonlyMap<string | null, readonly Pod[]>,
+): string[] {
+  const { daemons = [], movable = [] } = Object.groupBy(
+    exchanges.filter(({ next }) => next.length > 0),
+    ({ isDaemon }) => isDaemon ? "daemons" : "movable",
+  );
+  if (daemons.length + movable.length < 2) return [];
+  const daemonPods = Map.groupBy(daemons.flatMap(largerDaemonPodsOf), targetNode);
+  const rooms = new Map(nodes.map((node) => {
+    const name = keyOf(node);
+    const used = sumOf([...staying.get(name) ?? [], ...daemonPods.get(name) ?? []].map(requestsOf));
+    const allocatable = resourcesOf(node);
+    return [node, (resource: string) => (allocatable[resource] ?? 0) - (used[resource] ?? 0)];
+  }));
+  const pools = [...Map.groupBy(movable, ({ next: [pod] }) => constraintsKeyOf(pod)).values()].map((members) => {
+    const allowed = nodes.filter((node) => !isKeptOff(members[0]?.next[0] ?? {}, node));
+    const reached = new Set([...allowed.map(keyOf), ...members.flatMap(({ oldNodes }) => oldNodes)]);
+    return { members, allowed, reached };
+  });
+  return pools.flatMap(({ members, allowed }) => {
+    const rivals = pools.filter(({ reached }) => allowed.some((node) => reached.has(keyOf(node))))
+      .flatMap((pool) => pool.members);
+    if (rivals.length + daemons.length < 2) return [];
+    const podCount = rivals.reduce((sum, { old, next }) => sum + Math.max(old.length, next.length), 0);
+    const peak = sumOf(rivals.map(peakRequestsOf));
+    const roomsByResource = new Map<string, number[]>();
+
+    function mayFindNoGap(exchange: Exchange, resource: string, size: number): boolean {
+      const [before = 0, after = 0] = [exchange.old, exchange.next].map((all) => sumOf(all.map(requestsOf))[resource]);
+      const others = (peak[resource] ?? 0) + Number(neededForStep(exchange, BigInt(before), BigInt(after))) - size;
+      const slacks = roomsByResource
+        .getOrInsertComputed(resource, () => allowed.map((node) => rooms.get(node)?.(resource) ?? 0))
+        .flatMap((room) => room >= size ? room - size : []);
+      // The others must take more than the slack of each node that could hold the pod, and have a pod on each.
+      return slacks.length <= podCount - Number(exchange.unavailable > 0) &&
+        slacks.reduce((sum, slack) => sum + slack, 0) < others;
+    }
+
+    return members.filter((each) =>
+      each.old.length > 0 &&
+      Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
+    ).map(({ name }) => name);
+  });
+}
+
+/** Pods with the same key may use the same nodes. */
+function constraintsKeyOf({ spec }: Readonly<Pod> = {}): string {
+  return JSON.stringify([spec?.nodeSelector, spec?.affinity?.nodeAffinity, spec?.tolerations]);
+}
+
+/** Returns the larger of the workload's old and new totals, for each resource. */
+function peakRequestsOf({ old, next }: Exchange): ResourceAmounts {
+  const [before = {}, after = {}] = [old, next].map((all) => sumOf(all.map(requestsOf)));
+  return Object.fromEntries(
+    Object.keys({ ...before, ...after }).map((name) => [name, Math.max(before[name] ?? 0, after[name] ?? 0)]),
+  );
+}
+
+function largerDaemonPodsOf({ old, next }: Exchange): readonly Pod[] {
+  return old[0] !== undefined && next[0] !== undefined && !needsMore(next[0], old[0]) ? old : next;
 }

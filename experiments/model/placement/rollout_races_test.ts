@@ -1,4 +1,4 @@
-/** An oracle tries every order in which the controllers of a few workloads can create and delete their pods. */
+/** An oracle tries every order in which a few workloads can create and delete their pods, on every node. */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
@@ -6,100 +6,6 @@ import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { hostLabel } from "../../objects/shapes.ts";
-
-type Size = readonly [cpu: number, memory: number];
-
-interface Update {
-  readonly name: string;
-  readonly replicas: number;
-  /** A surge creates a pod before it deletes one, and a StatefulSet deletes one first. */
-  readonly strategy: "surge" | "StatefulSet" | "Recreate";
-  readonly before: Size;
-  readonly after: Size;
-}
-
-type Counts = readonly (readonly [old: number, created: number])[];
-
-function usageOf(updates: readonly Update[], counts: Counts, resource: 0 | 1): number {
-  return updates.reduce((sum, { before, after }, i) => {
-    const [old = 0, created = 0] = counts[i] ?? [];
-    return sum + old * before[resource] + created * after[resource];
-  }, 0);
-}
-
-function canStick(updates: readonly Update[], limit: Size): boolean {
-  const seen = new Set<string>();
-  function leadsToStuck(counts: Counts): boolean {
-    if (seen.has(`${counts}`)) return false;
-    seen.add(`${counts}`);
-    const next = updates.flatMap(({ replicas, strategy }, i) => {
-      const [old = 0, created = 0] = counts[i] ?? [];
-      const total = old + created;
-      const deletes = old > 0 && { surge: total > replicas, StatefulSet: total === replicas, Recreate: true }[strategy];
-      if (deletes) return [counts.with(i, [old - 1, created])];
-      const grown = counts.with(i, [old, created + 1]);
-      const fits = usageOf(updates, grown, 0) <= limit[0] && usageOf(updates, grown, 1) <= limit[1];
-      return created < replicas && fits ? [grown] : [];
-    });
-    if (next.length > 0) return next.some(leadsToStuck);
-    return updates.some(({ replicas }, i) => counts[i]?.[1] !== replicas);
-  }
-  return leadsToStuck(updates.map(({ replicas }) => [replicas, 0]));
-}
-
-function specOf([cpu, memory]: Size, image: string): PodSpec {
-  return { containers: [{ name: "c", image, resources: { requests: { cpu: `${cpu}`, memory: `${memory}Gi` } } }] };
-}
-
-async function verdictOn(updates: readonly Update[], limit: Size, isQuota: boolean): Promise<string> {
-  const strategies = {
-    surge: { strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } },
-    StatefulSet: {},
-    Recreate: { strategy: { type: "Recreate" } },
-  };
-  const kindOf = ({ strategy }: Update) => strategy === "StatefulSet" ? strategy : "Deployment";
-  const workloadOf = (each: Update, spec: PodSpec) =>
-    workload(kindOf(each), each.name, each.replicas, spec, strategies[each.strategy]);
-  const allocatable = isQuota ? { cpu: "99", memory: "99Gi" } : { cpu: `${limit[0]}`, memory: `${limit[1]}Gi` };
-  const hard = { cpu: `${limit[0]}`, memory: `${limit[1]}Gi` };
-  const cluster = [
-    { ...node("n0"), status: { allocatable: { ...allocatable, pods: "99" } } },
-    ...isQuota ? [objectOf("v1", "ResourceQuota", "q", { spec: { hard } })] : [],
-    ...updates.flatMap((each) => [
-      { ...workloadOf(each, specOf(each.before, "app")), status: { observedGeneration: 1 } },
-      ...podsOf(kindOf(each), each.name, Array(each.replicas).fill("n0"), specOf(each.before, "app")),
-    ]),
-  ];
-  const manifests = { "app.yaml": updates.map((each) => workloadOf(each, specOf(each.after, "app:2"))) };
-  return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests)).verdict;
-}
-
-for (const isQuota of [true, false]) {
-  Deno.test(`rollouts that share a ${isQuota ? "quota" : "node"} fit only if no order leaves one stuck`, async () => {
-    const wrong: number[] = [];
-    const counts = { stuck: 0, safe: 0, passed: 0 };
-    for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 60)) {
-      const choose = chooser(seed);
-      const updates = choose(["a", "b"], ["a", "b", "c"]).map((name): Update => {
-        const before: Size = [choose(1, 2, 3, 4), choose(1, 2)];
-        const after: Size = [choose(before[0], 1, 2, 3, 4), choose(before[1], before[1], 1, 3)];
-        const strategy = choose<Update["strategy"]>("surge", "surge", "StatefulSet", "Recreate");
-        return { name, replicas: choose(1, 2, 3), strategy, before, after };
-      });
-      // The first state and the last both fit.
-      const ends = [true, false].map((isOld): Counts => updates.map(({ replicas: n }) => isOld ? [n, 0] : [0, n]));
-      const mostOf = (resource: 0 | 1) => Math.max(...ends.map((each) => usageOf(updates, each, resource)));
-      const limit: Size = [mostOf(0) + choose(0, 1, 2, 3, 4), mostOf(1) + choose(1, 2, 9, 9)];
-      const fits = await verdictOn(updates, limit, isQuota) === "fits";
-      const sticks = canStick(updates, limit);
-      if (fits && sticks) wrong.push(seed);
-      counts[sticks ? "stuck" : "safe"]++;
-      if (fits) counts.passed++;
-    }
-    assert.deepEqual(wrong, [], "these seeds fit, and can get stuck");
-    assert.ok(counts.stuck > 0 && counts.passed >= 0.7 * counts.safe, JSON.stringify(counts));
-  });
-}
 
 const surging = { strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
 
@@ -111,6 +17,113 @@ function running(kind: string, name: string, nodeNames: readonly string[], spec:
 
 async function verdictOnAdding(cluster: readonly object[], ...manifests: object[]): Promise<string> {
   return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })).verdict;
+}
+
+type Size = readonly [cpu: number, memory: number];
+
+interface Update {
+  readonly name: string;
+  /** The index of each old pod's node. */
+  readonly homes: readonly number[];
+  /** A surge creates a pod before it deletes one, and a StatefulSet deletes one first. */
+  readonly strategy: "surge" | "StatefulSet" | "Recreate";
+  readonly before: Size;
+  readonly after: Size;
+}
+
+/** The nodes of each workload's old and new pods. */
+type State = readonly (readonly [old: readonly number[], created: readonly number[]])[];
+
+function usageOf(updates: readonly Update[], state: State, place: number, resource: 0 | 1): number {
+  const countOf = (all: readonly number[] = []) => all.filter((each) => each === place).length;
+  return updates.reduce(
+    (sum, { before, after }, i) =>
+      sum + countOf(state[i]?.[0]) * before[resource] + countOf(state[i]?.[1]) * after[resource],
+    0,
+  );
+}
+
+/** @param limits the size of each node, or of the one quota */
+function canStick(updates: readonly Update[], limits: readonly Size[]): boolean {
+  const seen = new Set<string>();
+  function leadsToStuck(state: State): boolean {
+    if (seen.has(JSON.stringify(state))) return false;
+    seen.add(JSON.stringify(state));
+    const next = updates.flatMap(({ homes: { length }, strategy }, i): State[] => {
+      const [old = [], created = []] = state[i] ?? [];
+      const total = old.length + created.length;
+      const deletes = { surge: total > length, StatefulSet: total === length, Recreate: true }[strategy];
+      if (deletes && old.length > 0) return old.map((_, j) => state.with(i, [old.toSpliced(j, 1), created]));
+      return limits.flatMap(([cpu, memory], place) => {
+        const grown = state.with(i, [old, [...created, place].sort()]);
+        const fits = usageOf(updates, grown, place, 0) <= cpu && usageOf(updates, grown, place, 1) <= memory;
+        return created.length < length && fits ? [grown] : [];
+      });
+    });
+    if (next.length > 0) return next.some(leadsToStuck);
+    return updates.some(({ homes }, i) => state[i]?.[1].length !== homes.length);
+  }
+  return leadsToStuck(updates.map(({ homes }) => [homes, []]));
+}
+
+function specOf(size: Size, image: string): PodSpec {
+  return { containers: [{ name: "c", image, resources: { requests: amountsOf(size) } }] };
+}
+
+function amountsOf([cpu, memory]: Size): Record<string, string> {
+  return { cpu: `${cpu}`, memory: `${memory}Gi` };
+}
+
+async function verdictOn(updates: readonly Update[], limits: readonly Size[], isQuota: boolean): Promise<string> {
+  const strategies = { surge: surging, StatefulSet: {}, Recreate: { strategy: { type: "Recreate" } } };
+  const kindOf = ({ strategy }: Update) => strategy === "StatefulSet" ? strategy : "Deployment";
+  const cluster = [
+    ...limits.flatMap((limit, i) => [
+      { ...node(`n${i}`), status: { allocatable: { ...amountsOf(isQuota ? [99, 99] : limit), pods: "99" } } },
+      ...isQuota ? [objectOf("v1", "ResourceQuota", "q", { spec: { hard: amountsOf(limit) } })] : [],
+    ]),
+    ...updates.flatMap((each) =>
+      running(kindOf(each), each.name, each.homes.map((i) => `n${i}`), specOf(each.before, "app"))
+    ),
+  ];
+  const manifests = updates.map((each) =>
+    workload(kindOf(each), each.name, each.homes.length, specOf(each.after, "app:2"), strategies[each.strategy])
+  );
+  return await verdictOnAdding(cluster, ...manifests);
+}
+
+/** The bound for nodes is less exact, so a smaller share of the safe releases must pass there. */
+const settings = [["a quota", [0], 0.7], ["a node", [0], 0.5], ["three nodes", [0, 1, 2], 0.3]] as const;
+
+for (const [shared, places, passingShare] of settings) {
+  Deno.test(`rollouts that share ${shared} fit only if no order or placement leaves one stuck`, async () => {
+    const wrong: number[] = [];
+    const counts = { stuck: 0, safe: 0, passed: 0 };
+    for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 50)) {
+      const choose = chooser(seed);
+      const updates = choose(["a", "b"], ["a", "b", "c"], ["a", "b", "c", "d"]).map((name): Update => {
+        const before: Size = [choose(1, 2, 3, 4), choose(1, 2)];
+        const after: Size = [choose(before[0], 1, 2, 3, 4), choose(before[1], before[1], 1, 3)];
+        const strategy = choose<Update["strategy"]>("surge", "surge", "StatefulSet", "Recreate");
+        const length = places.length > 1 ? choose(1, 1, 2) : choose(1, 2, 3);
+        return { name, homes: Array.from({ length }, () => choose<number>(...places)).sort(), strategy, before, after };
+      });
+      // The first state and the last both fit.
+      const ends = [true, false].map((isOld): State => updates.map(({ homes }) => isOld ? [homes, []] : [[], homes]));
+      const limits = places.map((place): Size => {
+        const mostOf = (resource: 0 | 1) => Math.max(...ends.map((each) => usageOf(updates, each, place, resource)));
+        // The bound for several nodes looks at one resource at a time.
+        return [mostOf(0) + choose(0, 1, 2, 3, 4), places.length > 1 ? 99 : mostOf(1) + choose(1, 2, 9, 9)];
+      });
+      const fits = await verdictOn(updates, limits, shared === "a quota") === "fits";
+      const sticks = canStick(updates, limits);
+      if (fits && sticks) wrong.push(seed);
+      counts[sticks ? "stuck" : "safe"]++;
+      if (fits) counts.passed++;
+    }
+    assert.deepEqual(wrong, [], "these seeds fit, and can get stuck");
+    assert.ok(counts.stuck > 0 && counts.passed >= passingShare * counts.safe, JSON.stringify(counts));
+  });
 }
 
 Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {
@@ -170,25 +183,15 @@ Deno.test("an old ReplicaSet that grows may take the quota that another workload
   assert.equal(await verdictOnAdding(cluster, ...manifests), "unknown");
 });
 
-Deno.test("the answer says that several rollouts were not tried in every order", async () => {
-  const cluster = [node("n0"), ...["a", "b"].flatMap((name) => running("Deployment", name, ["n0"], requesting(1)))];
-  for (const names of [["a"], ["a", "b"]]) {
-    const manifests = { "app.yaml": names.map((name) => workload("Deployment", name, 1, requesting(2))) };
-    const { summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
-    assert.equal(summary.includes("only a few orders"), names.length > 1);
-  }
-});
-
-Deno.test("a new workload may wait for the room that a rollout frees", async () => {
+Deno.test("a workload on other nodes takes no room from a rollout", async () => {
+  const on = (name: string, cpu: number) => requesting(cpu, { nodeSelector: { [hostLabel]: name } });
   const cluster = [
-    node("n0"),
-    ...running("StatefulSet", "a", ["n0"], requesting(6)),
-    ...running("StatefulSet", "b", ["n0"], requesting(1)),
+    node("n0", { cpu: 2 }),
+    node("n1"),
+    ...running("Deployment", "a", ["n0"], on("n0", 1)),
+    ...running("Deployment", "b", ["n1"], on("n1", 3)),
   ];
-  const manifests = [
-    workload("Deployment", "new", 1, requesting(4)),
-    ...["a", "b"].map((name) => workload("StatefulSet", name, 1, requesting(1))),
-  ];
+  const manifests = [workload("Deployment", "a", 1, on("n0", 1)), workload("Deployment", "b", 1, on("n1", 4))];
   assert.equal(await verdictOnAdding(cluster, ...manifests), "fits");
 });
 

@@ -16,7 +16,7 @@ import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts"
 import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "./quotas.ts";
-import { type Exchange, losersOfQuota, worstOrderOf } from "./rollout_races.ts";
+import { type Exchange, losersOfNodes, losersOfQuota } from "./rollout_races.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export interface RolloutPlan {
@@ -38,12 +38,6 @@ interface Batch {
   readonly created: PodState[];
   readonly maxPods: number;
   readonly minAvailable: number;
-}
-
-/** The batches that must finish one after another. A DaemonSet has such a queue for each node. */
-interface Queue {
-  readonly name: string;
-  readonly batches: Batch[];
 }
 
 /** A controller creates one such object for each template, before any pod. */
@@ -82,11 +76,13 @@ function batchOf(old: readonly PodState[], next: readonly ClusterPod[], surge: n
   };
 }
 
-function exchangeOf(name: string, batches: readonly Batch[]): Exchange {
+function exchangeOf(name: string, isDaemon: boolean, batches: readonly Batch[]): Exchange {
   const replacing = batches.find(({ old }) => old.length > 0);
   return {
     name,
+    isDaemon,
     old: batches.flatMap(({ old }) => old.map(({ pod }) => pod)),
+    oldNodes: batches.flatMap(({ old }) => old.flatMap(({ node }) => node ?? [])),
     next: batches.flatMap(({ missing }) => missing.map(({ pod }) => pod)),
     unavailable: replacing === undefined ? 0 : replacing.missing.length - replacing.minAvailable,
   };
@@ -130,18 +126,13 @@ export class Rollouts {
     if (plan.finished !== undefined) this.#quotas.countFinished(plan.finished);
   }
 
-  /**
-   * Returns the names of the workloads that may not get all their new pods.
-   * @param scarce a resource of the nodes. With it, the rollouts run one by one, in the order that leaves least of it
-   */
-  async run(added: ReadonlySet<ClusterPod>, scarce?: string): Promise<string[]> {
+  /** Returns the names of the workloads that may not get all their new pods. */
+  async run(added: ReadonlySet<ClusterPod>): Promise<string[]> {
     const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
     for (const pod of this.#simulation.pods) {
       if (rolls(pod.source) ? isEnding(pod.source) : replaced.has(pod.source)) this.#end(pod);
-      // Each step would retry all pending pods, and rollouts that run one by one take many steps.
-      else if (scarce !== undefined && pod.state === "waiting" && !rolls(pod.source)) this.#simulation.end(pod);
     }
     const old = Map.groupBy(
       this.#simulation.pods.filter(({ state }) => state !== "gone"),
@@ -172,34 +163,30 @@ export class Rollouts {
         return [name, workload ? this.#batchesOf(workload, old.get(name) ?? [], own) : [batchOf([], own, 0, 0)]];
       }),
     );
-    const exchanges = names.map((name) => exchangeOf(name, batchesByName.get(name) ?? []));
-    const losers = losersOfQuota(exchanges, this.#quotas);
-    const queuesOf = (name: string): Queue[] => {
+    const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
+    const losers = this.#losersOf(names.map((name) => exchangeOf(name, isDaemon(name), batchesByName.get(name) ?? [])));
+    let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
-      const isDaemon = workloads.get(name)?.kind === "DaemonSet";
-      return isDaemon ? batches.map((each) => ({ name, batches: [each] })) : [{ name, batches }];
-    };
-    const queues = new Map(names.map((name) => [name, queuesOf(name)]));
+      return isDaemon(name) ? batches.map((each) => ({ name, batches: [each] })) : { name, batches };
+    });
     // The pods that replace none may win the race for the room that a rollout needs.
-    for (const { batches } of [...queues.values()].flat()) if (batches[0]?.old.length === 0) this.#step(batches);
-    const rolling = exchanges.filter(({ name }) => workloads.has(name));
-    const turns = scarce === undefined ? [names] : worstOrderOf(rolling, scarce).map((name) => [name]);
-    const stuck = new Set([...withoutRevision.map(ownerText), ...losers]);
-    for (const turn of turns) {
-      for (const { name } of await this.#play(turn.flatMap((each) => queues.get(each) ?? []))) stuck.add(name);
-    }
-    return [...stuck];
-  }
-
-  /** Advances some queues together, and returns those that do not finish. */
-  async #play(queues: readonly Queue[]): Promise<readonly Queue[]> {
+    for (const { batches } of queues) if (batches[0]?.old.length === 0) this.#step(batches);
     for (let hasChanged = true; hasChanged;) {
       await this.#simulation.settle({ keepsOrdinals: false });
       hasChanged = queues.map(({ batches }) => this.#step(batches)).includes(true);
       queues = queues.filter(({ batches }) => batches.length > 0);
     }
-    return queues;
+    return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...losers])];
+  }
+
+  /** Returns the names of the workloads that another order or placement may leave stuck. */
+  #losersOf(exchanges: readonly Exchange[]): string[] {
+    if (exchanges.length < 2) return [];
+    const exchanged = new Set(exchanges.flatMap(({ old }) => old));
+    const staying = new Map<string | null, Pod[]>();
+    for (const { pod, node } of this.#simulation.pods) if (!exchanged.has(pod)) staying.getOrInsert(node, []).push(pod);
+    return [...losersOfQuota(exchanges, this.#quotas), ...losersOfNodes(exchanges, this.#contents.nodes, staying)];
   }
 
   /** The casts follow a check of the kind. */

@@ -1,7 +1,6 @@
 /** Replays a cluster as it is, and then adds an application to it and removes nodes from it. */
 import { must } from "../../../base/assert.ts";
 import { ownerText } from "../../objects/owners.ts";
-import { requestsOf } from "../amounts.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
@@ -136,23 +135,11 @@ async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, de
   const { contents, rollouts, added } = scenario;
   if (rollouts.workloads.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
+  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
-  async function play(scarce?: string): Promise<string[]> {
-    const unfinished = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, scarce);
-    const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
-    return [...unfinished, ...ownersOf(preemptors)];
-  }
-  const rolling = contents.pods.filter(({ owner }) => rollouts.workloads.has(ownerText(owner)));
-  const requested = new Set(
-    rolling.flatMap(({ pod }) => Object.entries(requestsOf(pod)).flatMap(([name, amount]) => amount > 0 ? name : [])),
-  );
-  const stuck = new Set<string>();
-  for (const scarce of rollouts.workloads.size > 1 ? requested : []) {
-    for (const name of await simulation.trial(() => play(scarce))) stuck.add(name);
-  }
-  for (const name of await play()) stuck.add(name);
+  const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  return [...stuck].filter((name) => !unfit.has(name));
+  return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */

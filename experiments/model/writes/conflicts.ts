@@ -1,9 +1,10 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Container, Pod } from "../../../api/gen/types.ts";
+import type { Container, Job, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { ValueError } from "../../../base/values/mod.ts";
+import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
@@ -61,6 +62,7 @@ export function conflictsOf(
   const cluster = input.objects.map(({ object }) => object);
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
   const recreated: KubeObject[] = [];
+  const finishedJobs: KubeObject[] = [];
   const staying: string[] = [];
   const hidden: string[] = [];
   const unproven: string[] = [];
@@ -88,6 +90,7 @@ export function conflictsOf(
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
       (hashes === undefined && hasRedactableValues(object) ? hidden : staying).push(nameOf(object));
     } else if (isFixed && !getPath(before, "status", "active")) recreated.push(object);
+    if (object.kind === "Job" && isJobFinished(before as Job)) finishedJobs.push(object);
   }
 
   // Client-side apply removes those settings from a Deployment, but not from a StatefulSet.
@@ -119,7 +122,10 @@ export function conflictsOf(
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
     // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
-    ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({ ...each, overcount: { workloads: jobs } })),
+    ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({
+      ...each,
+      overcount: { workloads: finishedJobs },
+    })),
     ...remarkOn("unknown", "pod-differs", pods.map(nameOf)).map((each) => ({
       ...each,
       overcount: { workloads: pods },

@@ -101,7 +101,6 @@ export function updatesOf(
       "revision-quota-unchecked",
       unplayed.filter((each) => limited.has(namespaceOf(each))).map(nameOf),
     ),
-    ...remarkOn("fits", "rollout-orders-untried", rollouts.size > 1 ? rollouts.keys() : []),
     ...remarkOn("fits", "surge-unchecked", withPods(unplayed)),
     ...remarkOn(
       "fits",

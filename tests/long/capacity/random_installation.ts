@@ -371,7 +371,8 @@ export function installationOf(draft: Draft): Installation {
   };
   return {
     loss: draft.losesNodes ? loss : undefined,
-    mayBeUnknown: draft.mayBeUnknown,
+    // The guide leaves the update of a bare pod unknown.
+    mayBeUnknown: draft.mayBeUnknown || draft.kind === "Pod" && earlierShape !== undefined && !draft.losesNodes,
     mayDoubtFailure: draft.mayDoubtFailure,
     namespace,
     nodes,
