@@ -86,19 +86,22 @@ export function losersOfNodes(
     const rivals = pools.filter(({ reached }) => allowed.some((node) => reached.has(keyOf(node))))
       .flatMap((pool) => pool.members);
     if (rivals.length + daemons.length < 2) return [];
-    const podCount = rivals.reduce((sum, { old, next }) => sum + Math.max(old.length, next.length), 0);
+    const podCount = rivals.reduce((sum, each) => sum + countOf(each), 0);
     const peak = sumOf(rivals.map(peakRequestsOf));
-    const roomsByResource = new Map<string, number[]>();
 
+    /** The other pods must take more than the slack of each node that could hold this one. */
     function mayFindNoGap(exchange: Exchange, resource: string, size: number): boolean {
+      const slacks = allowed.map((node) => (rooms.get(node)?.(resource) ?? 0) - size).filter((slack) => slack >= 0);
+      const needed = slacks.reduce((sum, slack) => sum + slack + 1, 0);
+      const ended = Number(exchange.unavailable > 0);
       const [before = 0, after = 0] = [exchange.old, exchange.next].map((all) => sumOf(all.map(requestsOf))[resource]);
       const others = (peak[resource] ?? 0) + Number(neededForStep(exchange, BigInt(before), BigInt(after))) - size;
-      const slacks = roomsByResource
-        .getOrInsertComputed(resource, () => allowed.map((node) => rooms.get(node)?.(resource) ?? 0))
-        .flatMap((room) => room >= size ? room - size : []);
-      // The others must take more than the slack of each node that could hold the pod, and have a pod on each.
-      return slacks.length <= podCount - Number(exchange.unavailable > 0) &&
-        slacks.reduce((sum, slack) => sum + slack, 0) < others;
+      if (podCount - ended < slacks.length || others < needed) return false;
+      // However large a pod is, it closes the gap of only one node.
+      const cap = slacks.reduce((most, slack) => Math.max(most, slack + 1), 0);
+      const cappedOf = (each: Exchange) =>
+        (countOf(each) - (each === exchange ? ended : 0)) * Math.min(cap, largestRequestOf(each, resource));
+      return rivals.reduce((sum, each) => sum + cappedOf(each), 0) >= needed;
     }
 
     return members.filter((each) =>
@@ -106,6 +109,14 @@ export function losersOfNodes(
       Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
     ).map(({ name }) => name);
   });
+}
+
+function countOf({ old, next }: Exchange): number {
+  return Math.max(old.length, next.length);
+}
+
+function largestRequestOf({ old, next }: Exchange, resource: string): number {
+  return [...old, ...next].reduce((most, pod) => Math.max(most, requestsOf(pod)[resource] ?? 0), 0);
 }
 
 /** Pods with the same key may use the same nodes. */

@@ -37,7 +37,7 @@ Deno.test("the pods that an update leaves alone keep their room", async () => {
   const beside = (updateStrategy: object) =>
     update("StatefulSet", 3, [
       workload("StatefulSet", "a", 3, requesting(1), { updateStrategy }),
-      workload("Deployment", "b", 2, requesting(6)),
+      workload("Deployment", "b", 2, requesting(5)),
     ]);
   assert.equal(await beside({ type: "OnDelete" }), "unknown");
   assert.equal(await beside({ rollingUpdate: { partition: 2 } }), "unknown");
