@@ -147,7 +147,7 @@ export const plainSentences = {
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
   "rollout-may-stick": withAdvice(
-    listing("Rollouts that may get stuck, because a step may find no free node or quota"),
+    listing("These workloads may get stuck during the rollouts, because a new pod may find no free node or quota"),
     "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
       "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
   ),

@@ -387,7 +387,7 @@ Deno.test("an upgrade frees the count/pods of the Jobs that it replaces or delet
   const old = [podCount(2, 2), ownedBy("a", jobOf("m1", { parallelism: 0 })), ...finishedPodOf("m1")];
   assert.match(await upgrade(old, web, jobOf("m2")), /^fits/);
   for (const job of [hookOf(jobOf("m"), "pre-upgrade"), jobOf("m")]) {
-    assert.match(await upgrade([podCount(2, 1)], webOf(2), job), /^unknown: Rollouts that may get stuck/);
+    assert.match(await upgrade([podCount(2, 1)], webOf(2), job), /^unknown: These workloads may get stuck/);
     assert.match(await upgrade([podCount(3, 1)], webOf(2), job), /^fits/);
   }
 });

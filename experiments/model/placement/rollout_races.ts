@@ -16,7 +16,8 @@ import { type Quotas, usageIn } from "./quotas.ts";
 /** The pods that a workload has when its rollout begins, and those that it is going to create. */
 export interface Exchange {
   readonly name: string;
-  readonly isDaemon: boolean;
+  /** A daemon's pods cannot move, and a task's pods end by themselves, so neither closes the gap of another node. */
+  readonly role: "daemon" | "task" | "replicas";
   readonly old: readonly Pod[];
   readonly oldNodes: readonly string[];
   readonly next: readonly Pod[];
@@ -48,9 +49,10 @@ function losersOf(quota: ResourceQuota, exchanges: readonly Exchange[]): string[
 }
 
 /** Returns what a step needs beyond the larger of the workload's totals. It is negative if the step frees more. */
-function neededForStep({ old, next, unavailable }: Exchange, before: bigint, after: bigint): bigint {
-  const oldPod = before / BigInt(old.length);
+function neededForStep({ role, old, next, unavailable }: Exchange, before: bigint, after: bigint): bigint {
   const newPod = after / BigInt(next.length);
+  if (old.length === 0) return role === "task" ? newPod : 0n;
+  const oldPod = before / BigInt(old.length);
   if (unavailable === 0) return oldPod < newPod ? oldPod : newPod;
   return newPod < oldPod ? (newPod - oldPod) * BigInt(Math.min(unavailable, old.length)) : 0n;
 }
@@ -67,7 +69,7 @@ export function losersOfNodes(
 ): string[] {
   const { daemons = [], movable = [] } = Object.groupBy(
     exchanges.filter(({ next }) => next.length > 0),
-    ({ isDaemon }) => isDaemon ? "daemons" : "movable",
+    ({ role }) => role === "daemon" ? "daemons" : "movable",
   );
   if (daemons.length + movable.length < 2) return [];
   const daemonPods = Map.groupBy(daemons.flatMap(largerDaemonPodsOf), targetNode);
@@ -84,8 +86,10 @@ export function losersOfNodes(
   });
   return pools.flatMap(({ members, allowed }) => {
     const rivals = pools.filter(({ reached }) => allowed.some((node) => reached.has(keyOf(node))))
-      .flatMap((pool) => pool.members);
-    if (rivals.length + daemons.length < 2) return [];
+      .flatMap((pool) => pool.members).filter(({ role }) => role !== "task");
+    const hasRollout = rivals.some(({ old }) => old.length > 0);
+    // The simulation covers a single rollout, and new pods beside which nothing rolls out.
+    const competes = (each: Exchange) => each.old.length > 0 ? rivals.length + daemons.length > 1 : hasRollout;
     const podCount = rivals.reduce((sum, each) => sum + countOf(each), 0);
     const peak = sumOf(rivals.map(peakRequestsOf));
 
@@ -93,7 +97,7 @@ export function losersOfNodes(
     function mayFindNoGap(exchange: Exchange, resource: string, size: number): boolean {
       const slacks = allowed.map((node) => (rooms.get(node)?.(resource) ?? 0) - size).filter((slack) => slack >= 0);
       const needed = slacks.reduce((sum, slack) => sum + slack + 1, 0);
-      const ended = Number(exchange.unavailable > 0);
+      const ended = Number(exchange.old.length > 0 ? exchange.unavailable > 0 : exchange.role !== "task");
       const [before = 0, after = 0] = [exchange.old, exchange.next].map((all) => sumOf(all.map(requestsOf))[resource]);
       const others = (peak[resource] ?? 0) + Number(neededForStep(exchange, BigInt(before), BigInt(after))) - size;
       if (podCount - ended < slacks.length || others < needed) return false;
@@ -105,7 +109,7 @@ export function losersOfNodes(
     }
 
     return members.filter((each) =>
-      each.old.length > 0 &&
+      competes(each) &&
       Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
     ).map(({ name }) => name);
   });

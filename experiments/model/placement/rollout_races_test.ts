@@ -5,6 +5,7 @@ import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { nameOf } from "../../objects/objects.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 
 const surging = { strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
@@ -205,4 +206,24 @@ Deno.test("the finished pod of a last hook may take the quota of a rollout for w
   const manifests = [workload("Deployment", "a", 2, requesting(1), surging), hook];
   assert.equal(await verdictOnAdding([...cluster, quota("3")], ...manifests), "unknown");
   assert.equal(await verdictOnAdding([...cluster, quota("4")], ...manifests), "fits");
+});
+
+Deno.test("the extra pod of a rollout may take the only gap that holds a new pod", async () => {
+  const cluster = (cpu: number) => [
+    node("n0", { cpu: 3 }),
+    node("n1", { cpu }),
+    ...running("Deployment", "web", ["n0"], requesting(1)),
+  ];
+  const spec = { template: { spec: requesting(5, { restartPolicy: "Never" }) } };
+  const metadata = { annotations: { "helm.sh/hook": "post-upgrade" } };
+  const others = [
+    workload("Deployment", "new", 1, requesting(5)),
+    objectOf("batch/v1", "Job", "task", { spec }),
+    objectOf("batch/v1", "Job", "hook", { metadata, spec }),
+  ];
+  for (const other of others) {
+    const manifests = [workload("Deployment", "web", 1, requesting(1), surging), other];
+    assert.equal(await verdictOnAdding(cluster(5), ...manifests), "unknown", nameOf(other));
+    assert.equal(await verdictOnAdding(cluster(6), ...manifests), "fits", nameOf(other));
+  }
 });

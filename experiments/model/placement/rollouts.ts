@@ -76,16 +76,31 @@ function batchOf(old: readonly PodState[], next: readonly ClusterPod[], surge: n
   };
 }
 
-function exchangeOf(name: string, isDaemon: boolean, batches: readonly Batch[]): Exchange {
+function exchangeOf(name: string, batches: readonly Batch[]): Exchange {
+  const isDaemon = batches.some(({ missing }) => missing[0]?.owner.kind === "DaemonSet");
   const replacing = batches.find(({ old }) => old.length > 0);
   return {
     name,
-    isDaemon,
+    role: isDaemon ? "daemon" : "replicas",
     old: batches.flatMap(({ old }) => old.map(({ pod }) => pod)),
     oldNodes: batches.flatMap(({ old }) => old.flatMap(({ node }) => node ?? [])),
     next: batches.flatMap(({ missing }) => missing.map(({ pod }) => pod)),
     unavailable: replacing === undefined ? 0 : replacing.missing.length - replacing.minAvailable,
   };
+}
+
+/** Returns one pod of each Job and last hook, since the pods of a task can take turns. */
+function tasksOf(added: ReadonlySet<ClusterPod>): Exchange[] {
+  const brief = added.values().filter(({ hook, owner }) => hook ? hook === "post" : owner.kind.endsWith("Job"));
+  const samples = new Map(brief.map(({ owner, pod }) => [ownerText(owner), pod]));
+  return [...samples].map(([name, pod]) => ({
+    name,
+    role: "task",
+    old: [],
+    oldNodes: [],
+    next: [pod],
+    unavailable: 0,
+  }));
 }
 
 /** A pod that runs beside the one of which it is a copy needs a name of its own. */
@@ -164,7 +179,8 @@ export class Rollouts {
       }),
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
-    const losers = this.#losersOf(names.map((name) => exchangeOf(name, isDaemon(name), batchesByName.get(name) ?? [])));
+    const exchanges = names.map((name) => exchangeOf(name, batchesByName.get(name) ?? []));
+    const losers = this.#losersOf(exchanges, tasksOf(added));
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -181,12 +197,15 @@ export class Rollouts {
   }
 
   /** Returns the names of the workloads that another order or placement may leave stuck. */
-  #losersOf(exchanges: readonly Exchange[]): string[] {
-    if (exchanges.length < 2) return [];
+  #losersOf(exchanges: readonly Exchange[], tasks: readonly Exchange[]): string[] {
+    if (exchanges.length + tasks.length < 2) return [];
     const exchanged = new Set(exchanges.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!exchanged.has(pod)) staying.getOrInsert(node, []).push(pod);
-    return [...losersOfQuota(exchanges, this.#quotas), ...losersOfNodes(exchanges, this.#contents.nodes, staying)];
+    return [
+      ...losersOfQuota(exchanges, this.#quotas),
+      ...losersOfNodes([...exchanges, ...tasks], this.#contents.nodes, staying),
+    ];
   }
 
   /** The casts follow a check of the kind. */

@@ -84,7 +84,7 @@ Deno.test("the advice for a stuck rollout covers a quota on revisions", async ()
   const earlier = { ...workload("StatefulSet", "db", 3, requesting(1)), status: { observedGeneration: 1 } };
   const cluster = [quotaOf({ "count/controllerrevisions.apps": "0" }), earlier, ...pods];
   const answer = await add(cluster, [workload("StatefulSet", "db", 3, requesting(2))]);
-  assert.match(answer, /^unknown: Rollouts that may get stuck.*ControllerRevisions is full, raise it/);
+  assert.match(answer, /^unknown: These workloads may get stuck.*ControllerRevisions is full, raise it/);
 });
 
 Deno.test("fewer replicas may make room for a pod, unless it is larger than every node", async () => {
