@@ -92,7 +92,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     )
       .map(({ source }) => ownerText(source.owner)),
   );
-  // The model runs a finished Job or pod again, which an update does not.
+  // The model creates a Job or pod without running pods again, which an update does not.
   const rerun = new Set(
     installation.remarks.filter(({ code }) => code === "recreated" || code === "pod-differs").flatMap(objectsOf),
   );

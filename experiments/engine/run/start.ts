@@ -10,7 +10,7 @@ import { obstaclesOf } from "../observers/obstacles.ts";
 import type { StepRunner } from "../steps/steps.ts";
 import type { Subject } from "../subjects/subject.ts";
 
-/** An obstacle that two checks this far apart both find does not go away by itself among simulated pods. */
+/** An obstacle that two checks this far apart both find stays among simulated pods, unless rollouts hold it. */
 const checkMs = 10_000;
 const namedMax = 10;
 const scarcities: readonly MessageKind[] = ["quota", "room"];

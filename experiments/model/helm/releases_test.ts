@@ -53,7 +53,7 @@ Deno.test("only a changed template needs a node, and room for a rollout's extra 
   const unobserved = { ...running[0], metadata: { ...web.metadata, generation: 2 } };
   assert.match(await add([cordoned, unobserved, ...running.slice(1)], [web]), /^does not fit/);
   assert.match(await add([cordoned, ...running], [changed]), /^does not fit/);
-  assert.match(await add([node("n0"), ...running], [changed]), /^unknown: Rollouts/);
+  assert.match(await add([node("n0"), ...running], [changed]), /^unknown: These workloads may get stuck/);
   assert.match(await add([node("n0"), node("n1"), ...running], [changed]), /^fits/);
 });
 
@@ -127,7 +127,7 @@ Deno.test("a change of a hook's command or a probe's path starts a rollout, alth
     const webWith = (value: string) => workload("Deployment", "web", 1, withEnv(5, change(value)));
     const cluster = [node("n0"), { ...running[0], ...webWith("5") }, ...running.slice(1)];
     assert.match(await add(cluster, [webWith("5")]), /^fits/);
-    assert.match(await add(cluster, [webWith("30")]), /^unknown: Rollouts/);
+    assert.match(await add(cluster, [webWith("30")]), /^unknown: These workloads may get stuck/);
     const recorded = cluster.map((each) => new Redactor().published(each));
     assert.match(await add(recorded, [webWith("5")]), /dump is redacted/);
   }

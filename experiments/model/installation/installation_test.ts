@@ -476,7 +476,7 @@ Deno.test("an upgrade is doubted if its pods' rule about other pods no longer ho
   assert.match(await add(cluster, [set]), /^fits/);
   assert.match(
     await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]),
-    /^unknown: Rollouts/,
+    /^unknown: These workloads may get stuck/,
   );
 });
 

@@ -80,7 +80,10 @@ export function losersOfNodes(
     return [node, (resource: string) => (allocatable[resource] ?? 0) - (used[resource] ?? 0)];
   }));
   const pools = [...Map.groupBy(movable, ({ next: [pod] }) => constraintsKeyOf(pod)).values()].map((members) => {
-    const allowed = nodes.filter((node) => !isKeptOff(members[0]?.next[0] ?? {}, node));
+    const pod = members[0]?.next[0] ?? {};
+    const allowed = nodes.filter((node) =>
+      pod.spec?.nodeName ? pod.spec.nodeName === keyOf(node) : !isKeptOff(pod, node)
+    );
     const reached = new Set([...allowed.map(keyOf), ...members.flatMap(({ oldNodes }) => oldNodes)]);
     return { members, allowed, reached };
   });
@@ -90,11 +93,13 @@ export function losersOfNodes(
     const hasRollout = rivals.some(({ old }) => old.length > 0);
     // The simulation covers a single rollout, and new pods beside which nothing rolls out.
     const competes = (each: Exchange) => each.old.length > 0 ? rivals.length + daemons.length > 1 : hasRollout;
-    const podCount = rivals.reduce((sum, each) => sum + countOf(each), 0);
-    const peak = sumOf(rivals.map(peakRequestsOf));
+    const during = loadOf(rivals);
+    // A pod that replaces none can wait until the old pods are gone.
+    const afterwards = loadOf(rivals.map((each) => ({ ...each, old: [] })));
 
     /** The other pods must take more than the slack of each node that could hold this one. */
     function mayFindNoGap(exchange: Exchange, resource: string, size: number): boolean {
+      const { all, podCount, peak } = exchange.old.length > 0 ? during : afterwards;
       const slacks = allowed.map((node) => (rooms.get(node)?.(resource) ?? 0) - size).filter((slack) => slack >= 0);
       const needed = slacks.reduce((sum, slack) => sum + slack + 1, 0);
       const ended = Number(exchange.old.length > 0 ? exchange.unavailable > 0 : exchange.role !== "task");
@@ -104,8 +109,8 @@ export function losersOfNodes(
       // However large a pod is, it closes the gap of only one node.
       const cap = slacks.reduce((most, slack) => Math.max(most, slack + 1), 0);
       const cappedOf = (each: Exchange) =>
-        (countOf(each) - (each === exchange ? ended : 0)) * Math.min(cap, largestRequestOf(each, resource));
-      return rivals.reduce((sum, each) => sum + cappedOf(each), 0) >= needed;
+        (countOf(each) - (each.name === exchange.name ? ended : 0)) * Math.min(cap, largestRequestOf(each, resource));
+      return all.reduce((sum, each) => sum + cappedOf(each), 0) >= needed;
     }
 
     return members.filter((each) =>
@@ -113,6 +118,10 @@ export function losersOfNodes(
       Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
     ).map(({ name }) => name);
   });
+}
+
+function loadOf(all: readonly Exchange[]) {
+  return { all, podCount: all.reduce((sum, each) => sum + countOf(each), 0), peak: sumOf(all.map(peakRequestsOf)) };
 }
 
 function countOf({ old, next }: Exchange): number {
@@ -125,7 +134,7 @@ function largestRequestOf({ old, next }: Exchange, resource: string): number {
 
 /** Pods with the same key may use the same nodes. */
 function constraintsKeyOf({ spec }: Readonly<Pod> = {}): string {
-  return JSON.stringify([spec?.nodeSelector, spec?.affinity?.nodeAffinity, spec?.tolerations]);
+  return JSON.stringify([spec?.nodeName, spec?.nodeSelector, spec?.affinity?.nodeAffinity, spec?.tolerations]);
 }
 
 /** Returns the larger of the workload's old and new totals, for each resource. */

@@ -1,7 +1,7 @@
 /** An oracle tries every order in which a few workloads can create and delete their pods, on every node. */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
-import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { node, objectOf, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
@@ -226,4 +226,11 @@ Deno.test("the extra pod of a rollout may take the only gap that holds a new pod
     assert.equal(await verdictOnAdding(cluster(5), ...manifests), "unknown", nameOf(other));
     assert.equal(await verdictOnAdding(cluster(6), ...manifests), "fits", nameOf(other));
   }
+});
+
+Deno.test("the pods of a new DaemonSet take room only on their own nodes", async () => {
+  const web = requesting(1, { nodeSelector: { [hostLabel]: "n0" } });
+  const cluster = [...zonedNodes(20), ...running("Deployment", "web", ["n0"], web)];
+  const manifests = [workload("Deployment", "web", 1, web), workload("DaemonSet", "agent", 1, requesting(1))];
+  assert.equal(await verdictOnAdding(cluster, ...manifests), "fits");
 });

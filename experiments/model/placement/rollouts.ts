@@ -28,6 +28,8 @@ export interface RolloutPlan {
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The finished pods that the update deletes or leaves before its rollouts end. */
   readonly finished?: FinishedPods;
+  /** Whether the updates are separate suggestions, and not one release whose rollouts compete. */
+  readonly areSeparate?: true;
 }
 
 /** A batch is some old pods with their successors: all those of a Deployment, or one of another workload. */
@@ -198,7 +200,7 @@ export class Rollouts {
 
   /** Returns the names of the workloads that another order or placement may leave stuck. */
   #losersOf(exchanges: readonly Exchange[], tasks: readonly Exchange[]): string[] {
-    if (exchanges.length + tasks.length < 2) return [];
+    if (this.#plan.areSeparate || exchanges.length + tasks.length < 2) return [];
     const exchanged = new Set(exchanges.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!exchanged.has(pod)) staying.getOrInsert(node, []).push(pod);

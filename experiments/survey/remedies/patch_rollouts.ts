@@ -40,7 +40,7 @@ export async function unsafeRolloutsOf(
   const rollouts = new Rollouts(
     simulation,
     contents,
-    { workloads, earlier: earlier.objects, successors },
+    { workloads, earlier: earlier.objects, successors, areSeparate: true },
     defaultFeatures,
   );
   for (const name of await simulation.trial(() => rollouts.run(new Set()))) {
