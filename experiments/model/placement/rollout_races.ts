@@ -72,7 +72,7 @@ export function losersOfNodes(
     ({ role }) => role === "daemon" ? "daemons" : "movable",
   );
   if (daemons.length + movable.length < 2) return [];
-  const daemonPods = Map.groupBy(daemons.flatMap(largerDaemonPodsOf), targetNode);
+  const daemonPods = Map.groupBy(daemons.flatMap((each) => growsOnNodes(each) ? each.next : each.old), targetNode);
   const rooms = new Map(nodes.map((node) => {
     const name = keyOf(node);
     const used = sumOf([...staying.get(name) ?? [], ...daemonPods.get(name) ?? []].map(requestsOf));
@@ -87,7 +87,22 @@ export function losersOfNodes(
     const reached = new Set([...allowed.map(keyOf), ...members.flatMap(({ oldNodes }) => oldNodes)]);
     return { members, allowed, reached };
   });
-  return pools.flatMap(({ members, allowed }) => {
+  const losingDaemons = daemons.filter((daemon) =>
+    growsOnNodes(daemon) && isCrowded(new Set(daemon.next.map(targetNode)))
+  );
+  /** Whether the new pods of the rollouts could together take more of such a node than the daemons leave. */
+  function isCrowded(names: ReadonlySet<string | undefined>): boolean {
+    const arriving = pools.map(({ members, allowed }) => ({
+      allowed: new Set(allowed),
+      total: sumOf(members.filter(({ old }) => old.length > 0).flatMap(({ next }) => next.map(requestsOf))),
+    }));
+    return nodes.some((node) =>
+      names.has(keyOf(node)) &&
+      Object.entries(sumOf(arriving.filter(({ allowed }) => allowed.has(node)).map(({ total }) => total)))
+        .some(([resource, amount]) => amount > 0 && amount > (rooms.get(node)?.(resource) ?? 0))
+    );
+  }
+  const losers = pools.flatMap(({ members, allowed }) => {
     const rivals = pools.filter(({ reached }) => allowed.some((node) => reached.has(keyOf(node))))
       .flatMap((pool) => pool.members).filter(({ role }) => role !== "task");
     const hasRollout = rivals.some(({ old }) => old.length > 0);
@@ -116,8 +131,9 @@ export function losersOfNodes(
     return members.filter((each) =>
       competes(each) &&
       Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
-    ).map(({ name }) => name);
+    );
   });
+  return [...losingDaemons, ...losers].map(({ name }) => name);
 }
 
 function loadOf(all: readonly Exchange[]) {
@@ -145,6 +161,6 @@ function peakRequestsOf({ old, next }: Exchange): ResourceAmounts {
   );
 }
 
-function largerDaemonPodsOf({ old, next }: Exchange): readonly Pod[] {
-  return old[0] !== undefined && next[0] !== undefined && !needsMore(next[0], old[0]) ? old : next;
+function growsOnNodes({ old: [before], next: [after] }: Exchange): boolean {
+  return before === undefined || after !== undefined && needsMore(after, before);
 }

@@ -234,3 +234,29 @@ Deno.test("the pods of a new DaemonSet take room only on their own nodes", async
   const manifests = [workload("Deployment", "web", 1, web), workload("DaemonSet", "agent", 1, requesting(1))];
   assert.equal(await verdictOnAdding(cluster, ...manifests), "fits");
 });
+
+Deno.test("a rollout may move into the room that a larger pod of a DaemonSet needs", async () => {
+  const daemonPods = podsOf("DaemonSet", "agent", ["n0", "n1"], requesting(1));
+  const cluster = (cpu: number) => [
+    node("n0", { cpu: 5 }),
+    node("n1", { cpu }),
+    { ...workload("DaemonSet", "agent", 2, requesting(1)), status: { observedGeneration: 1 } },
+    ...daemonPods,
+    ...running("Deployment", "web", ["n0"], requesting(1)),
+  ];
+  const manifests = [workload("DaemonSet", "agent", 2, requesting(3)), workload("Deployment", "web", 1, requesting(1))];
+  assert.equal(await verdictOnAdding(cluster(3), ...manifests), "unknown");
+  assert.equal(await verdictOnAdding(cluster(4), ...manifests), "fits");
+});
+
+Deno.test("another workload that waits for quota may take what a rollout frees", async () => {
+  const cluster = (wanted: number) => [
+    node("n0", { cpu: 99 }),
+    objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: "6" } } }),
+    ...running("StatefulSet", "db", ["n0", "n0"], requesting(2)),
+    { ...workload("Deployment", "other", wanted, requesting(2)), status: { observedGeneration: 1 } },
+    ...podsOf("Deployment", "other", ["n0"], requesting(2)),
+  ];
+  assert.equal(await verdictOnAdding(cluster(2), workload("StatefulSet", "db", 2, requesting(2))), "unknown");
+  assert.equal(await verdictOnAdding(cluster(1), workload("StatefulSet", "db", 2, requesting(2))), "fits");
+});

@@ -10,8 +10,9 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { ofKind, podPartOf } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
+import { replicasOf } from "../../objects/workloads.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
@@ -182,7 +183,7 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const exchanges = names.map((name) => exchangeOf(name, batchesByName.get(name) ?? []));
-    const losers = this.#losersOf(exchanges, tasksOf(added));
+    const losers = this.#losersOf(exchanges, tasksOf(added), this.#heldBack(old, new Set(names)));
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -198,14 +199,29 @@ export class Rollouts {
     return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...losers])];
   }
 
+  /** Returns the pods that other workloads lack under a quota. Their controllers create them when quota is freed. */
+  #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): Exchange[] {
+    const replaced = new Set(this.#contents.replaced.map(({ owner }) => ownerText(owner)));
+    return ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).flatMap((workload) => {
+      const name = nameOf(workload);
+      const namespace = namespaceOf(workload);
+      if (updated.has(name) || replaced.has(name) || this.#quotas.of(namespace).length === 0) return [];
+      const own = present.get(name) ?? [];
+      const pod = own[0]?.pod ?? { ...podPartOf(workload)?.pod, metadata: { namespace } };
+      const length = Math.min(replicasOf(workload) - own.length, limits.maxRolloutReplicas);
+      const next = Array.from({ length }, () => pod);
+      return length > 0 ? { name, role: "replicas" as const, old: [], oldNodes: [], next, unavailable: 0 } : [];
+    });
+  }
+
   /** Returns the names of the workloads that another order or placement may leave stuck. */
-  #losersOf(exchanges: readonly Exchange[], tasks: readonly Exchange[]): string[] {
-    if (this.#plan.areSeparate || exchanges.length + tasks.length < 2) return [];
+  #losersOf(exchanges: readonly Exchange[], tasks: readonly Exchange[], heldBack: readonly Exchange[]): string[] {
+    if (this.#plan.areSeparate || exchanges.length + tasks.length + heldBack.length < 2) return [];
     const exchanged = new Set(exchanges.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!exchanged.has(pod)) staying.getOrInsert(node, []).push(pod);
     return [
-      ...losersOfQuota(exchanges, this.#quotas),
+      ...losersOfQuota([...exchanges, ...heldBack], this.#quotas),
       ...losersOfNodes([...exchanges, ...tasks], this.#contents.nodes, staying),
     ];
   }
