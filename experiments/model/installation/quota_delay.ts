@@ -18,7 +18,7 @@ import { classDefaulterOf } from "../volumes.ts";
 import { podsIn, type WithObjects } from "../writes/application.ts";
 
 /** Some manifests that are sent together, with the state in which the model has them. */
-export interface Submission {
+export interface SentTogether {
   readonly sent: readonly KubeObject[];
   readonly result: WithObjects;
 }
@@ -34,7 +34,7 @@ interface Outcome {
  * Returns the names of the accepted manifests that a quota refuses if nothing is given back during the installation,
  * and each quota keeps its old limits beside its new ones.
  */
-export function refusedByDelayedQuotas(before: ClusterContents, stages: readonly Submission[]): string[] {
+export function refusedByDelayedQuotas(before: ClusterContents, stages: readonly SentTogether[]): string[] {
   const reported = ofKind<ResourceQuota>(before.objects, "ResourceQuota");
   const given = stages.flatMap(({ sent }) => ofKind(sent, "ResourceQuota"));
   if (reported.length + given.length === 0) return [];

@@ -16,7 +16,7 @@ import { type Quotas, usageIn } from "./quotas.ts";
 /** The pods that a workload has when its rollout begins, and those that it is going to create. */
 export interface Exchange {
   readonly name: string;
-  /** A daemon's pods cannot move, and a task's pods end by themselves, so neither closes the gap of another node. */
+  /** A daemon's pods stay on their nodes, and a task's pods end by themselves, so only replicas can fill any gap. */
   readonly role: "daemon" | "task" | "replicas";
   readonly old: readonly Pod[];
   readonly oldNodes: readonly string[];
@@ -87,21 +87,29 @@ export function losersOfNodes(
     const reached = new Set([...allowed.map(keyOf), ...members.flatMap(({ oldNodes }) => oldNodes)]);
     return { members, allowed, reached };
   });
-  const losingDaemons = daemons.filter((daemon) =>
-    growsOnNodes(daemon) && isCrowded(new Set(daemon.next.map(targetNode)))
-  );
-  /** Whether the new pods of the rollouts could together take more of such a node than the daemons leave. */
-  function isCrowded(names: ReadonlySet<string | undefined>): boolean {
-    const arriving = pools.map(({ members, allowed }) => ({
-      allowed: new Set(allowed),
-      total: sumOf(members.filter(({ old }) => old.length > 0).flatMap(({ next }) => next.map(requestsOf))),
-    }));
-    return nodes.some((node) =>
-      names.has(keyOf(node)) &&
-      Object.entries(sumOf(arriving.filter(({ allowed }) => allowed.has(node)).map(({ total }) => total)))
-        .some(([resource, amount]) => amount > 0 && amount > (rooms.get(node)?.(resource) ?? 0))
-    );
+
+  /** Whether the new pods of the rollouts could together take the room into which a daemon's pod grows. */
+  function mayLoseRoom(daemon: Exchange): boolean {
+    const targets = new Set(daemon.next.map(targetNode));
+    const [before = {}, after = {}] = [daemon.old, daemon.next].map(([pod]) => pod && requestsOf(pod));
+    const arriving = new Map<Node, Exchange[]>();
+    for (const { members, allowed } of pools) {
+      const rolling = members.filter(({ old }) => old.length > 0);
+      for (const node of allowed) if (targets.has(keyOf(node))) arriving.getOrInsert(node, []).push(...rolling);
+    }
+    return Object.entries(after).some(([resource, amount]) => {
+      const growth = amount - (before[resource] ?? 0);
+      return growth > 0 && arriving.entries().some(([node, rollouts]) => {
+        const room = rooms.get(node)?.(resource) ?? 0;
+        const taken = rollouts.reduce((sum, { next }) => {
+          const size = requestsOf(next[0] ?? {})[resource] ?? 0;
+          return size > room + growth ? sum : sum + size * next.length;
+        }, 0);
+        return taken > Math.max(0, room);
+      });
+    });
   }
+
   const losers = pools.flatMap(({ members, allowed }) => {
     const rivals = pools.filter(({ reached }) => allowed.some((node) => reached.has(keyOf(node))))
       .flatMap((pool) => pool.members).filter(({ role }) => role !== "task");
@@ -133,7 +141,7 @@ export function losersOfNodes(
       Object.entries(requestsOf(each.next[0] ?? {})).some(([name, size]) => size > 0 && mayFindNoGap(each, name, size))
     );
   });
-  return [...losingDaemons, ...losers].map(({ name }) => name);
+  return [...daemons.filter(mayLoseRoom), ...losers].map(({ name }) => name);
 }
 
 function loadOf(all: readonly Exchange[]) {

@@ -247,6 +247,13 @@ Deno.test("a rollout may move into the room that a larger pod of a DaemonSet nee
   const manifests = [workload("DaemonSet", "agent", 2, requesting(3)), workload("Deployment", "web", 1, requesting(1))];
   assert.equal(await verdictOnAdding(cluster(3), ...manifests), "unknown");
   assert.equal(await verdictOnAdding(cluster(4), ...manifests), "fits");
+  const tooLarge = [
+    node("n0", { cpu: 20 }),
+    node("n1", { cpu: 3 }),
+    ...running("Deployment", "web", ["n0"], requesting(4)),
+  ];
+  const withAgent = [workload("DaemonSet", "agent", 2, requesting(1)), workload("Deployment", "web", 1, requesting(4))];
+  assert.equal(await verdictOnAdding(tooLarge, ...withAgent), "fits", "no pod of the rollout fits the small node");
 });
 
 Deno.test("another workload that waits for quota may take what a rollout frees", async () => {
@@ -259,4 +266,6 @@ Deno.test("another workload that waits for quota may take what a rollout frees",
   ];
   assert.equal(await verdictOnAdding(cluster(2), workload("StatefulSet", "db", 2, requesting(2))), "unknown");
   assert.equal(await verdictOnAdding(cluster(1), workload("StatefulSet", "db", 2, requesting(2))), "fits");
+  const withoutPods = cluster(2).slice(0, -1);
+  assert.equal(await verdictOnAdding(withoutPods, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
 });

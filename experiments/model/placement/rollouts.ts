@@ -199,7 +199,7 @@ export class Rollouts {
     return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...losers])];
   }
 
-  /** Returns the pods that other workloads lack under a quota. Their controllers create them when quota is freed. */
+  /** Returns the pods that other workloads lack under a quota. Their controllers may create them when quota is freed. */
   #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): Exchange[] {
     const replaced = new Set(this.#contents.replaced.map(({ owner }) => ownerText(owner)));
     return ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).flatMap((workload) => {
@@ -207,7 +207,8 @@ export class Rollouts {
       const namespace = namespaceOf(workload);
       if (updated.has(name) || replaced.has(name) || this.#quotas.of(namespace).length === 0) return [];
       const own = present.get(name) ?? [];
-      const pod = own[0]?.pod ?? { ...podPartOf(workload)?.pod, metadata: { namespace } };
+      const pod = own[0]?.pod ??
+        { ...podPartOf(workload)?.pod, apiVersion: "v1", kind: "Pod", metadata: { namespace } };
       const length = Math.min(replicasOf(workload) - own.length, limits.maxRolloutReplicas);
       const next = Array.from({ length }, () => pod);
       return length > 0 ? { name, role: "replicas" as const, old: [], oldNodes: [], next, unavailable: 0 } : [];
