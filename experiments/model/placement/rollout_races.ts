@@ -91,19 +91,22 @@ export function losersOfNodes(
   /** Whether the new pods of the rollouts could together take the room into which a daemon's pod grows. */
   function mayLoseRoom(daemon: Exchange): boolean {
     const targets = new Set(daemon.next.map(targetNode));
-    const [before = {}, after = {}] = [daemon.old, daemon.next].map(([pod]) => pod && requestsOf(pod));
+    // On a further node, the daemon gains its whole request.
+    const old = targets.isSubsetOf(new Set(daemon.old.map(targetNode))) ? daemon.old : [];
+    const [before = {}, after = {}] = [old, daemon.next].map(([pod]) => pod && requestsOf(pod));
     const arriving = new Map<Node, Exchange[]>();
     for (const { members, allowed } of pools) {
       const rolling = members.filter(({ old }) => old.length > 0);
       for (const node of allowed) if (targets.has(keyOf(node))) arriving.getOrInsert(node, []).push(...rolling);
     }
     return Object.entries(after).some(([resource, amount]) => {
-      const growth = amount - (before[resource] ?? 0);
-      return growth > 0 && arriving.entries().some(([node, rollouts]) => {
+      return amount > (before[resource] ?? 0) && arriving.entries().some(([node, rollouts]) => {
         const room = rooms.get(node)?.(resource) ?? 0;
+        // The old pods of the daemons end first, so a pod can arrive while the node has none of them.
+        const largestGap = room + (sumOf(daemonPods.get(keyOf(node))?.map(requestsOf) ?? [])[resource] ?? 0);
         const taken = rollouts.reduce((sum, { next }) => {
           const size = requestsOf(next[0] ?? {})[resource] ?? 0;
-          return size > room + growth ? sum : sum + size * next.length;
+          return size > largestGap ? sum : sum + size * next.length;
         }, 0);
         return taken > Math.max(0, room);
       });

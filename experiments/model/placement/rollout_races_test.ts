@@ -254,6 +254,8 @@ Deno.test("a rollout may move into the room that a larger pod of a DaemonSet nee
   ];
   const withAgent = [workload("DaemonSet", "agent", 2, requesting(1)), workload("Deployment", "web", 1, requesting(4))];
   assert.equal(await verdictOnAdding(tooLarge, ...withAgent), "fits", "no pod of the rollout fits the small node");
+  const twoAgents = [workload("DaemonSet", "other", 2, requesting(1)), ...withAgent];
+  assert.equal(await verdictOnAdding(tooLarge.with(1, node("n1", { cpu: 4 })), ...twoAgents), "unknown");
 });
 
 Deno.test("another workload that waits for quota may take what a rollout frees", async () => {
