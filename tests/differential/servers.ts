@@ -3,6 +3,7 @@ import { type ApiServerConfig, startApiServer } from "../../apiserver/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } from "../../platform/deno/mod.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
+import { requestHeadMs } from "../../platform/limits.ts";
 import { createLocalStore } from "../../store/mod.ts";
 import { writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
 import { startUpstream, type Upstream } from "../long/upstream.ts";
@@ -93,7 +94,8 @@ async function connect(kubeconfig: string, owner: AsyncDisposable): Promise<Serv
   const { endpoints: [url], tls: { ca = "", cert = "", key = "" } = {} } = readKubeconfig(
     await Deno.readTextFile(kubeconfig),
   );
-  const client = Deno.createHttpClient({ caCerts: [ca], cert, key, http2: false });
+  // The pool may hold a connection that has never had a request, which both servers close after `requestHeadMs`.
+  const client = Deno.createHttpClient({ caCerts: [ca], cert, key, http2: false, poolIdleTimeout: requestHeadMs / 2 });
   // `client` is Deno's own option, which the DOM's types do not know.
   const call = (path: string, init: RequestInit = {}) =>
     fetch(`${url}${path}`, Object.assign({ redirect: "manual" as const }, init, { client }));

@@ -142,7 +142,10 @@ function ratchetCases(): Case[] {
     await store(server, lax, { ...sample, spec });
     const body = definitionOf("Relic", schema, version);
     await until(server, 200, { method: "PATCH", path: `${definitionsPath}/relics.${group}`, body });
-    await until(server, 200, { method: "GET", path: `${path}/scale` });
+    // This refusal shows that the schema is in force. A request for the new scale subresource would show that too, but
+    // kube-apiserver may close the connection if one comes too early.
+    const faulty = { ...sample, metadata: { name: "fresh" }, spec };
+    await until(server, 422, { method: "POST", path: `${pathOf("Relic")}?dryRun=All`, body: faulty });
     return await until(server, 200, { method: "GET", path });
   }
   const mutations = [
