@@ -26,8 +26,11 @@ interface Update {
   readonly name: string;
   /** The index of each old pod's node. */
   readonly homes: readonly number[];
-  /** A surge creates a pod before it deletes one, and a StatefulSet deletes one first. */
-  readonly strategy: "surge" | "StatefulSet" | "Recreate";
+  /**
+   * A surge creates a pod before it deletes one, and a StatefulSet or DaemonSet deletes one first. A neighbour is no part
+   * of the release: it has no pods, and creates them when it can.
+   */
+  readonly strategy: "surge" | "StatefulSet" | "Recreate" | "DaemonSet" | "new DaemonSet" | "neighbour";
   readonly before: Size;
   readonly after: Size;
 }
@@ -44,27 +47,41 @@ function usageOf(updates: readonly Update[], state: State, place: number, resour
   );
 }
 
+function isDaemon({ strategy }: Update): boolean {
+  return strategy === "DaemonSet" || strategy === "new DaemonSet";
+}
+
+function hasOldPods({ strategy }: Update): boolean {
+  return strategy !== "new DaemonSet" && strategy !== "neighbour";
+}
+
+function firstStateOf(updates: readonly Update[]): State {
+  return updates.map((each) => [hasOldPods(each) ? each.homes : [], []]);
+}
+
 /** @param limits the size of each node, or of the one quota */
 function canStick(updates: readonly Update[], limits: readonly Size[]): boolean {
   const seen = new Set<string>();
   function leadsToStuck(state: State): boolean {
     if (seen.has(JSON.stringify(state))) return false;
     seen.add(JSON.stringify(state));
-    const next = updates.flatMap(({ homes: { length }, strategy }, i): State[] => {
+    const next = updates.flatMap((update, i): State[] => {
+      const { homes: { length }, strategy } = update;
       const [old = [], created = []] = state[i] ?? [];
       const total = old.length + created.length;
-      const deletes = { surge: total > length, StatefulSet: total === length, Recreate: true }[strategy];
+      const deletes = strategy === "Recreate" || (strategy === "surge" ? total > length : total === length);
       if (deletes && old.length > 0) return old.map((_, j) => state.with(i, [old.toSpliced(j, 1), created]));
       return limits.flatMap(([cpu, memory], place) => {
+        if (isDaemon(update) && [...old, ...created].includes(place)) return [];
         const grown = state.with(i, [old, [...created, place].sort()]);
         const fits = usageOf(updates, grown, place, 0) <= cpu && usageOf(updates, grown, place, 1) <= memory;
         return created.length < length && fits ? [grown] : [];
       });
     });
     if (next.length > 0) return next.some(leadsToStuck);
-    return updates.some(({ homes }, i) => state[i]?.[1].length !== homes.length);
+    return updates.some(({ homes, strategy }, i) => strategy !== "neighbour" && state[i]?.[1].length !== homes.length);
   }
-  return leadsToStuck(updates.map(({ homes }) => [homes, []]));
+  return leadsToStuck(firstStateOf(updates));
 }
 
 function specOf(size: Size, image: string): PodSpec {
@@ -76,28 +93,52 @@ function amountsOf([cpu, memory]: Size): Record<string, string> {
 }
 
 async function verdictOn(updates: readonly Update[], limits: readonly Size[], isQuota: boolean): Promise<string> {
-  const strategies = { surge: surging, StatefulSet: {}, Recreate: { strategy: { type: "Recreate" } } };
-  const kindOf = ({ strategy }: Update) => strategy === "StatefulSet" ? strategy : "Deployment";
+  const strategies: Record<string, object> = { surge: surging, Recreate: { strategy: { type: "Recreate" } } };
+  const kindOf = (each: Update) =>
+    isDaemon(each) ? "DaemonSet" : each.strategy === "StatefulSet" ? "StatefulSet" : "Deployment";
+  const { neighbours = [], released = [] } = Object.groupBy(
+    updates,
+    ({ strategy }) => strategy === "neighbour" ? "neighbours" : "released",
+  );
   const cluster = [
     ...limits.flatMap((limit, i) => [
       { ...node(`n${i}`), status: { allocatable: { ...amountsOf(isQuota ? [99, 99] : limit), pods: "99" } } },
       ...isQuota ? [objectOf("v1", "ResourceQuota", "q", { spec: { hard: amountsOf(limit) } })] : [],
     ]),
-    ...updates.flatMap((each) =>
+    ...updates.filter(hasOldPods).flatMap((each) =>
       running(kindOf(each), each.name, each.homes.map((i) => `n${i}`), specOf(each.before, "app"))
     ),
+    // The neighbour's template states no requests, so only admission shows what its pods need.
+    ...neighbours.flatMap(({ name, homes, after }) => [
+      objectOf("v1", "LimitRange", name, {
+        spec: { limits: [{ type: "Container", defaultRequest: amountsOf(after) }] },
+      }),
+      {
+        ...workload("Deployment", name, homes.length, { containers: [{ name: "c", image: "app" }] }),
+        status: { observedGeneration: 1 },
+      },
+    ]),
   ];
-  const manifests = updates.map((each) =>
+  const manifests = released.map((each) =>
     workload(kindOf(each), each.name, each.homes.length, specOf(each.after, "app:2"), strategies[each.strategy])
   );
   return await verdictOnAdding(cluster, ...manifests);
 }
 
 /** The bound for nodes is less exact, so a smaller share of the safe releases must pass there. */
-const settings = [["a quota", [0], 0.7], ["a node", [0], 0.5], ["three nodes", [0, 1, 2], 0.3]] as const;
+const settings = [
+  ["a quota", [0], 0.7, undefined],
+  ["a quota", [0], 0.7, "DaemonSet"],
+  ["a quota", [0], 0.5, "neighbour"],
+  ["a node", [0], 0.5, undefined],
+  ["three nodes", [0, 1, 2], 0.3, undefined],
+  ["three nodes", [0, 1, 2], 0.5, "DaemonSet"],
+  ["three nodes", [0, 1, 2], 0.5, "new DaemonSet"],
+] as const;
 
-for (const [shared, places, passingShare] of settings) {
-  Deno.test(`rollouts that share ${shared} fit only if no order or placement leaves one stuck`, async () => {
+for (const [shared, places, passingShare, other] of settings) {
+  const sharing = `share ${shared}${other === undefined ? "" : ` with a ${other}`}`;
+  Deno.test(`rollouts that ${sharing} fit only if no order or placement leaves one stuck`, async () => {
     const wrong: number[] = [];
     const counts = { stuck: 0, safe: 0, passed: 0 };
     for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 50)) {
@@ -109,8 +150,18 @@ for (const [shared, places, passingShare] of settings) {
         const length = places.length > 1 ? choose(1, 1, 2) : choose(1, 2, 3);
         return { name, homes: Array.from({ length }, () => choose<number>(...places)).sort(), strategy, before, after };
       });
+      if (other !== undefined) {
+        const before: Size = [choose(1, 2), 1];
+        // The bound for nodes covers only a DaemonSet that grows.
+        const after: Size = [shared === "a quota" ? choose(1, 2, 3) : before[0] + choose(1, 2), 1];
+        const homes = other === "neighbour" ? choose([0], [0, 0]) : places;
+        updates.splice(0, 1, { name: "other", homes, strategy: other, before, after });
+      }
       // The first state and the last both fit.
-      const ends = [true, false].map((isOld): State => updates.map(({ homes }) => isOld ? [homes, []] : [[], homes]));
+      const ends: State[] = [
+        firstStateOf(updates),
+        updates.map(({ homes, strategy }) => [[], strategy === "neighbour" ? [] : homes]),
+      ];
       const limits = places.map((place): Size => {
         const mostOf = (resource: 0 | 1) => Math.max(...ends.map((each) => usageOf(updates, each, place, resource)));
         // The bound for several nodes looks at one resource at a time.
@@ -268,6 +319,9 @@ Deno.test("another workload that waits for quota may take what a rollout frees",
   ];
   assert.equal(await verdictOnAdding(cluster(2), workload("StatefulSet", "db", 2, requesting(2))), "unknown");
   assert.equal(await verdictOnAdding(cluster(1), workload("StatefulSet", "db", 2, requesting(2))), "fits");
+  const rolling = { observedGeneration: 1, replicas: 1 };
+  const stalled = cluster(1).with(-2, { ...workload("Deployment", "other", 1, requesting(2)), status: rolling });
+  assert.equal(await verdictOnAdding(stalled, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
   const withoutPods = cluster(2).slice(0, -1);
   assert.equal(await verdictOnAdding(withoutPods, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
 });

@@ -12,10 +12,11 @@ import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
-import { replicasOf } from "../../objects/workloads.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
+import { Readmission } from "../writes/readmission.ts";
+import { missingPodsOf } from "./held_back.ts";
 import { type FinishedPods, Quotas } from "./quotas.ts";
 import { type Exchange, losersOfNodes, losersOfQuota } from "./rollout_races.ts";
 import type { PodState, Simulation } from "./simulation.ts";
@@ -199,19 +200,16 @@ export class Rollouts {
     return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...losers])];
   }
 
-  /** Returns the pods that other workloads lack under a quota. Their controllers may create them when quota is freed. */
+  /** Returns the other workloads that lack pods under a quota. */
   #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): Exchange[] {
     const replaced = new Set(this.#contents.replaced.map(({ owner }) => ownerText(owner)));
+    const admission = new Readmission(this.#contents, this.#features);
     return ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).flatMap((workload) => {
       const name = nameOf(workload);
       const namespace = namespaceOf(workload);
       if (updated.has(name) || replaced.has(name) || this.#quotas.of(namespace).length === 0) return [];
-      const own = present.get(name) ?? [];
-      const pod = own[0]?.pod ??
-        { ...podPartOf(workload)?.pod, apiVersion: "v1", kind: "Pod", metadata: { namespace } };
-      const length = Math.min(replicasOf(workload) - own.length, limits.maxRolloutReplicas);
-      const next = Array.from({ length }, () => pod);
-      return length > 0 ? { name, role: "replicas" as const, old: [], oldNodes: [], next, unavailable: 0 } : [];
+      const next = missingPodsOf(workload, present.get(name)?.map(({ pod }) => pod) ?? [], admission);
+      return next.length > 0 ? { name, role: "replicas" as const, old: [], oldNodes: [], next, unavailable: 0 } : [];
     });
   }
 
