@@ -76,7 +76,7 @@ async function requireAccount(
 }
 
 const tokenPath = "/var/run/secrets/kubernetes.io/serviceaccount";
-const tokenVolumePrefix = "kube-api-access-";
+export const tokenVolumePrefix = "kube-api-access-";
 
 /** Mounts the token volume at the standard path in each container that has no mount there yet. */
 function mountToken({ random }: Deps, spec: Json): void {

@@ -168,6 +168,10 @@ export const plainSentences = {
     listing("Pods whose variables or arguments may change, which the API refuses"),
     "If they do change, delete the pods first.",
   ),
+  "pod-may-lose-field": withAdvice(
+    listing("These pods have fields that their manifests lack, and the API refuses an update that drops one"),
+    "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
+  ),
   "recreated": listing(
     "These Jobs are counted as if they ran again, although that happens only if they are deleted first",
   ),
@@ -176,7 +180,7 @@ export const plainSentences = {
     "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
   ),
   "pod-stays": listing(
-    "These pods are unchanged, unless their manifests drop a field, which the API would refuse",
+    "These pods are unchanged, unless their manifests drop a nodeName or priority, which the API would refuse",
   ),
   "incomplete-in-input": listing("Not compared with the cluster's version, which is incomplete in the input"),
   "default-class-kept": listing(

@@ -20,6 +20,7 @@ import {
   hasRedactableValues,
   keepsBarePod,
   keepsValues,
+  mayDropField,
 } from "./template_changes.ts";
 import { type ObjectUpdate, updateOf } from "./updated_objects.ts";
 
@@ -65,6 +66,7 @@ export function conflictsOf(
   const finishedJobs: KubeObject[] = [];
   const staying: string[] = [];
   const hidden: string[] = [];
+  const reduced: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
   const taken: Mention[] = [];
@@ -88,7 +90,8 @@ export function conflictsOf(
       refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
     } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
-      (hashes === undefined && hasRedactableValues(object) ? hidden : staying).push(nameOf(object));
+      if (hashes === undefined && hasRedactableValues(object)) hidden.push(nameOf(object));
+      else (mayDropField(object, before) ? reduced : staying).push(nameOf(object));
     } else if (isFixed && !getPath(before, "status", "active")) recreated.push(object);
     if (object.kind === "Job" && isJobFinished(before as Job)) finishedJobs.push(object);
   }
@@ -121,6 +124,7 @@ export function conflictsOf(
       unproven,
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
+    ...remarkOn("unknown", "pod-may-lose-field", reduced),
     // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
     ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({
       ...each,

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { node, objectOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 
 Deno.test("an existing bare pod stays if its manifest is unchanged, and is otherwise unknown", async () => {
   const spec = { nodeName: "n0", containers: [{ name: "c", image: "i" }] };
@@ -43,7 +44,41 @@ Deno.test("an injected container is no change of a bare pod's requests", async (
   const running = objectOf("v1", "Pod", "p", { metadata: { uid: "1" }, spec: { ...spec, containers } });
   const manifests = { "app.yaml": [objectOf("v1", "Pod", "p", { spec })] };
   const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
-  assert.equal(answerIn(outcome).verdict, "fits");
+  assert.equal(answerIn(outcome).verdict, "unknown", "the earlier manifest may have had that container");
+});
+
+Deno.test("a bare pod is doubted for each field that only its earlier manifest explains", async () => {
+  const podOf = (container: object, spec: object = {}, metadata: object = {}) =>
+    objectOf("v1", "Pod", "p", { metadata, spec: { containers: [{ name: "c", image: "i", ...container }], ...spec } });
+  const token = { name: "kube-api-access-abcde" };
+  const admitted = {
+    nodeName: "n0",
+    priority: 0,
+    preemptionPolicy: "PreemptLowerPriority",
+    serviceAccountName: "default",
+    volumes: [{ ...token, projected: { sources: [{ serviceAccountToken: { path: "token" } }] } }],
+    tolerations: [{ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" }],
+  };
+  const limited = { resources: { requests: { cpu: "0" }, limits: { cpu: "1" } } };
+  const annotations = { "kubernetes.io/limit-ranger": "LimitRanger plugin set: cpu limit for container c" };
+  const unlimited = { resources: { requests: { cpu: "0" } } };
+  const cases = [
+    ["fits", unlimited, {}, {}],
+    ["fits", limited, {}, { annotations }],
+    ["unknown", limited, {}, {}],
+    ["unknown", { ...unlimited, ports: [{ containerPort: 80 }] }, {}, {}],
+    ["unknown", unlimited, { nodeSelector: { [hostLabel]: "n0" } }, {}],
+    ["unknown", unlimited, { serviceAccountName: "own" }, {}],
+    ["unknown", unlimited, { tolerations: [{ key: "own", operator: "Exists" }] }, {}],
+    ["unknown", unlimited, { volumes: [...admitted.volumes, { name: "own", emptyDir: {} }] }, {}],
+  ] as const;
+  for (const [expected, container, spec, metadata] of cases) {
+    const volumeMounts = [{ ...token, mountPath: "/token" }];
+    const running = podOf({ ...container, volumeMounts }, { ...admitted, ...spec }, metadata);
+    const manifests = { "app.yaml": [podOf(unlimited)] };
+    const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+    assert.equal(answerIn(outcome).verdict, expected, JSON.stringify([container, spec, metadata]));
+  }
 });
 
 Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {

@@ -2,13 +2,16 @@
 import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isPodTerminal } from "../../../api/pods.ts";
+import { allContainers, isPodTerminal } from "../../../api/pods.ts";
+import { tokenVolumePrefix } from "../../../apiserver/admission/service_account.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
+import { isPinnedByCreator } from "../../input/field_origins.ts";
 import { Redactor } from "../../input/redact.ts";
 import type { ValueHashes } from "../../input/types.ts";
 import { valueHashesOf } from "../../input/value_hashes.ts";
 import { claimsOf, podPartOf } from "../../objects/objects.ts";
 import { replicasOf } from "../../objects/workloads.ts";
+import { withoutDefaultResources } from "../default_resources.ts";
 import { isHook } from "../helm/hooks.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 
@@ -66,9 +69,33 @@ export function keepsPods(object: KubeObject, before: KubeObject, hashes?: Value
 /** Returns whether a bare pod has all that its manifest states, so that applying that leaves the pod where it is. */
 export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: ValueHashes): boolean {
   if (isHook(object) || isPodTerminal(before) || before.metadata?.deletionTimestamp !== undefined) return false;
-  const specOf = (each: KubeObject) => withoutEmpty(getPath(withEqualPlaceholders(asRead(each)), "spec"));
   return changedValueOf(object, before, hashes) === undefined && isPartOf(specOf(object), specOf(before)) &&
     equalJson(object.metadata?.labels ?? {}, before.metadata?.labels ?? {});
+}
+
+/**
+ * Returns whether a bare pod has a field that neither its manifest nor the control plane explains. That is from a
+ * webhook or from the earlier manifest, and the API refuses an update that drops it.
+ */
+export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boolean {
+  const pod: Pod = clone(withoutDefaultResources(before));
+  const { spec = { containers: [] } } = pod;
+  const isNotToken = ({ name }: { readonly name: string }) => !name.startsWith(tokenVolumePrefix);
+  spec.volumes = spec.volumes?.filter(isNotToken) ?? [];
+  for (const each of allContainers(spec)) each.volumeMounts = each.volumeMounts?.filter(isNotToken) ?? [];
+  spec.tolerations =
+    spec.tolerations?.filter(({ key = "", effect }) =>
+      effect !== "NoExecute" || !/^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(key)
+    ) ?? [];
+  if (!isPinnedByCreator(before)) delete spec.nodeName;
+  if (spec.serviceAccountName === "default") Object.assign(spec, { serviceAccountName: "", serviceAccount: "" });
+  delete spec.priority;
+  delete spec.preemptionPolicy;
+  return !isPartOf(specOf(pod), specOf(manifest));
+}
+
+function specOf(pod: KubeObject): unknown {
+  return withoutEmpty(getPath(withEqualPlaceholders(asRead(pod)), "spec"));
 }
 
 /** Returns whether a template has variables or commands that a redacted dump hides. */
