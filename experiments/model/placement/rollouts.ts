@@ -14,11 +14,12 @@ import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
+import { missingPodsIn } from "../missing_pods.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
-import { Readmission } from "../writes/readmission.ts";
-import { missingPodsOf } from "./held_back.ts";
+import { workloadsThatMayLackNode } from "./node_races.ts";
+import { workloadsThatMayLackQuota } from "./quota_races.ts";
 import { type FinishedPods, Quotas } from "./quotas.ts";
-import { type Exchange, losersOfNodes, losersOfQuota } from "./rollout_races.ts";
+import type { RolloutPods } from "./rollout_pods.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
 export interface RolloutPlan {
@@ -80,7 +81,7 @@ function batchOf(old: readonly PodState[], next: readonly ClusterPod[], surge: n
   };
 }
 
-function exchangeOf(name: string, batches: readonly Batch[]): Exchange {
+function rolloutPodsOf(name: string, batches: readonly Batch[]): RolloutPods {
   const isDaemon = batches.some(({ missing }) => missing[0]?.owner.kind === "DaemonSet");
   const replacing = batches.find(({ old }) => old.length > 0);
   return {
@@ -94,7 +95,7 @@ function exchangeOf(name: string, batches: readonly Batch[]): Exchange {
 }
 
 /** Returns one pod of each Job and last hook, since the pods of a task can take turns. */
-function tasksOf(added: ReadonlySet<ClusterPod>): Exchange[] {
+function tasksOf(added: ReadonlySet<ClusterPod>): RolloutPods[] {
   const brief = added.values().filter(({ hook, owner }) => hook ? hook === "post" : owner.kind.endsWith("Job"));
   const samples = new Map(brief.map(({ owner, pod }) => [ownerText(owner), pod]));
   return [...samples].map(([name, pod]) => ({
@@ -183,8 +184,8 @@ export class Rollouts {
       }),
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
-    const exchanges = names.map((name) => exchangeOf(name, batchesByName.get(name) ?? []));
-    const losers = this.#losersOf(exchanges, tasksOf(added), this.#heldBack(old, new Set(names)));
+    const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
+    const atRisk = this.#atRiskOf(changes, tasksOf(added), this.#heldBack(old, new Set(names)));
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -197,31 +198,33 @@ export class Rollouts {
       hasChanged = queues.map(({ batches }) => this.#step(batches)).includes(true);
       queues = queues.filter(({ batches }) => batches.length > 0);
     }
-    return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...losers])];
+    return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...atRisk])];
   }
 
   /** Returns the other workloads that lack pods under a quota. */
-  #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): Exchange[] {
+  #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): RolloutPods[] {
     const replaced = new Set(this.#contents.replaced.map(({ owner }) => ownerText(owner)));
-    const admission = new Readmission(this.#contents, this.#features);
-    return ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).flatMap((workload) => {
-      const name = nameOf(workload);
-      const namespace = namespaceOf(workload);
-      if (updated.has(name) || replaced.has(name) || this.#quotas.of(namespace).length === 0) return [];
-      const next = missingPodsOf(workload, present.get(name)?.map(({ pod }) => pod) ?? [], admission);
-      return next.length > 0 ? { name, role: "replicas" as const, old: [], oldNodes: [], next, unavailable: 0 } : [];
-    });
+    const others = ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).filter((
+      each,
+    ) => !updated.has(nameOf(each)) && !replaced.has(nameOf(each)) && this.#quotas.of(namespaceOf(each)).length > 0);
+    const withPods = new Map(others.map((each) => [each, present.get(nameOf(each))?.map(({ pod }) => pod) ?? []]));
+    return [...missingPodsIn(withPods, this.#contents, this.#features)]
+      .map(([name, next]) => ({ name, role: "replicas", old: [], oldNodes: [], next, unavailable: 0 }));
   }
 
   /** Returns the names of the workloads that another order or placement may leave stuck. */
-  #losersOf(exchanges: readonly Exchange[], tasks: readonly Exchange[], heldBack: readonly Exchange[]): string[] {
-    if (this.#plan.areSeparate || exchanges.length + tasks.length + heldBack.length < 2) return [];
-    const exchanged = new Set(exchanges.flatMap(({ old }) => old));
+  #atRiskOf(
+    changes: readonly RolloutPods[],
+    tasks: readonly RolloutPods[],
+    heldBack: readonly RolloutPods[],
+  ): string[] {
+    if (this.#plan.areSeparate || changes.length + tasks.length + heldBack.length < 2) return [];
+    const changed = new Set(changes.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
-    for (const { pod, node } of this.#simulation.pods) if (!exchanged.has(pod)) staying.getOrInsert(node, []).push(pod);
+    for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
     return [
-      ...losersOfQuota([...exchanges, ...heldBack], this.#quotas),
-      ...losersOfNodes([...exchanges, ...tasks], this.#contents.nodes, staying),
+      ...workloadsThatMayLackQuota([...changes, ...heldBack], this.#quotas),
+      ...workloadsThatMayLackNode([...changes, ...tasks], this.#contents.nodes, staying),
     ];
   }
 

@@ -1,0 +1,40 @@
+/** Finds the pods that workloads lack under a quota. Their controllers create them when a rollout frees enough of it. */
+import type { Deployment, Pod } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import type { Features } from "../../api/versions/mod.ts";
+import { nameOf } from "../objects/objects.ts";
+import { hasUnfinishedRollout, replicasOf } from "../objects/workloads.ts";
+import type { ClusterContents } from "./contents.ts";
+import { withLargerResources } from "./default_resources.ts";
+import * as limits from "./limits.ts";
+import { newPodsOf } from "./new_pods.ts";
+import { Readmission } from "./writes/readmission.ts";
+
+/**
+ * Returns the missing pods of each workload that has any, by its name.
+ * @param workloads Deployments and StatefulSets, with the pods that they have
+ */
+export function missingPodsIn(
+  workloads: ReadonlyMap<KubeObject, readonly Pod[]>,
+  contents: ClusterContents,
+  features: Features,
+): Map<string, Pod[]> {
+  const admission = new Readmission(contents, features);
+  return new Map(
+    workloads.entries().map(([each, present]) => [nameOf(each), missingPodsOf(each, present, admission)] as const)
+      .filter(([, missing]) => missing.length > 0),
+  );
+}
+
+function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission: Readmission): Pod[] {
+  const { spec, status, metadata }: Deployment = workload;
+  const isObserved = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
+  const updated = isObserved ? status?.updatedReplicas ?? 0 : 0;
+  const wanted = replicasOf(workload) - (hasUnfinishedRollout(workload) ? updated : present.length);
+  if (wanted <= 0) return [];
+  const single = { ...workload, spec: { ...spec, replicas: 1 } };
+  const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {}, workload);
+  // Only a running pod shows the containers that webhooks inject.
+  const pod = present[0] === undefined ? admitted : withLargerResources(present[0], admitted);
+  return Array.from({ length: Math.min(wanted, limits.maxRolloutReplicas) }, () => pod);
+}
