@@ -33,7 +33,7 @@ function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission:
   const wanted = replicasOf(workload) - (hasUnfinishedRollout(workload) ? updated : present.length);
   if (wanted <= 0) return [];
   const single = { ...workload, spec: { ...spec, replicas: 1 } };
-  const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {}, workload);
+  const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {});
   // Only a running pod shows the containers that webhooks inject.
   const pod = present[0] === undefined ? admitted : withLargerResources(present[0], admitted);
   return Array.from({ length: Math.min(wanted, limits.maxRolloutReplicas) }, () => pod);
