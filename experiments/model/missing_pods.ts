@@ -1,6 +1,7 @@
 /** Finds the pods that workloads lack under a quota. Their controllers create them when a rollout frees enough of it. */
 import type { Deployment, Pod } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
+import { allContainers } from "../../api/pods.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { nameOf } from "../objects/objects.ts";
 import { hasUnfinishedRollout, replicasOf } from "../objects/workloads.ts";
@@ -34,7 +35,20 @@ function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission:
   if (wanted <= 0) return [];
   const single = { ...workload, spec: { ...spec, replicas: 1 } };
   const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {});
-  // Only a running pod shows the containers that webhooks inject.
-  const pod = present[0] === undefined ? admitted : withLargerResources(present[0], admitted);
+  const pod = present[0] === undefined ? admitted : withContainersOf(present[0], admitted);
   return Array.from({ length: Math.min(wanted, limits.maxRolloutReplicas) }, () => pod);
+}
+
+/** Only a running pod shows the containers that webhooks inject, and only the template shows those that it has gained. */
+function withContainersOf(running: Readonly<Pod>, admitted: Readonly<Pod>): Pod {
+  const pod = withLargerResources(running, admitted);
+  const names = new Set(allContainers(running.spec).map(({ name }) => name));
+  const unionOf = (field: "containers" | "initContainers") => [
+    ...pod.spec?.[field] ?? [],
+    ...admitted.spec?.[field]?.filter(({ name }) => !names.has(name)) ?? [],
+  ];
+  return {
+    ...pod,
+    spec: { ...pod.spec, containers: unionOf("containers"), initContainers: unionOf("initContainers") },
+  };
 }

@@ -66,7 +66,6 @@ function roomsOf(
   staying: ReadonlyMap<string | null, readonly Pod[]>,
   daemons: readonly RolloutPods[],
 ): NodeRoom[] {
-  const largerPodsOf = ({ old, next }: RolloutPods) => old[0] && !needsMore(next[0] ?? {}, old[0]) ? old : next;
   const daemonPods = Map.groupBy(daemons.flatMap(largerPodsOf), targetNode);
   return nodes.map((node) => {
     const own = totalOf(daemonPods.get(keyOf(node)) ?? []);
@@ -74,6 +73,16 @@ function roomsOf(
     const allocatable = resourcesOf(node);
     return { node, daemons: own, free: (resource) => (allocatable[resource] ?? 0) - (used[resource] ?? 0) };
   });
+}
+
+/** Returns the larger of a daemon's old and new pod, for each node that has either. */
+function largerPodsOf({ old, next }: RolloutPods): Pod[] {
+  const byNode = new Map(old.map((pod) => [targetNode(pod), pod]));
+  for (const pod of next) {
+    const earlier = byNode.get(targetNode(pod));
+    if (earlier === undefined || needsMore(pod, earlier)) byNode.set(targetNode(pod), pod);
+  }
+  return [...byNode.values()];
 }
 
 function poolsOf(changes: readonly RolloutPods[], rooms: readonly NodeRoom[]): Pool[] {

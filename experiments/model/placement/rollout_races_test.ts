@@ -30,7 +30,14 @@ interface Update {
    * A surge creates a pod before it deletes one, and a StatefulSet or DaemonSet deletes one first. A neighbour is no part
    * of the release: it has no pods, and creates them when it can.
    */
-  readonly strategy: "surge" | "StatefulSet" | "Recreate" | "DaemonSet" | "new DaemonSet" | "neighbour";
+  readonly strategy:
+    | "surge"
+    | "StatefulSet"
+    | "Recreate"
+    | "DaemonSet"
+    | "new DaemonSet"
+    | "wider DaemonSet"
+    | "neighbour";
   readonly before: Size;
   readonly after: Size;
 }
@@ -48,15 +55,17 @@ function usageOf(updates: readonly Update[], state: State, place: number, resour
 }
 
 function isDaemon({ strategy }: Update): boolean {
-  return strategy === "DaemonSet" || strategy === "new DaemonSet";
+  return strategy.endsWith("DaemonSet");
 }
 
-function hasOldPods({ strategy }: Update): boolean {
-  return strategy !== "new DaemonSet" && strategy !== "neighbour";
+/** A wider DaemonSet has had a pod on the first node only. */
+function oldHomesOf({ strategy, homes }: Update): readonly number[] {
+  if (strategy === "new DaemonSet" || strategy === "neighbour") return [];
+  return strategy === "wider DaemonSet" ? [0] : homes;
 }
 
 function firstStateOf(updates: readonly Update[]): State {
-  return updates.map((each) => [hasOldPods(each) ? each.homes : [], []]);
+  return updates.map((each) => [oldHomesOf(each), []]);
 }
 
 /** @param limits the size of each node, or of the one quota */
@@ -105,8 +114,11 @@ async function verdictOn(updates: readonly Update[], limits: readonly Size[], is
       { ...node(`n${i}`), status: { allocatable: { ...amountsOf(isQuota ? [99, 99] : limit), pods: "99" } } },
       ...isQuota ? [objectOf("v1", "ResourceQuota", "q", { spec: { hard: amountsOf(limit) } })] : [],
     ]),
-    ...updates.filter(hasOldPods).flatMap((each) =>
-      running(kindOf(each), each.name, each.homes.map((i) => `n${i}`), specOf(each.before, "app"))
+    ...updates.filter((each) => oldHomesOf(each).length > 0).flatMap((each) =>
+      running(kindOf(each), each.name, oldHomesOf(each).map((i) => `n${i}`), {
+        ...specOf(each.before, "app"),
+        ...each.strategy === "wider DaemonSet" && { nodeSelector: { [hostLabel]: "n0" } },
+      })
     ),
     // The neighbour's template states no requests, so only admission shows what its pods need.
     ...neighbours.flatMap(({ name, homes, after }) => [
@@ -134,6 +146,7 @@ const settings = [
   ["three nodes", [0, 1, 2], 0.3, undefined],
   ["three nodes", [0, 1, 2], 0.5, "DaemonSet"],
   ["three nodes", [0, 1, 2], 0.5, "new DaemonSet"],
+  ["three nodes", [0, 1, 2], 0.5, "wider DaemonSet"],
 ] as const;
 
 for (const [shared, places, passingShare, other] of settings) {
@@ -152,8 +165,9 @@ for (const [shared, places, passingShare, other] of settings) {
       });
       if (other !== undefined) {
         const before: Size = [choose(1, 2), 1];
-        // The bound for nodes covers only a DaemonSet that grows.
-        const after: Size = [shared === "a quota" ? choose(1, 2, 3) : before[0] + choose(1, 2), 1];
+        // The bound for nodes covers only a DaemonSet that grows or gains nodes.
+        const growth = other === "wider DaemonSet" ? choose(0, 0, 1) : choose(1, 2);
+        const after: Size = [shared === "a quota" ? choose(1, 2, 3) : before[0] + growth, 1];
         const homes = other === "neighbour" ? choose([0], [0, 0]) : places;
         updates.splice(0, 1, { name: "other", homes, strategy: other, before, after });
       }
@@ -322,6 +336,13 @@ Deno.test("another workload that waits for quota may take what a rollout frees",
   const rolling = { observedGeneration: 1, replicas: 1 };
   const stalled = cluster(1).with(-2, { ...workload("Deployment", "other", 1, requesting(2)), status: rolling });
   assert.equal(await verdictOnAdding(stalled, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
+  const renamed = { containers: requesting(3).containers.map((each) => ({ ...each, name: "renamed" })) };
+  const withOtherContainer = [
+    ...cluster(1).slice(0, -2).with(1, objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: "7" } } })),
+    { ...workload("Deployment", "other", 1, renamed), status: rolling },
+    ...podsOf("Deployment", "other", ["n0"], requesting(1)),
+  ];
+  assert.equal(await verdictOnAdding(withOtherContainer, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
   const withoutPods = cluster(2).slice(0, -1);
   assert.equal(await verdictOnAdding(withoutPods, workload("StatefulSet", "db", 2, requesting(2))), "unknown");
 });

@@ -5,7 +5,6 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers, isPodTerminal } from "../../../api/pods.ts";
 import { tokenVolumePrefix } from "../../../apiserver/admission/service_account.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { isPinnedByCreator } from "../../input/field_origins.ts";
 import { Redactor } from "../../input/redact.ts";
 import type { ValueHashes } from "../../input/types.ts";
 import { valueHashesOf } from "../../input/value_hashes.ts";
@@ -74,8 +73,8 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
 }
 
 /**
- * Returns whether a bare pod has a field that neither its manifest nor the control plane explains. That is from a
- * webhook or from the earlier manifest, and the API refuses an update that drops it.
+ * Returns whether a bare pod has a field that its manifest lacks, other than those that every pod gets and a
+ * LimitRange's defaults. It may be from the earlier manifest, and the API refuses an update that drops it.
  */
 export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boolean {
   const pod: Pod = clone(withoutDefaultResources(before));
@@ -87,7 +86,7 @@ export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boole
     spec.tolerations?.filter(({ key = "", effect }) =>
       effect !== "NoExecute" || !/^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(key)
     ) ?? [];
-  if (!isPinnedByCreator(before)) delete spec.nodeName;
+  delete spec.nodeName;
   if (spec.serviceAccountName === "default") Object.assign(spec, { serviceAccountName: "", serviceAccount: "" });
   delete spec.priority;
   delete spec.preemptionPolicy;
