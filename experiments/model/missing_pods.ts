@@ -41,11 +41,11 @@ function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission:
 
 /** Only a running pod shows the containers that webhooks inject, and only the template shows those that it has gained. */
 function withContainersOf(running: Readonly<Pod>, admitted: Readonly<Pod>): Pod {
-  const pod = withLargerResources(running, admitted);
-  const names = new Set(allContainers(running.spec).map(({ name }) => name));
+  const pod = withLargerResources(admitted, running);
+  const names = new Set(allContainers(admitted.spec).map(({ name }) => name));
   const unionOf = (field: "containers" | "initContainers") => [
     ...pod.spec?.[field] ?? [],
-    ...admitted.spec?.[field]?.filter(({ name }) => !names.has(name)) ?? [],
+    ...running.spec?.[field]?.filter(({ name }) => !names.has(name)) ?? [],
   ];
   return {
     ...pod,

@@ -75,14 +75,14 @@ function roomsOf(
   });
 }
 
-/** Returns the larger of a daemon's old and new pod, for each node that has either. */
+/** Returns a daemon's old pods, but its new pod on each node that has no old one or where the new one needs more. */
 function largerPodsOf({ old, next }: RolloutPods): Pod[] {
-  const byNode = new Map(old.map((pod) => [targetNode(pod), pod]));
+  const byNode = Map.groupBy(old, targetNode);
   for (const pod of next) {
-    const earlier = byNode.get(targetNode(pod));
-    if (earlier === undefined || needsMore(pod, earlier)) byNode.set(targetNode(pod), pod);
+    const earlier = byNode.get(targetNode(pod))?.[0];
+    if (earlier === undefined || needsMore(pod, earlier)) byNode.set(targetNode(pod), [pod]);
   }
-  return [...byNode.values()];
+  return [...byNode.values()].flat();
 }
 
 function poolsOf(changes: readonly RolloutPods[], rooms: readonly NodeRoom[]): Pool[] {
