@@ -1,3 +1,7 @@
+import type { DaemonSet, Deployment } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
+import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { isBarePod } from "../input/workloads.ts";
 import { advice, rollWithoutSurge } from "../remedies/remedies.ts";
 import type { Cause, Diagnosis } from "../weakness.ts";
@@ -16,7 +20,9 @@ export const stepFails: Cause = {
       return {
         severity: kind === "room" && !subject.hasRealNodes ? "warning" : "error",
         explanation: stuckText(evidence),
-        remedy: rollWithoutSurge(workload, "Leave a node for the surge pod"),
+        remedy: surges(workload.object)
+          ? rollWithoutSurge(workload, "Leave a node for the surge pod")
+          : advice("Leave a node that can take its new pod."),
       };
     },
     "not evicted": ({ refusal: { reason, node }, workload }) => {
@@ -40,6 +46,12 @@ export const stepFails: Cause = {
       obstacle?.kind === "no controller" ? barePodOn(hostsOf(workload)[0]) : undefined,
   },
 };
+
+/** The casts follow a check of the kind. */
+function surges(object: KubeObject): boolean {
+  if (object.kind === "DaemonSet") return allowsSurge(object as DaemonSet);
+  return object.kind === "Deployment" && rolloutLimitsOf(object as Deployment).surge > 0;
+}
 
 function barePodOn(node = "its node"): Diagnosis {
   return {

@@ -12,6 +12,11 @@ Deno.test("stepFails claims a rollout whose surge pod finds no node", async () =
   assert.equal(web.claim(stepFails, "down"), "");
 });
 
+Deno.test("stepFails does not advise against the surge of a rollout that has none", async () => {
+  const set = await fixture([app({ kind: "StatefulSet" })]);
+  assert.match(set.claim(stepFails, "stuck", blocked("room", "rollout")), /Leave a node that can take its new pod/);
+});
+
 Deno.test("stepFails claims all that happens to a pod without a controller", async () => {
   const bare = await fixture([app({ kind: "Pod", on: ["n0"] })]);
   assert.match(
