@@ -58,7 +58,7 @@ export function markFieldOrigins(object: KubeObject): void {
   const { metadata = {} } = object;
   const setsNode = (entry: unknown) =>
     !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
-  if (object.kind === "Pod" && metadata.ownerReferences?.length && items(metadata.managedFields).some(setsNode)) {
+  if (object.kind === "Pod" && items(metadata.managedFields).some(setsNode)) {
     metadata.annotations = { ...metadata.annotations, [pinAnnotation]: "true" };
   }
   markEdits(object);

@@ -5,6 +5,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers, isPodTerminal } from "../../../api/pods.ts";
 import { tokenVolumePrefix } from "../../../apiserver/admission/service_account.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
+import { isPinnedByCreator } from "../../input/field_origins.ts";
 import { Redactor } from "../../input/redact.ts";
 import type { ValueHashes } from "../../input/types.ts";
 import { valueHashesOf } from "../../input/value_hashes.ts";
@@ -13,6 +14,9 @@ import { replicasOf } from "../../objects/workloads.ts";
 import { withoutDefaultResources } from "../default_resources.ts";
 import { isHook } from "../helm/hooks.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
+
+/** These fields of a pod are maps, or structs that are no pointers. */
+const absentIfEmpty = /^(metadata|labels|matchLabels|nodeSelector|overhead|limits|requests|options|volumeAttributes)$/;
 
 /** A dump has placeholders for its free text and may lack annotations, so those are made equal on both sides. */
 export function comparable(object: KubeObject): KubeObject {
@@ -86,7 +90,7 @@ export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boole
     spec.tolerations?.filter(({ key = "", effect }) =>
       effect !== "NoExecute" || !/^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(key)
     ) ?? [];
-  delete spec.nodeName;
+  if (!isPinnedByCreator(before)) delete spec.nodeName;
   if (spec.serviceAccountName === "default") Object.assign(spec, { serviceAccountName: "", serviceAccount: "" });
   delete spec.priority;
   delete spec.preemptionPolicy;
@@ -111,7 +115,7 @@ function isPartOf(part: unknown, whole: unknown): boolean {
     );
   }
   if (!isRecord(part)) return part === whole;
-  return Object.entries(part).every(([key, value]) => isPartOf(value, getPath(whole, key)));
+  return isRecord(whole) && Object.entries(part).every(([key, value]) => isPartOf(value, getPath(whole, key)));
 }
 
 /** Returns whether a pending pod of a workload stays after an update, until somebody deletes it. */
@@ -135,11 +139,11 @@ function annotationsOf(workload: KubeObject): Record<string, string> {
   return podPartOf(asRead(workload))?.pod.metadata?.annotations ?? {};
 }
 
-/** The API leaves out the empty and null fields that charts often write. */
-function withoutEmpty(value: unknown): unknown {
-  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map(withoutEmpty);
+/** The API leaves out the null fields and the empty lists and maps that charts often write, but keeps `affinity: {}`. */
+function withoutEmpty(value: unknown, field = ""): unknown {
+  if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((item) => withoutEmpty(item));
   if (!isRecord(value)) return value === null || value === "" ? undefined : value;
-  const entries = Object.entries(value).map(([key, field]) => [key, withoutEmpty(field)])
-    .filter(([, field]) => field !== undefined);
-  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+  const entries = Object.entries(value).map(([key, inner]) => [key, withoutEmpty(inner, key)])
+    .filter(([, inner]) => inner !== undefined);
+  return entries.length === 0 && absentIfEmpty.test(field) ? undefined : Object.fromEntries(entries);
 }

@@ -31,6 +31,13 @@ Deno.test("an equal template keeps the pods only if the status shows a finished 
   }
 });
 
+Deno.test("an empty struct changes a template, since the API stores it", () => {
+  const status = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 };
+  const before = { ...workload("Deployment", "a", 1, requesting(1)), status };
+  const manifest = workload("Deployment", "a", 1, requesting(1, { affinity: {} }));
+  assert.equal(keepsPods(manifest, before, valueHashesOf(before)), false);
+});
+
 Deno.test("an ordered StatefulSet keeps a pending pod only within its replicas", () => {
   const set = workload("StatefulSet", "db", 2, requesting(1));
   assert.deepEqual(podsOf("StatefulSet", "db", ["", "", ""], requesting(1)).map((pod) => keepsPendingPod(set, pod)), [
