@@ -1,30 +1,71 @@
-/** Finds the pods that workloads lack under a quota. Their controllers create them when a rollout frees enough of it. */
-import type { Deployment, Pod } from "../../api/gen/types.ts";
+/** Finds the pods that workloads lack under a quota. Their controllers create them when an update frees enough of it. */
+import type { Deployment, Pod, ResourceQuota } from "../../api/gen/types.ts";
+import { equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
+import { pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
-import { nameOf } from "../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
+import { ownerText } from "../objects/owners.ts";
 import { hasUnfinishedRollout, replicasOf } from "../objects/workloads.ts";
-import type { ClusterContents } from "./contents.ts";
+import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { withLargerResources } from "./default_resources.ts";
 import * as limits from "./limits.ts";
 import { newPodsOf } from "./new_pods.ts";
+import { Quotas } from "./placement/quotas.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
- * Returns the missing pods of each workload that has any, by its name.
- * @param workloads Deployments and StatefulSets, with the pods that they have
+ * Returns the missing pods of each Deployment and StatefulSet that has any under a quota, by its name.
+ * @param released the names of the workloads to leave out, because they get their pods from the manifests
  */
 export function missingPodsIn(
-  workloads: ReadonlyMap<KubeObject, readonly Pod[]>,
   contents: ClusterContents,
+  released: ReadonlySet<string>,
   features: Features,
 ): Map<string, Pod[]> {
+  const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
+  const replaced = new Set(contents.replaced.map(({ owner }) => ownerText(owner)));
+  const workloads = ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(contents.objects, kind))
+    .filter((each) => limited.has(namespaceOf(each)) && !released.has(nameOf(each)) && !replaced.has(nameOf(each)));
+  if (workloads.length === 0) return new Map();
+  const present = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
   const admission = new Readmission(contents, features);
-  return new Map(
-    workloads.entries().map(([each, present]) => [nameOf(each), missingPodsOf(each, present, admission)] as const)
-      .filter(([, missing]) => missing.length > 0),
+  return new Map(workloads.flatMap((each) => {
+    const missing = missingPodsOf(each, present.get(nameOf(each))?.map(({ pod }) => pod) ?? [], admission);
+    return missing.length > 0 ? [[nameOf(each), missing]] : [];
+  }));
+}
+
+/**
+ * Returns the names of the workloads whose added pods may lose their quota to the missing pods of others. That needs
+ * manifests that change a quota or end a pod, since the others' pods stay refused otherwise.
+ * @param earlier the objects of the cluster before the update
+ */
+export function workloadsThatMayLoseFreedQuota(
+  contents: ClusterContents,
+  added: ReadonlySet<ClusterPod>,
+  earlier: readonly KubeObject[],
+  features: Features,
+): string[] {
+  const reported = ofKind<ResourceQuota>(earlier, "ResourceQuota");
+  const specs = new Map(
+    ofKind<ResourceQuota>(contents.objects, "ResourceQuota").map((each) => [nameOf(each), each.spec]),
   );
+  const ended = contents.replaced.map(({ pod }) => pod);
+  const changed = reported.filter((each) => !equalJson(each.spec, specs.get(nameOf(each))));
+  const freed = new Set([...changed, ...ended].map(namespaceOf));
+  // The first hooks have ended before anything is freed.
+  const arriving = [...added].filter(({ owner, hook }) => (!hook || hook === "post") && freed.has(owner.namespace));
+  if (arriving.length === 0) return [];
+  const owners = arriving.map(({ owner }) => owner);
+  const staying = contents.pods.filter((each) => !added.has(each) && each.refusal === undefined && !isEnding(each));
+  const present = [...staying, ...contents.finished].map(({ pod }) => pod);
+  const quotas = new Quotas(contents.objects, { present, reported, ended });
+  for (const { pod } of arriving) quotas.count(pod);
+  const missing = [...missingPodsIn(contents, new Set(owners.map(ownerText)), features).values()].flat();
+  const full = new Set(missing.filter((pod) => quotas.charge(pods, pod) !== undefined).map(namespaceOf));
+  return [...new Set(owners.filter(({ namespace }) => full.has(namespace)).map(ownerText))];
 }
 
 function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission: Readmission): Pod[] {

@@ -192,6 +192,43 @@ for (const [shared, places, passingShare, other] of settings) {
   });
 }
 
+Deno.test("workloads that are added under a raised quota fit only if no neighbour can take it first", async () => {
+  const verdicts = new Set<string>();
+  for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 50)) {
+    const choose = chooser(seed);
+    const size = choose(1, 2);
+    const lacking = choose(0, 1, 2);
+    const wanted = choose(2, 3);
+    const addedSize = choose(1, 2);
+    // Only the quota's status shows this part of its usage.
+    const unlisted = choose(0, 2);
+    const kind = choose("Deployment", "StatefulSet");
+    const present = choose(0, 1);
+    const spare = choose(0, 1, 2, 4);
+    const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: `${cpu}` } } });
+    const finished = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 };
+    const withOnePod = (kind: string, name: string, replicas: number, cpu: number) => [
+      { ...workload(kind, name, replicas, requesting(cpu)), status: finished },
+      ...podsOf(kind, name, ["n0"], requesting(cpu)),
+    ];
+    const used = unlisted + size + present * addedSize;
+    const cluster = [
+      node("n0", { cpu: 99 }),
+      { ...quota(used), status: { used: { cpu: `${used}` } } },
+      ...withOnePod("Deployment", "other", 1 + lacking, size),
+      ...present === 1 ? withOnePod(kind, "app", 1, addedSize) : [],
+    ];
+    const manifests = [
+      quota(unlisted + size + wanted * addedSize + spare),
+      workload(kind, "app", wanted, requesting(addedSize)),
+    ];
+    const verdict = await verdictOnAdding(cluster, ...manifests);
+    assert.equal(verdict, lacking * size > spare ? "unknown" : "fits", `seed ${seed}`);
+    verdicts.add(verdict);
+  }
+  assert.equal(verdicts.size, 2);
+});
+
 Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {
   const cluster = (cpu: number) => [
     node("n0", { cpu }),

@@ -10,7 +10,7 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
@@ -185,7 +185,7 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
-    const atRisk = this.#atRiskOf(changes, tasksOf(added), this.#heldBack(old, new Set(names)));
+    const atRisk = this.#atRiskOf(changes, tasksOf(added), this.#heldBack(new Set(names)));
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -202,13 +202,8 @@ export class Rollouts {
   }
 
   /** Returns the other workloads that lack pods under a quota. */
-  #heldBack(present: ReadonlyMap<string, readonly PodState[]>, updated: ReadonlySet<string>): RolloutPods[] {
-    const replaced = new Set(this.#contents.replaced.map(({ owner }) => ownerText(owner)));
-    const others = ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(this.#contents.objects, kind)).filter((
-      each,
-    ) => !updated.has(nameOf(each)) && !replaced.has(nameOf(each)) && this.#quotas.of(namespaceOf(each)).length > 0);
-    const withPods = new Map(others.map((each) => [each, present.get(nameOf(each))?.map(({ pod }) => pod) ?? []]));
-    return [...missingPodsIn(withPods, this.#contents, this.#features)]
+  #heldBack(updated: ReadonlySet<string>): RolloutPods[] {
+    return [...missingPodsIn(this.#contents, updated, this.#features)]
       .map(([name, next]) => ({ name, role: "replicas", old: [], oldNodes: [], next, unavailable: 0 }));
   }
 

@@ -2,6 +2,7 @@
 import { must } from "../../../base/assert.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
+import { workloadsThatMayLoseFreedQuota } from "../missing_pods.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
 import { type Order, ordersOf } from "./arrival_orders.ts";
@@ -133,13 +134,14 @@ async function unspreadWhileUnreachable(
 /** @param final the simulation of the final placement, whose own failures need no second mention */
 async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, deps: SimulationDeps): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
-  if (rollouts.workloads.size === 0) return [];
+  const behindOthers = workloadsThatMayLoseFreedQuota(contents, added, rollouts.earlier, deps.features);
+  if (rollouts.workloads.size === 0) return behindOthers;
   const { simulation } = await replay(scenario, deps);
   const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
+  return [...new Set([...stuck, ...behindOthers]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */
