@@ -58,7 +58,10 @@ export function markFieldOrigins(object: KubeObject): void {
   const { metadata = {} } = object;
   const setsNode = (entry: unknown) =>
     !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
-  if (object.kind === "Pod" && items(metadata.managedFields).some(setsNode)) {
+  if (
+    object.kind === "Pod" &&
+    (items(metadata.managedFields).some(setsNode) || getPath(lastAppliedSpecOf(object), "nodeName") !== undefined)
+  ) {
     metadata.annotations = { ...metadata.annotations, [pinAnnotation]: "true" };
   }
   markEdits(object);
@@ -114,10 +117,14 @@ function markEdits(object: KubeObject): void {
   metadata.annotations = { ...metadata.annotations, [editsAnnotation]: text };
 }
 
+function lastAppliedSpecOf({ metadata }: KubeObject): unknown {
+  const text = metadata?.annotations?.[lastAppliedAnnotation];
+  return typeof text === "string" ? getPath(tryParseJson(text), "spec") : undefined;
+}
+
 /** Returns the fields that come neither from the manifest of the last `kubectl apply` nor from the API. */
 function editsSinceLastApply(object: KubeObject): FieldsV1 | undefined {
-  const text = object.metadata?.annotations?.[lastAppliedAnnotation];
-  const spec = typeof text === "string" ? getPath(tryParseJson(text), "spec") : undefined;
+  const spec = lastAppliedSpecOf(object);
   if (spec === undefined) return undefined;
   const rules = defaultRules();
   const comparable = (given: unknown) => {

@@ -168,8 +168,8 @@ export const plainSentences = {
     listing("Pods whose variables or arguments may change, which the API refuses"),
     "If they do change, delete the pods first.",
   ),
-  "pod-may-lose-field": withAdvice(
-    listing("These pods have fields that their manifests lack, and the API refuses an update that drops one"),
+  "pod-has-other-fields": withAdvice(
+    listing("These pods have other fields than their manifests, and the API refuses an update that adds or drops one"),
     "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
   ),
   "recreated": listing(

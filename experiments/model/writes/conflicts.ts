@@ -20,7 +20,7 @@ import {
   hasRedactableValues,
   keepsBarePod,
   keepsValues,
-  mayDropField,
+  mayChangeField,
 } from "./template_changes.ts";
 import { type ObjectUpdate, updateOf } from "./updated_objects.ts";
 
@@ -66,12 +66,12 @@ export function conflictsOf(
   const finishedJobs: KubeObject[] = [];
   const staying: string[] = [];
   const hidden: string[] = [];
-  const reduced: string[] = [];
+  const differing: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
   const taken: Mention[] = [];
   const switched: KubeObject[] = [];
-  for (const { object, before } of updates) {
+  for (const { object, before, written } of updates) {
     const holder = ownerOf(before) === undefined ? managingReleaseOf(before) : undefined;
     if (holder !== undefined && holder !== (managingReleaseOf(object) ?? holder)) {
       taken.push({ object: nameOf(object), reason: holder });
@@ -91,7 +91,7 @@ export function conflictsOf(
     } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
       if (hashes === undefined && hasRedactableValues(object)) hidden.push(nameOf(object));
-      else (mayDropField(object, before) ? reduced : staying).push(nameOf(object));
+      else (mayChangeField(object, before, written) ? differing : staying).push(nameOf(object));
     } else if (isFixed && !getPath(before, "status", "active")) recreated.push(object);
     if (object.kind === "Job" && isJobFinished(before as Job)) finishedJobs.push(object);
   }
@@ -124,7 +124,7 @@ export function conflictsOf(
       unproven,
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
-    ...remarkOn("unknown", "pod-may-lose-field", reduced),
+    ...remarkOn("unknown", "pod-has-other-fields", differing),
     // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
     ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({
       ...each,

@@ -84,6 +84,27 @@ Deno.test("a bare pod is doubted for each field that only its earlier manifest e
   }
 });
 
+Deno.test("a bare pod is doubted for an added field that resembles what it has", async () => {
+  const spec = (more: object) => ({ containers: [{ name: "c", image: "i" }], ...more });
+  const tolerations = [{ key: "node.kubernetes.io/not-ready", operator: "Exists", effect: "NoExecute" }];
+  const option = (more: object) => ({ dnsConfig: { options: [{ name: "edns0", ...more }] } });
+  const lastApplied = JSON.stringify({ spec: { nodeName: "" } });
+  const cases = [
+    ["fits", option({}), {}],
+    ["unknown", option({ value: "" }), {}],
+    ["unknown", { ...option({}), tolerations: [{ operator: "Exists" }] }, {}],
+    ["unknown", { ...option({}), nodeName: "" }, {}],
+    ["unknown", option({}), { "kubectl.kubernetes.io/last-applied-configuration": lastApplied }],
+  ] as const;
+  for (const [expected, stated, annotations] of cases) {
+    const present = spec({ ...option({}), nodeName: "n0", tolerations });
+    const running = objectOf("v1", "Pod", "p", { metadata: { annotations }, spec: present });
+    const manifests = { "app.yaml": [objectOf("v1", "Pod", "p", { spec: spec(stated) })] };
+    const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+    assert.equal(answerIn(outcome).verdict, expected, JSON.stringify([stated, annotations]));
+  }
+});
+
 Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {
   const jobOf = (cpu: number, more: object = {}) =>
     objectOf("batch/v1", "Job", "j", {

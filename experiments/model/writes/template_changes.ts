@@ -77,11 +77,20 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
 }
 
 /**
- * Returns whether a bare pod has a field that its manifest lacks, other than those that every pod gets and a
- * LimitRange's defaults. It may be from the earlier manifest, and the API refuses an update that drops it.
+ * Returns whether applying a manifest may change a bare pod, apart from the fields that every pod gets and a
+ * LimitRange's defaults.
+ * @param written the manifest without the API's defaults
  */
-export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boolean {
-  const pod: Pod = clone(withoutDefaultResources(before));
+export function mayChangeField(manifest: KubeObject, before: Readonly<Pod>, written?: KubeObject): boolean {
+  // Applying an empty name takes the pod off its node.
+  if (getPath(written, "spec", "nodeName") === "") return true;
+  const keepsNode = isPinnedByCreator(before);
+  return !equalJson(ownSpecOf(manifest, keepsNode), ownSpecOf(withoutDefaultResources(before), keepsNode));
+}
+
+/** Returns a pod's spec without what the control plane adds to every pod. */
+function ownSpecOf(given: KubeObject, keepsNode: boolean): unknown {
+  const pod: Pod = clone(given);
   const { spec = { containers: [] } } = pod;
   const isNotToken = ({ name }: { readonly name: string }) => !name.startsWith(tokenVolumePrefix);
   spec.volumes = spec.volumes?.filter(isNotToken) ?? [];
@@ -90,11 +99,14 @@ export function mayDropField(manifest: KubeObject, before: Readonly<Pod>): boole
     spec.tolerations?.filter(({ key = "", effect }) =>
       effect !== "NoExecute" || !/^node\.kubernetes\.io\/(not-ready|unreachable)$/.test(key)
     ) ?? [];
-  if (!isPinnedByCreator(before)) delete spec.nodeName;
-  if (spec.serviceAccountName === "default") Object.assign(spec, { serviceAccountName: "", serviceAccount: "" });
+  if (!keepsNode) delete spec.nodeName;
+  if (spec.serviceAccountName === "default") {
+    delete spec.serviceAccountName;
+    delete spec.serviceAccount;
+  }
   delete spec.priority;
   delete spec.preemptionPolicy;
-  return !isPartOf(specOf(pod), specOf(manifest));
+  return specOf(pod);
 }
 
 function specOf(pod: KubeObject): unknown {
@@ -142,7 +154,7 @@ function annotationsOf(workload: KubeObject): Record<string, string> {
 /** The API leaves out the null fields and the empty lists and maps that charts often write, but keeps `affinity: {}`. */
 function withoutEmpty(value: unknown, field = ""): unknown {
   if (Array.isArray(value)) return value.length === 0 ? undefined : value.map((item) => withoutEmpty(item));
-  if (!isRecord(value)) return value === null || value === "" ? undefined : value;
+  if (!isRecord(value)) return value ?? undefined;
   const entries = Object.entries(value).map(([key, inner]) => [key, withoutEmpty(inner, key)])
     .filter(([, inner]) => inner !== undefined);
   return entries.length === 0 && absentIfEmpty.test(field) ? undefined : Object.fromEntries(entries);

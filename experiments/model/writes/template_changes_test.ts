@@ -24,7 +24,7 @@ Deno.test("an equal template keeps the pods only if the status shows a finished 
     [0, { observedGeneration: 2 }, true],
     [0, { observedGeneration: 2, replicas: 1 }, false],
   ];
-  const manifest = workload("Deployment", "a", 2, requesting(1, { volumes: [], nodeSelector: {}, hostname: "" }));
+  const manifest = workload("Deployment", "a", 2, requesting(1, { volumes: [], nodeSelector: {} }));
   for (const [replicas, status, expected] of cases) {
     const before = { ...withMetadata(workload("Deployment", "a", replicas, requesting(1)), { generation: 2 }), status };
     assert.deepEqual(keepsPods(manifest, before, valueHashesOf(before)), expected, JSON.stringify(status));

@@ -16,6 +16,8 @@ export interface ObjectUpdate {
   readonly before: KubeObject;
   /** The manifest, with the fields of others if the update is to keep them. */
   readonly object: KubeObject;
+  /** The manifest without the API's defaults, if that is known. */
+  readonly written?: KubeObject | undefined;
   /** The paths of the fields that `object` has got from `before`. */
   readonly kept: readonly string[];
   /** The paths of the fields that may stay in a cluster, although `object` lacks them or has a default there. */
@@ -65,6 +67,7 @@ export function updateOf(
     return {
       before,
       object: manifest,
+      written,
       kept: [],
       unsure: defaultedStrategyOf(manifest, before, written),
       overwritten: [],
@@ -87,6 +90,7 @@ export function updateOf(
   return {
     before,
     object,
+    written,
     kept: outermostPathsOf(union(changes.added, changes.modified)),
     unsure: [...new Set(unsure)],
     overwritten: pathsOf(intersection(editsOf(before)?.fields ?? fields, modified)),
