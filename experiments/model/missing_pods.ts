@@ -1,6 +1,6 @@
 /** Finds the pods that workloads lack under a quota. Their controllers create them when an update frees enough of it. */
-import type { Deployment, Pod, ResourceQuota } from "../../api/gen/types.ts";
-import { equalJson } from "../../api/json_value.ts";
+import type { Deployment, Pod } from "../../api/gen/types.ts";
+import { equalJson, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
@@ -38,8 +38,8 @@ export function missingPodsIn(
 }
 
 /**
- * Returns the names of the workloads whose added pods may lose their quota to the missing pods of others. That needs
- * manifests that change a quota or end a pod, since the others' pods stay refused otherwise.
+ * Returns the names of the workloads whose added pods may lose their quota or node to the missing pods of others. That
+ * needs manifests that change a quota or a LimitRange, or end a pod, since the others' pods stay refused otherwise.
  * @param earlier the objects of the cluster before the update
  */
 export function workloadsThatMayLoseFreedQuota(
@@ -48,24 +48,33 @@ export function workloadsThatMayLoseFreedQuota(
   earlier: readonly KubeObject[],
   features: Features,
 ): string[] {
-  const reported = ofKind<ResourceQuota>(earlier, "ResourceQuota");
-  const specs = new Map(
-    ofKind<ResourceQuota>(contents.objects, "ResourceQuota").map((each) => [nameOf(each), each.spec]),
-  );
+  const changed = new Set([
+    ...differingFrom(ofKind(earlier, "ResourceQuota"), ofKind(contents.objects, "ResourceQuota")),
+    ...differingFrom(ofKind(earlier, "LimitRange"), ofKind(contents.objects, "LimitRange")),
+    // The defaults of a new LimitRange admit the pods that a quota has refused for stating no requests.
+    ...differingFrom(ofKind(contents.objects, "LimitRange"), ofKind(earlier, "LimitRange")),
+  ].map(namespaceOf));
   const ended = contents.replaced.map(({ pod }) => pod);
-  const changed = reported.filter((each) => !equalJson(each.spec, specs.get(nameOf(each))));
-  const freed = new Set([...changed, ...ended].map(namespaceOf));
+  const freed = changed.union(new Set(ended.map(namespaceOf)));
   // The first hooks have ended before anything is freed.
   const arriving = [...added].filter(({ owner, hook }) => (!hook || hook === "post") && freed.has(owner.namespace));
   if (arriving.length === 0) return [];
   const owners = arriving.map(({ owner }) => owner);
   const staying = contents.pods.filter((each) => !added.has(each) && each.refusal === undefined && !isEnding(each));
   const present = [...staying, ...contents.finished].map(({ pod }) => pod);
-  const quotas = new Quotas(contents.objects, { present, reported, ended });
+  const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended });
   for (const { pod } of arriving) quotas.count(pod);
   const missing = [...missingPodsIn(contents, new Set(owners.map(ownerText)), features).values()].flat();
-  const full = new Set(missing.filter((pod) => quotas.charge(pods, pod) !== undefined).map(namespaceOf));
-  return [...new Set(owners.filter(({ namespace }) => full.has(namespace)).map(ownerText))];
+  // A changed rule may admit any number of them, which then need nodes and claims too.
+  const competing = missing.filter((pod) => changed.has(namespaceOf(pod)) || quotas.charge(pods, pod) !== undefined);
+  const contested = new Set(competing.map(namespaceOf));
+  return [...new Set(owners.filter(({ namespace }) => contested.has(namespace)).map(ownerText))];
+}
+
+/** Returns the objects that the others lack, or have with another spec. */
+function differingFrom(objects: readonly KubeObject[], others: readonly KubeObject[]): KubeObject[] {
+  const specs = new Map(others.map((each) => [nameOf(each), getPath(each, "spec")]));
+  return objects.filter((each) => !equalJson(getPath(each, "spec"), specs.get(nameOf(each))));
 }
 
 function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission: Readmission): Pod[] {

@@ -149,7 +149,8 @@ export const plainSentences = {
   "rollout-may-stick": withAdvice(
     listing("These workloads may get stuck during the rollouts, because a new pod may find no free node or quota"),
     "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
-      "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
+      "If a quota on ReplicaSets or ControllerRevisions is full, raise it. If other workloads of the namespace lack pods, " +
+      "let those start first.",
   ),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",

@@ -192,7 +192,7 @@ for (const [shared, places, passingShare, other] of settings) {
   });
 }
 
-Deno.test("workloads that are added under a raised quota fit only if no neighbour can take it first", async () => {
+Deno.test("workloads that are added under a raised quota or a changed LimitRange fit only if no neighbour lacks pods", async () => {
   const verdicts = new Set<string>();
   for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 50)) {
     const choose = chooser(seed);
@@ -211,19 +211,24 @@ Deno.test("workloads that are added under a raised quota fit only if no neighbou
       { ...workload(kind, name, replicas, requesting(cpu)), status: finished },
       ...podsOf(kind, name, ["n0"], requesting(cpu)),
     ];
+    const isRangeChanged = choose(false, true);
+    const range = (cpu: string) =>
+      objectOf("v1", "LimitRange", "r", { spec: { limits: [{ type: "Pod", min: { cpu } }] } });
+    const total = unlisted + size + wanted * addedSize + spare;
     const used = unlisted + size + present * addedSize;
     const cluster = [
       node("n0", { cpu: 99 }),
-      { ...quota(used), status: { used: { cpu: `${used}` } } },
+      ...choose([], [range("500m")]),
+      { ...quota(isRangeChanged ? total : used), status: { used: { cpu: `${used}` } } },
       ...withOnePod("Deployment", "other", 1 + lacking, size),
       ...present === 1 ? withOnePod(kind, "app", 1, addedSize) : [],
     ];
     const manifests = [
-      quota(unlisted + size + wanted * addedSize + spare),
+      isRangeChanged ? range("100m") : quota(total),
       workload(kind, "app", wanted, requesting(addedSize)),
     ];
     const verdict = await verdictOnAdding(cluster, ...manifests);
-    assert.equal(verdict, lacking * size > spare ? "unknown" : "fits", `seed ${seed}`);
+    assert.equal(verdict, lacking > 0 ? "unknown" : "fits", `seed ${seed}`);
     verdicts.add(verdict);
   }
   assert.equal(verdicts.size, 2);
