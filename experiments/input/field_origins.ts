@@ -1,15 +1,17 @@
 /** Keeps some facts of an object's managed fields and last applied manifest, both of which the reader removes. */
 import {
   difference,
+  emptySet,
   type FieldSet,
   type FieldsV1,
   fromFieldsV1,
   intersection,
+  isEmpty,
   toFieldsV1,
   union,
 } from "../../api/apply/field_set.ts";
 import { fieldSetOf } from "../../api/apply/mod.ts";
-import { asRecord, getPath, items } from "../../api/json_value.ts";
+import { asRecord, getPath, isRecord, items } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { tryParseJson } from "../../base/json.ts";
 import { ValueError } from "../../base/values/mod.ts";
@@ -20,6 +22,7 @@ import { markPodEdits } from "./pod_edits.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
+const statedAnnotation = "sauropod.dev/stated-fields";
 const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 export const editsAnnotation = "sauropod.dev/edited-fields";
 /** The API assigns these fields or `kubectl rollout restart` sets them, so they are no sign of an edit. */
@@ -51,10 +54,17 @@ export function isPinnedByCreator({ metadata }: KubeObject): boolean {
   return metadata?.annotations?.[pinAnnotation] === "true";
 }
 
+/** Returns whether the dump shows that a bare pod's last manifest had a field of the spec which this one lacks. */
+export function dropsStatedField(manifest: KubeObject, pod: KubeObject): boolean {
+  const stated = fromFieldsV1(tryParseJson(pod.metadata?.annotations?.[statedAnnotation] ?? "{}")) ?? emptySet();
+  return !isEmpty(difference(stated, statedFieldsOf(getPath(manifest, "spec"), manifest)));
+}
+
 /** Annotates an object of a cluster for the functions above, in place. */
 export function markFieldOrigins(object: KubeObject): void {
   if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
   if (object.kind === "Pod") markPodEdits(object);
+  if (object.kind === "Pod" && !object.metadata?.ownerReferences?.length) markStatedFields(object);
   const { metadata = {} } = object;
   const setsNode = (entry: unknown) =>
     !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
@@ -112,9 +122,37 @@ function markEdits(object: KubeObject): void {
   });
   if (fields.length === 0) return;
   const isApplied = own.some(isApply);
-  // A published dump must not show the names of the annotations that it leaves out.
-  const text = JSON.stringify({ isApplied, fields }, (key, value) => key === "f:annotations" ? undefined : value);
-  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: text };
+  metadata.annotations = { ...metadata.annotations, [editsAnnotation]: publishableText({ isApplied, fields }) };
+}
+
+function markStatedFields(pod: KubeObject): void {
+  const { metadata = {} } = pod;
+  const spec = lastAppliedSpecOf(pod);
+  const sets = items(metadata.managedFields).filter((each) => getPath(each, "operation") === "Apply")
+    .flatMap((each) => getPath(each, "fieldsV1", "f:spec") ?? []).flatMap((each) =>
+      fromFieldsV1({ "f:spec": each }) ?? []
+    );
+  if (spec !== undefined) sets.push(statedFieldsOf(spec, pod));
+  if (sets.length === 0) return;
+  metadata.annotations = {
+    ...metadata.annotations,
+    [statedAnnotation]: publishableText(toFieldsV1(sets.reduce(union))),
+  };
+}
+
+/** A field set omits an empty list, but kubectl removes that field, with what admission has added, once it is left out. */
+function statedFieldsOf(spec: unknown, pod: KubeObject): FieldSet {
+  const withNulls = (value: unknown): unknown => {
+    if (Array.isArray(value)) return value.length === 0 ? null : value.map(withNulls);
+    if (!isRecord(value)) return value;
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withNulls(inner)]));
+  };
+  return fieldSetOf({ spec: withNulls(spec) }, defaultRules().applyTypeOf(pod));
+}
+
+/** A published dump must not show the names of the annotations that it leaves out. */
+function publishableText(fields: object): string {
+  return JSON.stringify(fields, (key, value) => key === "f:annotations" ? undefined : value);
 }
 
 function lastAppliedSpecOf({ metadata }: KubeObject): unknown {

@@ -170,7 +170,7 @@ export const plainSentences = {
     "If they do change, delete the pods first.",
   ),
   "pod-has-other-fields": withAdvice(
-    listing("These pods have other fields than their manifests, and the API refuses an update that adds or drops one"),
+    listing("The manifests may add, drop or clear a field of these pods, which the API would refuse"),
     "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
   ),
   "recreated": listing(
@@ -181,7 +181,7 @@ export const plainSentences = {
     "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
   ),
   "pod-stays": listing(
-    "These pods are unchanged, unless their manifests drop a nodeName or priority, which the API would refuse",
+    "These pods are unchanged, unless their manifests drop a field that the control plane also sets, such as nodeName",
   ),
   "incomplete-in-input": listing("Not compared with the cluster's version, which is incomplete in the input"),
   "default-class-kept": listing(
@@ -247,6 +247,10 @@ export const plainSentences = {
   ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
+  "rule-deleted": withAdvice(
+    listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),
+    "Delete them first, and ask again with a new dump.",
+  ),
   "quota-delayed": withAdvice(
     listing(
       "A quota takes a while to notice a deletion or a higher limit, so it may refuse these objects, which Helm and kubectl send only once",

@@ -1,14 +1,14 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Container, Job, Pod } from "../../../api/gen/types.ts";
+import type { Job, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
+import { tryParseQuantity } from "../../../api/quantity.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
-import { requestsOf } from "../amounts.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -83,7 +83,7 @@ export function conflictsOf(
     const reason = changed !== undefined
       ? `an update cannot change ${changed}`
       : object.kind === "Pod"
-      ? changedRequestsOf(object as Pod, before as Pod)
+      ? changedRequestsOf(object as Pod, before as Pod, written as Pod | undefined)
       : immutable.get(nameOf(object));
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) {
@@ -176,14 +176,18 @@ function isSketch(object: KubeObject, rules: ApiRules): boolean {
   }
 }
 
-/** Admission has added to a running pod, so only the requests that the manifest states are compared. */
-function changedRequestsOf(pod: Pod, before: Pod): string | undefined {
-  const stated = new Set(allContainers(pod.spec).map(({ name }) => name));
-  const own = (all: readonly Container[] = []) => all.filter(({ name }) => stated.has(name));
-  const { containers, initContainers } = before.spec ?? {};
-  const present = requestsOf({
-    spec: { ...before.spec, containers: own(containers), initContainers: own(initContainers) },
-  });
-  const isChanged = Object.entries(requestsOf(pod)).some(([name, amount]) => amount > 0 && amount !== present[name]);
-  return isChanged && before.spec?.overhead === undefined ? "an update cannot change a pod's requests" : undefined;
+/** Admission and the API's defaults add to a pod, so only the requests that the manifest states are compared. */
+function changedRequestsOf(pod: Pod, before: Pod, written: Pod = pod): string | undefined {
+  const requestsIn = ({ spec }: Pod) =>
+    new Map(allContainers(spec).map(({ name, resources }) => [name, resources?.requests ?? {}]));
+  const wanted = requestsIn(pod);
+  const present = requestsIn(before);
+  const amountOf = (text = "0") => tryParseQuantity(text)?.nanos;
+  const isChanged = [...requestsIn(written)].some(([container, stated]) =>
+    Object.keys(stated).some((name) => {
+      const amount = amountOf(wanted.get(container)?.[name]);
+      return amount !== 0n && amount !== amountOf(present.get(container)?.[name]);
+    })
+  );
+  return isChanged ? "an update cannot change a pod's requests" : undefined;
 }

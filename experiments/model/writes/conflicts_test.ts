@@ -105,6 +105,29 @@ Deno.test("a bare pod is doubted for an added field that resembles what it has",
   }
 });
 
+Deno.test("a bare pod is doubted if its manifest clears or drops what the control plane has filled in", async () => {
+  const spec = (more: object) => ({ containers: [{ name: "c", image: "i" }], ...more });
+  const applied = (more: object) => ({
+    annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify({ spec: spec(more) }) },
+  });
+  const fieldsV1 = { "f:spec": { "f:serviceAccountName": {} } };
+  const appArmor = { annotations: { "container.apparmor.security.beta.kubernetes.io/c": "runtime/default" } };
+  const cases = [
+    ["fits", { spec: spec({ volumes: [] }) }, applied({ volumes: [] })],
+    ["unknown", { spec: spec({}) }, applied({ volumes: [] })],
+    ["unknown", { spec: spec({}) }, { managedFields: [{ manager: "m", operation: "Apply", fieldsV1 }] }],
+    ["unknown", { spec: spec({ nodeName: null }) }, {}],
+    ["unknown", { spec: spec({ serviceAccountName: "" }) }, {}],
+    ["unknown", { spec: spec({}), metadata: appArmor }, {}],
+  ] as const;
+  for (const [expected, manifest, metadata] of cases) {
+    const running = objectOf("v1", "Pod", "p", { metadata, spec: spec({ nodeName: "n0" }) });
+    const manifests = { "app.yaml": [objectOf("v1", "Pod", "p", manifest)] };
+    const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+    assert.equal(answerIn(outcome).verdict, expected, JSON.stringify([manifest, metadata]));
+  }
+});
+
 Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {
   const jobOf = (cpu: number, more: object = {}) =>
     objectOf("batch/v1", "Job", "j", {

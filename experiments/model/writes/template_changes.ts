@@ -3,9 +3,10 @@ import type { DaemonSet, Deployment, Pod, StatefulSet } from "../../../api/gen/t
 import { clone, equalJson, getPath, isRecord, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers, isPodTerminal } from "../../../api/pods.ts";
+import { appArmorPrefix } from "../../../api/rules/pod_annotations.ts";
 import { tokenVolumePrefix } from "../../../apiserver/admission/service_account.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { isPinnedByCreator } from "../../input/field_origins.ts";
+import { dropsStatedField, isPinnedByCreator } from "../../input/field_origins.ts";
 import { Redactor } from "../../input/redact.ts";
 import type { ValueHashes } from "../../input/types.ts";
 import { valueHashesOf } from "../../input/value_hashes.ts";
@@ -81,11 +82,17 @@ export function keepsBarePod(object: KubeObject, before: KubeObject, hashes?: Va
  * LimitRange's defaults.
  * @param written the manifest without the API's defaults
  */
-export function mayChangeField(manifest: KubeObject, before: Readonly<Pod>, written?: KubeObject): boolean {
-  // Applying an empty name takes the pod off its node.
-  if (getPath(written, "spec", "nodeName") === "") return true;
+export function mayChangeField(manifest: KubeObject, before: Readonly<Pod>, written: KubeObject = manifest): boolean {
+  // Each of these clears what the control plane has filled in, such as the node, and the API refuses that.
+  if (hasBlank(getPath(written, "spec")) || dropsStatedField(written, before)) return true;
+  // The API refuses a change of these annotations too, and a dump may lack them.
+  if (Object.keys(written.metadata?.annotations ?? {}).some((name) => name.startsWith(appArmorPrefix))) return true;
   const keepsNode = isPinnedByCreator(before);
   return !equalJson(ownSpecOf(manifest, keepsNode), ownSpecOf(withoutDefaultResources(before), keepsNode));
+}
+
+function hasBlank(value: unknown): boolean {
+  return value === null || value === "" || typeof value === "object" && Object.values(value).some(hasBlank);
 }
 
 /** Returns a pod's spec without what the control plane adds to every pod. */
