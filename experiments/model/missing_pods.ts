@@ -1,6 +1,6 @@
 /** Finds the pods that workloads lack under a quota. Their controllers create them when an update frees enough of it. */
-import type { Deployment, Pod } from "../../api/gen/types.ts";
-import { equalJson, getPath } from "../../api/json_value.ts";
+import type { Pod } from "../../api/gen/types.ts";
+import { asRecord, equalJson, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
 import { pods } from "../../api/resources.ts";
@@ -16,7 +16,7 @@ import { Quotas } from "./placement/quotas.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
- * Returns the missing pods of each Deployment and StatefulSet that has any under a quota, by its name.
+ * Returns the missing pods of each workload that has any under a quota, by its name.
  * @param released the names of the workloads to leave out, because they get their pods from the manifests
  */
 export function missingPodsIn(
@@ -26,7 +26,7 @@ export function missingPodsIn(
 ): Map<string, Pod[]> {
   const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
   const replaced = new Set(contents.replaced.map(({ owner }) => ownerText(owner)));
-  const workloads = ["Deployment", "StatefulSet"].flatMap((kind) => ofKind(contents.objects, kind))
+  const workloads = contents.objects.filter(keepsCreatingPods)
     .filter((each) => limited.has(namespaceOf(each)) && !released.has(nameOf(each)) && !replaced.has(nameOf(each)));
   if (workloads.length === 0) return new Map();
   const present = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
@@ -38,37 +38,31 @@ export function missingPodsIn(
 }
 
 /**
- * Returns the names of the workloads whose added pods may lose their quota or node to the missing pods of others. That
- * needs manifests that change a quota or a LimitRange, or end a pod, since the others' pods stay refused otherwise.
- * @param earlier the objects of the cluster before the update
+ * Returns whether the missing pods of other workloads may take the quota or the nodes that the update's own pods need.
+ * That needs manifests that change a quota or a LimitRange, or end a pod, since those pods stay refused otherwise.
+ * @param arriving the pods that the manifests add @param earlier the objects of the cluster before the update
  */
-export function workloadsThatMayLoseFreedQuota(
+export function mayAdmitMissingPods(
   contents: ClusterContents,
-  added: ReadonlySet<ClusterPod>,
+  arriving: ReadonlySet<ClusterPod>,
   earlier: readonly KubeObject[],
-  features: Features,
-): string[] {
+  missing: readonly Pod[],
+): boolean {
+  if (missing.length === 0) return false;
   const changed = new Set([
     ...differingFrom(ofKind(earlier, "ResourceQuota"), ofKind(contents.objects, "ResourceQuota")),
     ...differingFrom(ofKind(earlier, "LimitRange"), ofKind(contents.objects, "LimitRange")),
     // The defaults of a new LimitRange admit the pods that a quota has refused for stating no requests.
     ...differingFrom(ofKind(contents.objects, "LimitRange"), ofKind(earlier, "LimitRange")),
   ].map(namespaceOf));
-  const ended = contents.replaced.map(({ pod }) => pod);
-  const freed = changed.union(new Set(ended.map(namespaceOf)));
-  // The first hooks have ended before anything is freed.
-  const arriving = [...added].filter(({ owner, hook }) => (!hook || hook === "post") && freed.has(owner.namespace));
-  if (arriving.length === 0) return [];
-  const owners = arriving.map(({ owner }) => owner);
-  const staying = contents.pods.filter((each) => !added.has(each) && each.refusal === undefined && !isEnding(each));
-  const present = [...staying, ...contents.finished].map(({ pod }) => pod);
-  const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended });
+  if (missing.some((pod) => changed.has(namespaceOf(pod)))) return true;
+  // The pods that end still count here, so a quota that holds all pods has not been refusing the missing ones.
+  const staying = contents.pods.filter((each) => !arriving.has(each) && each.refusal === undefined && !isEnding(each));
+  const present = [...staying, ...contents.replaced, ...contents.finished].map(({ pod }) => pod);
+  const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended: [] });
   for (const { pod } of arriving) quotas.count(pod);
-  const missing = [...missingPodsIn(contents, new Set(owners.map(ownerText)), features).values()].flat();
-  // A changed rule may admit any number of them, which then need nodes and claims too.
-  const competing = missing.filter((pod) => changed.has(namespaceOf(pod)) || quotas.charge(pods, pod) !== undefined);
-  const contested = new Set(competing.map(namespaceOf));
-  return [...new Set(owners.filter(({ namespace }) => contested.has(namespace)).map(ownerText))];
+  const freed = new Set(contents.replaced.map(({ pod }) => namespaceOf(pod)));
+  return missing.some((pod) => freed.has(namespaceOf(pod)) && quotas.charge(pods, pod) !== undefined);
 }
 
 /** Returns the objects that the others lack, or have with another spec. */
@@ -77,13 +71,32 @@ function differingFrom(objects: readonly KubeObject[], others: readonly KubeObje
   return objects.filter((each) => !equalJson(getPath(each, "spec"), specs.get(nameOf(each))));
 }
 
+/** A Deployment stands for its ReplicaSets. */
+function keepsCreatingPods({ kind = "", metadata }: KubeObject): boolean {
+  if (kind === "ReplicaSet") return !metadata?.ownerReferences?.some((owner) => owner.kind === "Deployment");
+  return /^(Deployment|StatefulSet|DaemonSet|Job|ReplicationController)$/.test(kind);
+}
+
+function missingCountOf(workload: KubeObject, present: number): number {
+  const counted = (field: string) => Number(getPath(workload, "status", field) ?? 0);
+  if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
+    const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
+    const updated = isObserved ? counted("updatedReplicas") : 0;
+    return replicasOf(workload) - (hasUnfinishedRollout(workload) ? updated : present);
+  }
+  if (workload.kind === "DaemonSet") return counted("desiredNumberScheduled") - present;
+  // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.
+  if (workload.kind !== "Job") return replicasOf(workload) - Math.max(present, counted("replicas"));
+  const left = Number(getPath(workload, "spec", "completions") ?? Infinity) - counted("succeeded");
+  return Math.min(replicasOf(workload), left) - Math.max(present, counted("active"));
+}
+
 function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission: Readmission): Pod[] {
-  const { spec, status, metadata }: Deployment = workload;
-  const isObserved = (status?.observedGeneration ?? 0) >= (metadata?.generation ?? 0);
-  const updated = isObserved ? status?.updatedReplicas ?? 0 : 0;
-  const wanted = replicasOf(workload) - (hasUnfinishedRollout(workload) ? updated : present.length);
+  const wanted = missingCountOf(workload, present.length);
   if (wanted <= 0) return [];
-  const single = { ...workload, spec: { ...spec, replicas: 1 } };
+  // Only the size of the pod matters, and a DaemonSet would make none without a node.
+  const kind = workload.kind === "DaemonSet" ? "ReplicaSet" : workload.kind ?? "";
+  const single = { ...workload, kind, spec: { ...asRecord(getPath(workload, "spec")), replicas: 1 } };
   const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {});
   const pod = present[0] === undefined ? admitted : withContainersOf(present[0], admitted);
   return Array.from({ length: Math.min(wanted, limits.maxRolloutReplicas) }, () => pod);

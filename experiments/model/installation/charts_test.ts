@@ -90,6 +90,14 @@ Deno.test("an upgrade without values is doubted, unless the cluster's workloads 
   assert.match(await add([ownedBy("b", web)], { templates: [webOf(2)] }), /^does not fit: Helm would refuse/);
 });
 
+Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
+  for (const cpu of ["1", "9"]) {
+    const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard: { cpu } } };
+    const answer = await add([...installed, ownedBy("a", quota)], { templates: [webOf(2)] }, reset);
+    assert.match(answer, /^unknown: helm upgrade deletes these while pods are being created.*resourcequota\/q/);
+  }
+});
+
 Deno.test("a cluster-wide object is named without Helm's label, and doubted beside a release of its chart", async () => {
   const role = (name: string) => ({
     apiVersion: "rbac.authorization.k8s.io/v1",

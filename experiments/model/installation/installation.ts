@@ -147,6 +147,8 @@ export async function installApplication(
   for (const { owner, pod } of added) newPods.getOrInsert(ownerText(owner), []).push(pod);
   const lingering = whole.contents.pods.map(({ owner }) => ownerText(owner))
     .filter((name) => release.deleted.has(name) && !names.has(name));
+  const deletedRules = ["ResourceQuota", "LimitRange"].flatMap((kind) => ofKind(present, kind)).map(nameOf)
+    .filter((name) => release.deleted.has(name));
   const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
     cluster,
     before: contents,
@@ -221,6 +223,10 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
+      ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
+        ...each,
+        doubtsRefusal: "of pods" as const,
+      })),
       ...remarkOn("unknown", "quota-delayed", whole.racingQuotas),
       ...conflicts.remarks,
       ...remarkOn(

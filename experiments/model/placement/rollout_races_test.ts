@@ -234,6 +234,26 @@ Deno.test("workloads that are added under a raised quota or a changed LimitRange
   assert.equal(verdicts.size, 2);
 });
 
+Deno.test("the missing pods of a Job, a DaemonSet or a ReplicaSet may take a raised quota too", async () => {
+  const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: `${cpu}` } } });
+  const status = { observedGeneration: 1, desiredNumberScheduled: 1, startTime: "2026-01-01T00:00:00Z" };
+  const job = { spec: { template: { spec: requesting(2, { restartPolicy: "Never" }) } } };
+  const neighbours = [
+    objectOf("batch/v1", "Job", "other", job),
+    ...["DaemonSet", "ReplicaSet"].map((kind) => workload(kind, "other", 1, requesting(2))),
+  ];
+  for (const neighbour of neighbours) {
+    const cluster = [
+      node("n0"),
+      ...podsOf("Pod", "present", ["n0"], requesting(1)),
+      { ...quota(1), status: { used: { cpu: "1" } } },
+      { ...neighbour, metadata: { ...neighbour.metadata, uid: "1" }, status },
+    ];
+    const verdict = await verdictOnAdding(cluster, quota(3), workload("Deployment", "app", 1, requesting(1)));
+    assert.equal(verdict, "unknown", `${neighbour.kind}`);
+  }
+});
+
 Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {
   const cluster = (cpu: number) => [
     node("n0", { cpu }),

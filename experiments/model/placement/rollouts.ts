@@ -219,7 +219,8 @@ export class Rollouts {
     for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
     return [
       ...workloadsThatMayLackQuota([...changes, ...heldBack], this.#quotas),
-      ...workloadsThatMayLackNode([...changes, ...tasks], this.#contents.nodes, staying),
+      ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying)
+        .filter((name) => !heldBack.some((each) => each.name === name)),
     ];
   }
 

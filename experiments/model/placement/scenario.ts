@@ -2,7 +2,7 @@
 import { must } from "../../../base/assert.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
-import { workloadsThatMayLoseFreedQuota } from "../missing_pods.ts";
+import { mayAdmitMissingPods, missingPodsIn } from "../missing_pods.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
 import { type Order, ordersOf } from "./arrival_orders.ts";
@@ -134,14 +134,26 @@ async function unspreadWhileUnreachable(
 /** @param final the simulation of the final placement, whose own failures need no second mention */
 async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, deps: SimulationDeps): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
-  const behindOthers = workloadsThatMayLoseFreedQuota(contents, added, rollouts.earlier, deps.features);
+  const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
+  const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
+  const behindOthers = workloadsBehindMissingPods(scenario, deps).filter((name) => !unfit.has(name));
   if (rollouts.workloads.size === 0) return behindOthers;
   const { simulation } = await replay(scenario, deps);
   const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
-  const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
-  const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
   return [...new Set([...stuck, ...behindOthers]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
+}
+
+/** Returns the names of the added or scaled-up workloads, if the missing pods of others may come first. */
+function workloadsBehindMissingPods({ contents, rollouts, added }: CapacityScenario, deps: SimulationDeps): string[] {
+  // The first hooks have ended before anything is freed.
+  const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
+  // `Rollouts` counts the missing pods in its own bounds.
+  const names = new Set(arriving.values().map(({ owner }) => ownerText(owner))).difference(rollouts.workloads);
+  if (names.size === 0) return [];
+  const released = new Set([...added.values().map(({ owner }) => ownerText(owner)), ...rollouts.workloads.keys()]);
+  const missing = [...missingPodsIn(contents, released, deps.features).values()].flat();
+  return mayAdmitMissingPods(contents, arriving, rollouts.earlier, missing) ? [...names] : [];
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */
