@@ -8,16 +8,15 @@ import type { Deployment, ReplicaSet } from "../../api/gen/types.ts";
 import { asRecord, getPath, setPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as resources from "../../api/resources.ts";
-import { must } from "../../base/assert.ts";
-import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
 import { hostLabel } from "../../experiments/objects/shapes.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
-import { manifestText, objectOf, workload } from "../kit/objects.ts";
+import { objectOf, workload } from "../kit/objects.ts";
 import { type Choose, chooser } from "../kit/random.ts";
 import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
-import { nodeOf } from "../long/capacity/random_cluster.ts";
+import { verdictOnManifests } from "../long/capacity/added_verdict.ts";
+import { nodeForPods } from "../long/capacity/random_cluster.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { surveyOf } from "../sim/survey/manifests.ts";
@@ -191,13 +190,6 @@ function caseOf(seed: number): Case {
   };
 }
 
-function nodeForPods(name: string, count: number): KubeObject {
-  const allocatable = { cpu: "9999", memory: "9999Gi", pods: `${count}` };
-  const node = nodeOf(name, "general", "a");
-  node.status = { ...node.status, allocatable, capacity: allocatable };
-  return node;
-}
-
 /** Returns the dump after the changes, and the namespaces whose Deployment then finished its scale-up or update. */
 async function runInKubernetes(
   cases: readonly Case[],
@@ -301,10 +293,8 @@ async function verdictOn(
   const other = objectOf("v1", "LimitRange", "other", { metadata: { namespace: "default" }, spec: { limits: [] } });
   const dump = isListed ? [...own, other] : own;
   if (update !== undefined) {
-    const options = { input: scratch.write(manifestText(dump)), add: [scratch.write(manifestText([update]))] };
-    const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-    const [answer] = (await runBench({ virtual: true, ...options }, hooks)).capacity;
-    return { "fits": "passed", "does not fit": "error", "unknown": "not judged" }[must(answer, "there is one").verdict];
+    const verdict = await verdictOnManifests(dump, [update], scratch);
+    return { "fits": "passed", "does not fit": "error", "unknown": "not judged" }[verdict];
   }
   const { findings, green } = await surveyOf([], { dump, only: ["scale"] });
   // A scale-up that lacks room is only a warning, because further nodes could help.

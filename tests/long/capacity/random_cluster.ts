@@ -107,3 +107,11 @@ export function randomLoss(random: Prng): string {
     `${hostLabel} in (general-0,general-1)`,
   ]);
 }
+
+/** Returns a node that only its number of pods limits. */
+export function nodeForPods(name: string, count: number): KubeObject {
+  const allocatable = { cpu: "9999", memory: "9999Gi", pods: `${count}` };
+  const node = nodeOf(name, "general", "a");
+  node.status = { ...node.status, allocatable, capacity: allocatable };
+  return node;
+}

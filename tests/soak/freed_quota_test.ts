@@ -1,0 +1,166 @@
+/**
+ * In each of many namespaces with a node of their own, a quota may keep a neighbour from creating all its pods. A Helm
+ * release then changes that quota or frees some of it, and asks for pods of its own. Kubernetes applies the release in
+ * the order that favours the neighbour, and `bench` must not pass it if its workload then lacks pods.
+ */
+import assert from "node:assert/strict";
+import type { Deployment, Pod, PodSpec } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { must } from "../../base/assert.ts";
+import { resourceOfKind } from "../../experiments/bench/input/workload.ts";
+import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
+import { until } from "../../platform/deno/test_wait.ts";
+import { hostLabel, objectOf, requesting, workload } from "../kit/objects.ts";
+import { chooser } from "../kit/random.ts";
+import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
+import { verdictOnManifests } from "../long/capacity/added_verdict.ts";
+import { nodeForPods } from "../long/capacity/random_cluster.ts";
+import { RealCluster } from "../long/capacity/real_cluster.ts";
+import { upstreamPrograms } from "../long/upstream.ts";
+
+const seeds = seedsOfVariable("FREED_QUOTAS", 40, numberVariable("FREED_QUOTAS_SEED", 1));
+const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+
+interface Case {
+  readonly namespace: string;
+  readonly description: string;
+  readonly node: KubeObject;
+  /** The objects of the installed release. */
+  readonly installed: readonly KubeObject[];
+  readonly neighbour: KubeObject;
+  /** The objects of the new release, apart from `app`. */
+  readonly others: readonly KubeObject[];
+  readonly app: Deployment;
+}
+
+function neighbourOf(kind: string, namespace: string, count: number, spec: PodSpec): KubeObject {
+  if (kind !== "Job") return workload(kind, `${namespace}/neighbour`, count, spec);
+  const template = { spec: { ...spec, restartPolicy: "Never" } };
+  return objectOf("batch/v1", kind, "neighbour", { metadata: { namespace }, spec: { parallelism: count, template } });
+}
+
+function caseOf(seed: number): Case {
+  const choose = chooser(seed);
+  const namespace = `case-${seed}`;
+  const placement = { nodeSelector: { [hostLabel]: namespace } };
+  const change = choose("raises", "raises", "deletes", "deletes", "adds defaults", "shrinks", "keeps");
+  const kind = choose("Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet");
+  const count = kind === "DaemonSet" ? 1 : choose(1, 2, 4);
+  // The quota refuses a pod without requests until a LimitRange gives it some.
+  const size = change === "adds defaults" ? { containers: [{ name: "c", image: "app" }] } : requesting(choose(1, 2, 3));
+  const present = choose(0, 1);
+  const hard = 2 + present + choose(0, 1, 2, 20);
+  const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
+  const limits = [{ type: "Container", defaultRequest: { cpu: "1" } }];
+  const deployment = (name: string, replicas: number, image = "app") =>
+    workload("Deployment", name, replicas, {
+      ...placement,
+      containers: requesting(1).containers.map((each) => ({ ...each, image })),
+    });
+  const inRelease = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, namespace, labels } });
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace };
+  const isRollout = present === 1 && choose(false, true);
+  const app = inRelease(isRollout ? deployment("app", 1, "app:2") : deployment("app", present + choose(1, 2)));
+  return {
+    namespace,
+    description: `the release ${change} beside a ${kind}`,
+    node: nodeForPods(namespace, 2 + present + choose(1, 2, 3, 20)),
+    installed: [quota(hard), deployment("base", 2), ...present === 1 ? [deployment("app", 1)] : []].map(inRelease)
+      .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
+    neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement }),
+    others: [
+      ...change === "deletes" ? [] : [quota(change === "raises" ? hard + choose(2, 4, 20) : hard)],
+      ...change === "adds defaults" ? [objectOf("v1", "LimitRange", "defaults", { spec: { limits } })] : [],
+      deployment("base", change === "shrinks" ? 0 : 2),
+    ].map(inRelease),
+    app,
+  };
+}
+
+function patch(cluster: RealCluster, { kind, metadata }: KubeObject, fields: object): Promise<KubeObject> {
+  const { name = "", namespace = "" } = metadata ?? {};
+  return cluster.client.patch(must(resourceOfKind(kind), "it is built in"), { name, namespace }, "merge", fields);
+}
+
+/** A controller backs off after a quota has refused its pod, but a write to its object makes it try again at once. */
+async function retryUntilQuiet(cluster: RealCluster, mayStick: ReadonlySet<string>): Promise<void> {
+  const progress = () => cluster.kubectl("get", "pods,quota", "-A", "-o=jsonpath={.items[*].metadata.resourceVersion}");
+  await until(async () => {
+    const before = await progress();
+    const owners: KubeObject[] = JSON.parse(await cluster.kubectl("get", "rs,sts,ds,jobs", "-A", "-o=json")).items;
+    for (const each of owners) {
+      await patch(cluster, each, { metadata: { annotations: { retried: each.metadata?.resourceVersion } } });
+    }
+    await cluster.settle({ quietMs: 5_000, mayStick });
+    return await progress() === before;
+  }, { description: "no controller makes progress", timeoutMs: 600_000 });
+}
+
+/** Returns the dump before the upgrades, and the pods after them. */
+async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObject[]; pods: readonly Pod[] }> {
+  await using cluster = await RealCluster.start({ admits: true });
+  const mayStick = new Set(cases.map(({ namespace }) => namespace));
+  await cluster.create(cases.flatMap(({ namespace, node }) => [objectOf("v1", "Namespace", namespace), node]));
+  await cluster.create(cases.flatMap(({ installed }) => installed));
+  await retryUntilQuiet(cluster, mayStick);
+  await cluster.create(cases.map(({ neighbour }) => neighbour));
+  await retryUntilQuiet(cluster, mayStick);
+  const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
+  const upgrade = async ({ installed }: Case, object: KubeObject) => {
+    const exists = installed.some(({ metadata }) => metadata?.name === object.metadata?.name);
+    await (exists ? patch(cluster, object, object) : cluster.create([object]));
+  };
+  for (const each of cases) {
+    for (const object of each.others) await upgrade(each, object);
+    if (each.others.some(({ kind }) => kind === "ResourceQuota")) continue;
+    await cluster.kubectl("delete", "quota", "quota", `--namespace=${each.namespace}`);
+  }
+  await retryUntilQuiet(cluster, mayStick);
+  for (const each of cases) await upgrade(each, each.app);
+  await retryUntilQuiet(cluster, mayStick);
+  return { dump, pods: await cluster.pods() };
+}
+
+function isRunning({ namespace, app: { spec } }: Case, pods: readonly Pod[]): boolean {
+  const running = pods.filter(({ metadata, spec: own, status }) =>
+    metadata?.namespace === namespace && metadata.labels?.["app"] === "app" && status?.phase === "Running" &&
+    own?.containers[0]?.image === spec?.template.spec?.containers[0]?.image
+  );
+  return running.length === spec?.replicas;
+}
+
+testWith(
+  [...upstreamPrograms(), "kubectl", "helm"],
+  "a release that frees quota fits only if it gets its pods after its neighbour has taken what it can",
+  async () => {
+    const cases = seeds.map(caseOf);
+    using scratch = new Scratch();
+    const { dump, pods } = await runInKubernetes(cases);
+    const counts = new Map<string, number>();
+    const wrong: string[] = [];
+    for (const each of cases) {
+      const own = dump.filter(({ kind, metadata: { name, namespace = each.namespace } = {} }) =>
+        [each.namespace, "default", "kube-system"].includes(
+          (kind === "Node" || kind === "Namespace" ? name : namespace) ?? "",
+        )
+      );
+      const verdict = await verdictOnManifests(own, [...each.others, each.app], scratch, {
+        releaseName: "shop",
+        namespace: each.namespace,
+        resetValues: true,
+      });
+      const runs = isRunning(each, pods);
+      const outcome = `${runs ? "runs" : "lacks pods"} in Kubernetes: ${verdict}`;
+      counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
+      if (verdict === (runs ? "does not fit" : "fits")) {
+        wrong.push(`${each.namespace}: ${outcome} (${each.description})`);
+      }
+    }
+    for (const [outcome, count] of [...counts].sort()) console.log(`${outcome}: ${count}`);
+    assert.deepEqual(wrong, [], "FREED_QUOTAS_SEED=N FREED_QUOTAS=1 repeats case-N");
+    if (cases.length < 40) return;
+    assert.ok(counts.has("runs in Kubernetes: fits"), "some release fits");
+    assert.ok(counts.has("lacks pods in Kubernetes: unknown"), "some neighbour takes the room");
+  },
+);
