@@ -22,6 +22,8 @@ import { markPodEdits } from "./pod_edits.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
+/** No field of a pod lies deeper, whereas the JSON in an annotation may be deep enough to overflow the stack. */
+const maxSpecDepth = 32;
 const statedAnnotation = "sauropod.dev/stated-fields";
 const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 export const editsAnnotation = "sauropod.dev/edited-fields";
@@ -142,10 +144,11 @@ function markStatedFields(pod: KubeObject): void {
 
 /** A field set omits an empty list, but kubectl removes that field, with what admission has added, once it is left out. */
 function statedFieldsOf(spec: unknown, pod: KubeObject): FieldSet {
-  const withNulls = (value: unknown): unknown => {
-    if (Array.isArray(value)) return value.length === 0 ? null : value.map(withNulls);
+  const withNulls = (value: unknown, depth = 0): unknown => {
+    if (depth > maxSpecDepth) return null;
+    if (Array.isArray(value)) return value.length === 0 ? null : value.map((item) => withNulls(item, depth + 1));
     if (!isRecord(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withNulls(inner)]));
+    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withNulls(inner, depth + 1)]));
   };
   return fieldSetOf({ spec: withNulls(spec) }, defaultRules().applyTypeOf(pod));
 }

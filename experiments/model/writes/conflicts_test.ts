@@ -107,14 +107,17 @@ Deno.test("a bare pod is doubted for an added field that resembles what it has",
 
 Deno.test("a bare pod is doubted if its manifest clears or drops what the control plane has filled in", async () => {
   const spec = (more: object) => ({ containers: [{ name: "c", image: "i" }], ...more });
+  const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+  const nested = "[".repeat(9_000) + "]".repeat(9_000);
   const applied = (more: object) => ({
-    annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify({ spec: spec(more) }) },
+    annotations: { [lastApplied]: JSON.stringify({ spec: spec(more) }) },
   });
   const fieldsV1 = { "f:spec": { "f:serviceAccountName": {} } };
   const appArmor = { annotations: { "container.apparmor.security.beta.kubernetes.io/c": "runtime/default" } };
   const cases = [
     ["fits", { spec: spec({ volumes: [] }) }, applied({ volumes: [] })],
     ["unknown", { spec: spec({}) }, applied({ volumes: [] })],
+    ["unknown", { spec: spec({}) }, { annotations: { [lastApplied]: `{"spec":{"x":${nested}}}` } }],
     ["unknown", { spec: spec({}) }, { managedFields: [{ manager: "m", operation: "Apply", fieldsV1 }] }],
     ["unknown", { spec: spec({ nodeName: null }) }, {}],
     ["unknown", { spec: spec({ serviceAccountName: "" }) }, {}],

@@ -91,8 +91,10 @@ export function mayChangeField(manifest: KubeObject, before: Readonly<Pod>, writ
   return !equalJson(ownSpecOf(manifest, keepsNode), ownSpecOf(withoutDefaultResources(before), keepsNode));
 }
 
+/** Charts often have empty variables, which the control plane never fills in. */
 function hasBlank(value: unknown): boolean {
-  return value === null || value === "" || typeof value === "object" && Object.values(value).some(hasBlank);
+  if (value === null || value === "") return true;
+  return typeof value === "object" && Object.entries(value).some(([key, inner]) => key !== "env" && hasBlank(inner));
 }
 
 /** Returns a pod's spec without what the control plane adds to every pod. */
