@@ -1,5 +1,5 @@
 /** Finds the pods that workloads lack under a quota. Their controllers create them when an update frees enough of it. */
-import type { Pod } from "../../api/gen/types.ts";
+import type { Job, Pod } from "../../api/gen/types.ts";
 import { asRecord, equalJson, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
@@ -38,24 +38,34 @@ export function missingPodsIn(
 }
 
 /**
- * Returns whether the missing pods of other workloads may take the quota or the nodes that the update's own pods need.
- * That needs manifests that change a quota or a LimitRange, or end a pod, since those pods stay refused otherwise.
- * @param arriving the pods that the manifests add @param earlier the objects of the cluster before the update
+ * Returns whether the manifests change a quota or a LimitRange of a missing pod's namespace. That may admit any number
+ * of those pods, which then need nodes and claims too.
+ * @param earlier the objects of the cluster before the update
  */
-export function mayAdmitMissingPods(
-  contents: ClusterContents,
-  arriving: ReadonlySet<ClusterPod>,
-  earlier: readonly KubeObject[],
+export function changesRulesOf(
   missing: readonly Pod[],
+  { objects }: ClusterContents,
+  earlier: readonly KubeObject[],
 ): boolean {
-  if (missing.length === 0) return false;
   const changed = new Set([
-    ...differingFrom(ofKind(earlier, "ResourceQuota"), ofKind(contents.objects, "ResourceQuota")),
-    ...differingFrom(ofKind(earlier, "LimitRange"), ofKind(contents.objects, "LimitRange")),
+    ...differingFrom(ofKind(earlier, "ResourceQuota"), ofKind(objects, "ResourceQuota")),
+    ...differingFrom(ofKind(earlier, "LimitRange"), ofKind(objects, "LimitRange")),
     // The defaults of a new LimitRange admit the pods that a quota has refused for stating no requests.
-    ...differingFrom(ofKind(contents.objects, "LimitRange"), ofKind(earlier, "LimitRange")),
+    ...differingFrom(ofKind(objects, "LimitRange"), ofKind(earlier, "LimitRange")),
   ].map(namespaceOf));
-  if (missing.some((pod) => changed.has(namespaceOf(pod)))) return true;
+  return missing.some((pod) => changed.has(namespaceOf(pod)));
+}
+
+/**
+ * Returns whether the manifests end a pod under a quota that missing pods and added ones compete for.
+ * @param arriving the pods that the manifests add
+ */
+export function freesQuotaFor(
+  missing: readonly Pod[],
+  contents: ClusterContents,
+  earlier: readonly KubeObject[],
+  arriving: ReadonlySet<ClusterPod>,
+): boolean {
   // The pods that end still count here, so a quota that holds all pods has not been refusing the missing ones.
   const staying = contents.pods.filter((each) => !arriving.has(each) && each.refusal === undefined && !isEnding(each));
   const present = [...staying, ...contents.replaced, ...contents.finished].map(({ pod }) => pod);
@@ -71,7 +81,7 @@ function differingFrom(objects: readonly KubeObject[], others: readonly KubeObje
   return objects.filter((each) => !equalJson(getPath(each, "spec"), specs.get(nameOf(each))));
 }
 
-/** A Deployment stands for its ReplicaSets. */
+/** Returns whether an object's controller retries a refused pod. A Deployment stands for its ReplicaSets. */
 function keepsCreatingPods({ kind = "", metadata }: KubeObject): boolean {
   if (kind === "ReplicaSet") return !metadata?.ownerReferences?.some((owner) => owner.kind === "Deployment");
   return /^(Deployment|StatefulSet|DaemonSet|Job|ReplicationController)$/.test(kind);
@@ -87,7 +97,11 @@ function missingCountOf(workload: KubeObject, present: number): number {
   if (workload.kind === "DaemonSet") return counted("desiredNumberScheduled") - present;
   // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.
   if (workload.kind !== "Job") return replicasOf(workload) - Math.max(present, counted("replicas"));
-  const left = Number(getPath(workload, "spec", "completions") ?? Infinity) - counted("succeeded");
+  const { spec, status } = workload as Job;
+  const isDecided = status?.conditions?.some(({ type }) => /^(FailureTarget|SuccessCriteriaMet)$/.test(type));
+  // A Job without a number of completions creates no pod after the first success.
+  const completions = spec?.completions ?? (counted("succeeded") > 0 ? 0 : Infinity);
+  const left = isDecided ? 0 : completions - counted("succeeded");
   return Math.min(replicasOf(workload), left) - Math.max(present, counted("active"));
 }
 

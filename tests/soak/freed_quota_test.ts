@@ -31,7 +31,9 @@ interface Case {
   readonly neighbour: KubeObject;
   /** The objects of the new release, apart from `app`. */
   readonly others: readonly KubeObject[];
+  /** The workload that needs new pods. The other kinds have the same field for the template. */
   readonly app: Deployment;
+  readonly replicas: number;
 }
 
 function neighbourOf(kind: string, namespace: string, count: number, spec: PodSpec): KubeObject {
@@ -53,28 +55,33 @@ function caseOf(seed: number): Case {
   const hard = 2 + present + choose(0, 1, 2, 20);
   const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
   const limits = [{ type: "Container", defaultRequest: { cpu: "1" } }];
-  const deployment = (name: string, replicas: number, image = "app") =>
-    workload("Deployment", name, replicas, {
-      ...placement,
-      containers: requesting(1).containers.map((each) => ({ ...each, image })),
-    });
+  const sized = (kind: string, name: string, replicas: number, cpu = 1, image = "app") => {
+    const containers = requesting(cpu).containers.map((each) => ({ ...each, image }));
+    return workload(kind, name, replicas, { ...placement, containers });
+  };
   const inRelease = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, namespace, labels } });
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace };
   const isRollout = present === 1 && choose(false, true);
-  const app = inRelease(isRollout ? deployment("app", 1, "app:2") : deployment("app", present + choose(1, 2)));
+  const appKind = isRollout ? choose("Deployment", "StatefulSet", "DaemonSet") : "Deployment";
+  const replicas = isRollout ? 1 : present + choose(1, 2);
+  const app = inRelease(isRollout ? sized(appKind, "app", 1, choose(1, 2), "app:2") : sized(appKind, "app", replicas));
+  const room = 2 + present + choose(1, 2, 3, 20);
   return {
     namespace,
     description: `the release ${change} beside a ${kind}`,
-    node: nodeForPods(namespace, 2 + present + choose(1, 2, 3, 20)),
-    installed: [quota(hard), deployment("base", 2), ...present === 1 ? [deployment("app", 1)] : []].map(inRelease)
+    node: choose(nodeForPods(namespace, room), nodeForPods(namespace, 99, room)),
+    installed: [quota(hard), sized("Deployment", "base", 2), ...present === 1 ? [sized(appKind, "app", 1)] : []].map(
+      inRelease,
+    )
       .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
     neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement }),
     others: [
       ...change === "deletes" ? [] : [quota(change === "raises" ? hard + choose(2, 4, 20) : hard)],
       ...change === "adds defaults" ? [objectOf("v1", "LimitRange", "defaults", { spec: { limits } })] : [],
-      deployment("base", change === "shrinks" ? 0 : 2),
+      sized("Deployment", "base", change === "shrinks" ? 0 : 2),
     ].map(inRelease),
     app,
+    replicas,
   };
 }
 
@@ -122,12 +129,12 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   return { dump, pods: await cluster.pods() };
 }
 
-function isRunning({ namespace, app: { spec } }: Case, pods: readonly Pod[]): boolean {
+function isRunning({ namespace, app: { spec }, replicas }: Case, pods: readonly Pod[]): boolean {
   const running = pods.filter(({ metadata, spec: own, status }) =>
     metadata?.namespace === namespace && metadata.labels?.["app"] === "app" && status?.phase === "Running" &&
     own?.containers[0]?.image === spec?.template.spec?.containers[0]?.image
   );
-  return running.length === spec?.replicas;
+  return running.length === replicas;
 }
 
 testWith(

@@ -1,6 +1,7 @@
 /** An oracle tries every order in which a few workloads can create and delete their pods, on every node. */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
@@ -234,24 +235,54 @@ Deno.test("workloads that are added under a raised quota or a changed LimitRange
   assert.equal(verdicts.size, 2);
 });
 
-Deno.test("the missing pods of a Job, a DaemonSet or a ReplicaSet may take a raised quota too", async () => {
-  const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: `${cpu}` } } });
-  const status = { observedGeneration: 1, desiredNumberScheduled: 1, startTime: "2026-01-01T00:00:00Z" };
-  const job = { spec: { template: { spec: requesting(2, { restartPolicy: "Never" }) } } };
-  const neighbours = [
-    objectOf("batch/v1", "Job", "other", job),
-    ...["DaemonSet", "ReplicaSet"].map((kind) => workload(kind, "other", 1, requesting(2))),
-  ];
-  for (const neighbour of neighbours) {
-    const cluster = [
-      node("n0"),
-      ...podsOf("Pod", "present", ["n0"], requesting(1)),
-      { ...quota(1), status: { used: { cpu: "1" } } },
-      { ...neighbour, metadata: { ...neighbour.metadata, uid: "1" }, status },
-    ];
-    const verdict = await verdictOnAdding(cluster, quota(3), workload("Deployment", "app", 1, requesting(1)));
-    assert.equal(verdict, "unknown", `${neighbour.kind}`);
+function cpuQuota(cpu: number, used?: number, namespace = "default"): KubeObject {
+  const status = used === undefined ? {} : { status: { used: { cpu: `${used}` } } };
+  return objectOf("v1", "ResourceQuota", "q", {
+    metadata: { namespace },
+    spec: { hard: { cpu: `${cpu}` } },
+    ...status,
+  });
+}
+
+/** Returns a workload as a dump has it after its controller has seen it. */
+function observed(object: KubeObject, more: object = {}): KubeObject {
+  const status = { observedGeneration: 1, startTime: "2026-01-01T00:00:00Z", ...more };
+  return objectOf(object.apiVersion ?? "", object.kind ?? "", "", {
+    ...object,
+    metadata: { ...object.metadata, uid: "1" },
+    status,
+  });
+}
+
+Deno.test("a Job, a DaemonSet or a ReplicaSet may take a raised quota too, if it still wants pods", async () => {
+  const template = { spec: requesting(2, { restartPolicy: "Never" }) };
+  const job = objectOf("batch/v1", "Job", "other", { spec: { parallelism: 2, template } });
+  const daemons = workload("DaemonSet", "other", 1, requesting(2));
+  const cases = [
+    ["unknown", job, {}],
+    ["fits", job, { succeeded: 1 }],
+    ["fits", job, { conditions: [{ type: "FailureTarget", status: "True" }] }],
+    ["unknown", daemons, { desiredNumberScheduled: 1 }],
+    ["fits", daemons, { desiredNumberScheduled: 0 }],
+    ["unknown", workload("ReplicaSet", "other", 1, requesting(2)), {}],
+  ] as const;
+  for (const [expected, other, status] of cases) {
+    const cluster = [node("n0"), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(1, 1), observed(other, status)];
+    const verdict = await verdictOnAdding(cluster, cpuQuota(3), workload("Deployment", "app", 1, requesting(1)));
+    assert.equal(verdict, expected, JSON.stringify([other.kind, status]));
   }
+});
+
+Deno.test("missing pods may take the node of a growing DaemonSet, if its release raises their quota", async () => {
+  const other = observed(workload("Deployment", "other", 1, requesting(3)));
+  const cluster = [node("n0", { cpu: 4 }), ...running("DaemonSet", "a", ["n0"], requesting(1)), cpuQuota(1, 1), other];
+  assert.equal(await verdictOnAdding(cluster, cpuQuota(20), workload("DaemonSet", "a", 1, requesting(2))), "unknown");
+});
+
+Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
+  const other = observed(workload("Deployment", "team/other", 20, requesting(1)));
+  const cluster = [node("n0"), ...running("Deployment", "a", ["n0"], requesting(1)), cpuQuota(0, 0, "team"), other];
+  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "a", 1, requesting(2))), "fits");
 });
 
 Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {

@@ -10,7 +10,7 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { ofKind, podPartOf } from "../../objects/objects.ts";
+import { namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
@@ -201,9 +201,12 @@ export class Rollouts {
     return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...atRisk])];
   }
 
-  /** Returns the other workloads that lack pods under a quota. */
+  /** Returns the other workloads that lack pods under a quota, in the namespaces where the update ends a pod. */
   #heldBack(updated: ReadonlySet<string>): RolloutPods[] {
+    const ended = [...this.#plan.workloads.values(), ...this.#contents.replaced.map(({ pod }) => pod)];
+    const freed = new Set(ended.map(namespaceOf));
     return [...missingPodsIn(this.#contents, updated, this.#features)]
+      .filter(([, [pod = {}]]) => freed.has(namespaceOf(pod)))
       .map(([name, next]) => ({ name, role: "replicas", old: [], oldNodes: [], next, unavailable: 0 }));
   }
 
@@ -217,10 +220,11 @@ export class Rollouts {
     const changed = new Set(changes.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
+    const others = new Set(heldBack.map(({ name }) => name));
     return [
       ...workloadsThatMayLackQuota([...changes, ...heldBack], this.#quotas),
       ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying)
-        .filter((name) => !heldBack.some((each) => each.name === name)),
+        .filter((name) => !others.has(name)),
     ];
   }
 

@@ -2,7 +2,7 @@
 import { must } from "../../../base/assert.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
-import { mayAdmitMissingPods, missingPodsIn } from "../missing_pods.ts";
+import { changesRulesOf, freesQuotaFor, missingPodsIn } from "../missing_pods.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
 import { type Order, ordersOf } from "./arrival_orders.ts";
@@ -144,16 +144,20 @@ async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, de
   return [...new Set([...stuck, ...behindOthers]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
-/** Returns the names of the added or scaled-up workloads, if the missing pods of others may come first. */
+/** Returns the names of the workloads whose new pods may lose their quota or node to the missing pods of others. */
 function workloadsBehindMissingPods({ contents, rollouts, added }: CapacityScenario, deps: SimulationDeps): string[] {
+  const ownersOf = (pods: ReadonlySet<ClusterPod>) => pods.values().map(({ owner }) => ownerText(owner));
+  const released = new Set([...ownersOf(added), ...rollouts.workloads.keys()]);
+  if (released.size === 0) return [];
+  const missing = [...missingPodsIn(contents, released, deps.features).values()].flat();
+  if (missing.length === 0) return [];
   // The first hooks have ended before anything is freed.
   const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
-  // `Rollouts` counts the missing pods in its own bounds.
-  const names = new Set(arriving.values().map(({ owner }) => ownerText(owner))).difference(rollouts.workloads);
-  if (names.size === 0) return [];
-  const released = new Set([...added.values().map(({ owner }) => ownerText(owner)), ...rollouts.workloads.keys()]);
-  const missing = [...missingPodsIn(contents, released, deps.features).values()].flat();
-  return mayAdmitMissingPods(contents, arriving, rollouts.earlier, missing) ? [...names] : [];
+  const names = [...new Set([...ownersOf(arriving), ...rollouts.workloads.keys()])];
+  if (changesRulesOf(missing, contents, rollouts.earlier)) return names;
+  if (!freesQuotaFor(missing, contents, rollouts.earlier, arriving)) return [];
+  // The bounds of `Rollouts` count the missing pods, except that for a DaemonSet's nodes.
+  return names.filter((name) => !rollouts.workloads.has(name) || rollouts.workloads.get(name)?.kind === "DaemonSet");
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */

@@ -108,9 +108,9 @@ export function randomLoss(random: Prng): string {
   ]);
 }
 
-/** Returns a node that only its number of pods limits. */
-export function nodeForPods(name: string, count: number): KubeObject {
-  const allocatable = { cpu: "9999", memory: "9999Gi", pods: `${count}` };
+/** Returns a node that holds `count` pods, and by default has more CPU and memory than they need. */
+export function nodeForPods(name: string, count: number, cpu = 9_999): KubeObject {
+  const allocatable = { cpu: `${cpu}`, memory: "9999Gi", pods: `${count}` };
   const node = nodeOf(name, "general", "a");
   node.status = { ...node.status, allocatable, capacity: allocatable };
   return node;
