@@ -98,7 +98,9 @@ function missingCountOf(workload: KubeObject, present: number): number {
   // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.
   if (workload.kind !== "Job") return replicasOf(workload) - Math.max(present, counted("replicas"));
   const { spec, status } = workload as Job;
-  const isDecided = status?.conditions?.some(({ type }) => /^(FailureTarget|SuccessCriteriaMet)$/.test(type));
+  const isDecided = status?.conditions?.some((each) =>
+    /^(FailureTarget|SuccessCriteriaMet)$/.test(each.type) && each.status === "True"
+  );
   // A Job without a number of completions creates no pod after the first success.
   const completions = spec?.completions ?? (counted("succeeded") > 0 ? 0 : Infinity);
   const left = isDecided ? 0 : completions - counted("succeeded");

@@ -262,6 +262,7 @@ Deno.test("a Job, a DaemonSet or a ReplicaSet may take a raised quota too, if it
     ["unknown", job, {}],
     ["fits", job, { succeeded: 1 }],
     ["fits", job, { conditions: [{ type: "FailureTarget", status: "True" }] }],
+    ["unknown", job, { conditions: [{ type: "FailureTarget", status: "False" }] }],
     ["unknown", daemons, { desiredNumberScheduled: 1 }],
     ["fits", daemons, { desiredNumberScheduled: 0 }],
     ["unknown", workload("ReplicaSet", "other", 1, requesting(2)), {}],

@@ -156,7 +156,7 @@ function workloadsBehindMissingPods({ contents, rollouts, added }: CapacityScena
   const names = [...new Set([...ownersOf(arriving), ...rollouts.workloads.keys()])];
   if (changesRulesOf(missing, contents, rollouts.earlier)) return names;
   if (!freesQuotaFor(missing, contents, rollouts.earlier, arriving)) return [];
-  // The bounds of `Rollouts` count the missing pods, except that for a DaemonSet's nodes.
+  // `Rollouts` counts the missing pods, but not when it checks a DaemonSet's nodes.
   return names.filter((name) => !rollouts.workloads.has(name) || rollouts.workloads.get(name)?.kind === "DaemonSet");
 }
 

@@ -131,6 +131,14 @@ Deno.test("a bare pod is doubted if its manifest clears or drops what the contro
   }
 });
 
+Deno.test("an empty variable is no change of a bare pod", async () => {
+  const spec = { containers: [{ name: "c", image: "i", env: [{ name: "A", value: "" }] }] };
+  const running = objectOf("v1", "Pod", "p", { spec: { ...spec, nodeName: "n0" } });
+  const manifests = { "app.yaml": [objectOf("v1", "Pod", "p", { spec })] };
+  const outcome = await benchOn([node("n0"), running], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+  assert.equal(answerIn(outcome).verdict, "fits");
+});
+
 Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {
   const jobOf = (cpu: number, more: object = {}) =>
     objectOf("batch/v1", "Job", "j", {

@@ -91,7 +91,7 @@ export function mayChangeField(manifest: KubeObject, before: Readonly<Pod>, writ
   return !equalJson(ownSpecOf(manifest, keepsNode), ownSpecOf(withoutDefaultResources(before), keepsNode));
 }
 
-/** Charts often have empty variables, which the control plane never fills in. */
+/** This skips `env`, because charts often have empty variables and the control plane fills in none. */
 function hasBlank(value: unknown): boolean {
   if (value === null || value === "") return true;
   return typeof value === "object" && Object.entries(value).some(([key, inner]) => key !== "env" && hasBlank(inner));
