@@ -114,6 +114,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       "rollout-may-stick",
       result.stuckRollouts ?? [],
     ),
+    remarkOn("fits", "neighbour-lacks-pods", result.lackingNeighbours ?? []),
   ].flat();
   const hasRefusedPod = pods.some(({ outcome, heldBy }) => outcome === "unfit" && heldBy === "admission");
   const remarks = withoutDeniers(allRemarks, hasRefusedPod);

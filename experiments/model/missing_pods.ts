@@ -1,4 +1,4 @@
-/** Finds the pods that workloads lack under a quota. Their controllers create them when an update frees enough of it. */
+/** Finds the pods that workloads lack. Their controllers create them as soon as an update removes what refuses them. */
 import type { Job, Pod } from "../../api/gen/types.ts";
 import { asRecord, equalJson, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
@@ -10,13 +10,14 @@ import { ownerText } from "../objects/owners.ts";
 import { hasUnfinishedRollout, replicasOf } from "../objects/workloads.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
 import { withLargerResources } from "./default_resources.ts";
+import { namesInUse, namesUsedBy } from "./helm/prerequisites.ts";
 import * as limits from "./limits.ts";
 import { newPodsOf } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
- * Returns the missing pods of each workload that has any under a quota, by its name.
+ * Returns the missing pods of each workload that has any, by its name.
  * @param released the names of the workloads to leave out, because they get their pods from the manifests
  */
 export function missingPodsIn(
@@ -24,17 +25,31 @@ export function missingPodsIn(
   released: ReadonlySet<string>,
   features: Features,
 ): Map<string, Pod[]> {
-  const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
   const replaced = new Set(contents.replaced.map(({ owner }) => ownerText(owner)));
-  const workloads = contents.objects.filter(keepsCreatingPods)
-    .filter((each) => limited.has(namespaceOf(each)) && !released.has(nameOf(each)) && !replaced.has(nameOf(each)));
-  if (workloads.length === 0) return new Map();
-  const present = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
+  const byOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
+  const lacking = contents.objects.filter(keepsCreatingPods).flatMap((workload) => {
+    const name = nameOf(workload);
+    const present = byOwner.get(name) ?? [];
+    const count = released.has(name) || replaced.has(name) ? 0 : missingCountOf(workload, present.length);
+    return count > 0 ? { name, workload, count, running: present[0]?.pod } : [];
+  });
+  if (lacking.length === 0) return new Map();
   const admission = new Readmission(contents, features);
-  return new Map(workloads.flatMap((each) => {
-    const missing = missingPodsOf(each, present.get(nameOf(each))?.map(({ pod }) => pod) ?? [], admission);
-    return missing.length > 0 ? [[nameOf(each), missing]] : [];
+  return new Map(lacking.map(({ name, workload, count, running }) => {
+    const pod = nextPodOf(workload, running, admission);
+    return [name, Array.from({ length: Math.min(count, limits.maxRolloutReplicas) }, () => pod)];
   }));
+}
+
+/**
+ * Returns whether the manifests have an object that a missing pod may be waiting for, such as its ServiceAccount.
+ * @param applied the names of the manifests' objects
+ */
+export function providesFor(missing: readonly Pod[], contents: ClusterContents, applied: ReadonlySet<string>): boolean {
+  const inUse = namesInUse(contents.pods);
+  // A namespace that exists may still get another Pod Security level or node selector.
+  return [...new Set(missing)].flatMap(namesUsedBy)
+    .some((name) => applied.has(name) && (name.startsWith("namespace/") || !inUse.has(name)));
 }
 
 /**
@@ -107,15 +122,12 @@ function missingCountOf(workload: KubeObject, present: number): number {
   return Math.min(replicasOf(workload), left) - Math.max(present, counted("active"));
 }
 
-function missingPodsOf(workload: KubeObject, present: readonly Pod[], admission: Readmission): Pod[] {
-  const wanted = missingCountOf(workload, present.length);
-  if (wanted <= 0) return [];
-  // Only the size of the pod matters, and a DaemonSet would make none without a node.
+function nextPodOf(workload: KubeObject, running: Readonly<Pod> | undefined, admission: Readmission): Pod {
+  // A DaemonSet would make none without a node.
   const kind = workload.kind === "DaemonSet" ? "ReplicaSet" : workload.kind ?? "";
   const single = { ...workload, kind, spec: { ...asRecord(getPath(workload, "spec")), replicas: 1 } };
   const { pod: admitted } = admission.prepare(newPodsOf(single, []).pods[0] ?? {});
-  const pod = present[0] === undefined ? admitted : withContainersOf(present[0], admitted);
-  return Array.from({ length: Math.min(wanted, limits.maxRolloutReplicas) }, () => pod);
+  return running === undefined ? admitted : withContainersOf(running, admitted);
 }
 
 /** Only a running pod shows the containers that webhooks inject, and only the template shows those that it has gained. */

@@ -152,6 +152,7 @@ export const plainSentences = {
       "If a quota on ReplicaSets or ControllerRevisions is full, raise it. If other workloads of the namespace lack pods, " +
       "let those start first.",
   ),
+  "neighbour-lacks-pods": listing("These other workloads lack pods, which may take quota and nodes before yours do"),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",
   ),

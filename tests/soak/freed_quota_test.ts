@@ -1,7 +1,7 @@
 /**
- * In each of many namespaces with a node of their own, a quota may keep a neighbour from creating all its pods. A Helm
- * release then changes that quota or frees some of it, and asks for pods of its own. Kubernetes applies the release in
- * the order that favours the neighbour, and `bench` must not pass it if its workload then lacks pods.
+ * In each of many namespaces with a node of their own, the API may refuse some pods of a neighbour. A Helm release then
+ * changes or frees the quota, or brings an object that the neighbour needs, and asks for pods of its own. Kubernetes
+ * applies the release in the order that favours the neighbour, and `bench` must not pass it if it then lacks pods.
  */
 import assert from "node:assert/strict";
 import type { Deployment, Pod, PodSpec } from "../../api/gen/types.ts";
@@ -37,6 +37,10 @@ interface Case {
 }
 
 function neighbourOf(kind: string, namespace: string, count: number, spec: PodSpec): KubeObject {
+  if (kind === "ReplicationController") {
+    const template = { metadata: { labels: { app: "neighbour" } }, spec };
+    return objectOf("v1", kind, "neighbour", { metadata: { namespace }, spec: { replicas: count, template } });
+  }
   if (kind !== "Job") return workload(kind, `${namespace}/neighbour`, count, spec);
   const template = { spec: { ...spec, restartPolicy: "Never" } };
   return objectOf("batch/v1", kind, "neighbour", { metadata: { namespace }, spec: { parallelism: count, template } });
@@ -46,11 +50,25 @@ function caseOf(seed: number): Case {
   const choose = chooser(seed);
   const namespace = `case-${seed}`;
   const placement = { nodeSelector: { [hostLabel]: namespace } };
-  const change = choose("raises", "raises", "deletes", "deletes", "adds defaults", "shrinks", "keeps");
-  const kind = choose("Deployment", "StatefulSet", "ReplicaSet", "Job", "DaemonSet");
+  const change = choose(
+    "raises",
+    "raises",
+    "deletes",
+    "deletes",
+    "adds defaults",
+    "shrinks",
+    "keeps",
+    "adds an account",
+    "adds a class",
+  );
+  const kind = choose("Deployment", "StatefulSet", "ReplicaSet", "ReplicationController", "Job", "DaemonSet");
   const count = kind === "DaemonSet" ? 1 : choose(1, 2, 4);
   // The quota refuses a pod without requests until a LimitRange gives it some.
   const size = change === "adds defaults" ? { containers: [{ name: "c", image: "app" }] } : requesting(choose(1, 2, 3));
+  const needs = {
+    ...change === "adds an account" && { serviceAccountName: "shared" },
+    ...change === "adds a class" && { priorityClassName: namespace },
+  };
   const present = choose(0, 1);
   const hard = 2 + present + choose(0, 1, 2, 20);
   const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
@@ -59,7 +77,10 @@ function caseOf(seed: number): Case {
     const containers = requesting(cpu).containers.map((each) => ({ ...each, image }));
     return workload(kind, name, replicas, { ...placement, containers });
   };
-  const inRelease = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, namespace, labels } });
+  const inRelease = (object: KubeObject) => ({
+    ...object,
+    metadata: { ...object.metadata, ...object.kind !== "PriorityClass" && { namespace }, labels },
+  });
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": namespace };
   const isRollout = present === 1 && choose(false, true);
   const appKind = isRollout ? choose("Deployment", "StatefulSet", "DaemonSet") : "Deployment";
@@ -74,10 +95,12 @@ function caseOf(seed: number): Case {
       inRelease,
     )
       .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
-    neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement }),
+    neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement, ...needs }),
     others: [
       ...change === "deletes" ? [] : [quota(change === "raises" ? hard + choose(2, 4, 20) : hard)],
       ...change === "adds defaults" ? [objectOf("v1", "LimitRange", "defaults", { spec: { limits } })] : [],
+      ...change === "adds an account" ? [objectOf("v1", "ServiceAccount", "shared")] : [],
+      ...change === "adds a class" ? [objectOf("scheduling.k8s.io/v1", "PriorityClass", namespace, { value: 0 })] : [],
       sized("Deployment", "base", change === "shrinks" ? 0 : 2),
     ].map(inRelease),
     app,
@@ -95,7 +118,7 @@ async function retryUntilQuiet(cluster: RealCluster, mayStick: ReadonlySet<strin
   const progress = () => cluster.kubectl("get", "pods,quota", "-A", "-o=jsonpath={.items[*].metadata.resourceVersion}");
   await until(async () => {
     const before = await progress();
-    const owners: KubeObject[] = JSON.parse(await cluster.kubectl("get", "rs,sts,ds,jobs", "-A", "-o=json")).items;
+    const owners: KubeObject[] = JSON.parse(await cluster.kubectl("get", "rs,rc,sts,ds,jobs", "-A", "-o=json")).items;
     for (const each of owners) {
       await patch(cluster, each, { metadata: { annotations: { retried: each.metadata?.resourceVersion } } });
     }

@@ -280,6 +280,18 @@ Deno.test("missing pods may take the node of a growing DaemonSet, if its release
   assert.equal(await verdictOnAdding(cluster, cpuQuota(20), workload("DaemonSet", "a", 1, requesting(2))), "unknown");
 });
 
+Deno.test("missing pods may come first if the manifests bring the class that they name", async () => {
+  const other = observed(workload("Deployment", "other", 1, requesting(3, { priorityClassName: "low" })));
+  const cluster = [node("n0", { cpu: 5 }), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
+  for (const [name, expected] of [["low", "unknown"], ["unused", "fits"]] as const) {
+    const ranking = objectOf("scheduling.k8s.io/v1", "PriorityClass", name, { value: 0 });
+    const manifests = { "app.yaml": [ranking, workload("Deployment", "app", 1, requesting(2))] };
+    const { verdict, summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
+    assert.equal(verdict, expected);
+    assert.match(summary, /other workloads lack pods.*deployment\/other/);
+  }
+});
+
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
   const other = observed(workload("Deployment", "team/other", 20, requesting(1)));
   const cluster = [node("n0"), ...running("Deployment", "a", ["n0"], requesting(1)), cpuQuota(0, 0, "team"), other];

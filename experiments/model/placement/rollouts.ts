@@ -204,7 +204,9 @@ export class Rollouts {
   /** Returns the other workloads that lack pods under a quota, in the namespaces where the update ends a pod. */
   #heldBack(updated: ReadonlySet<string>): RolloutPods[] {
     const ended = [...this.#plan.workloads.values(), ...this.#contents.replaced.map(({ pod }) => pod)];
-    const freed = new Set(ended.map(namespaceOf));
+    const limited = ofKind(this.#contents.objects, "ResourceQuota").map(namespaceOf);
+    const freed = new Set(ended.map(namespaceOf)).intersection(new Set(limited));
+    if (freed.size === 0) return [];
     return [...missingPodsIn(this.#contents, updated, this.#features)]
       .filter(([, [pod = {}]]) => freed.has(namespaceOf(pod)))
       .map(([name, next]) => ({ name, role: "replicas", old: [], oldNodes: [], next, unavailable: 0 }));

@@ -2,7 +2,6 @@
 import { must } from "../../../base/assert.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
-import { changesRulesOf, freesQuotaFor, missingPodsIn } from "../missing_pods.ts";
 import type { Remark } from "../remark.ts";
 import { Replacements } from "../replacements.ts";
 import { type Order, ordersOf } from "./arrival_orders.ts";
@@ -10,6 +9,7 @@ import { budgetsOf, type TrackedBudget } from "./budgets.ts";
 import { Disks } from "./disks.ts";
 import { drain } from "./drain.ts";
 import { unreachable } from "./hung_nodes.ts";
+import { neighboursOf } from "./neighbours.ts";
 import { type RolloutPlan, Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
@@ -39,6 +39,8 @@ export interface ScenarioResult {
   readonly waitingForDeletion?: readonly ClusterPod[];
   /** The names of the workloads that fit in the end, but not at some step on the way. */
   readonly stuckRollouts?: readonly string[];
+  /** The names of the other workloads that lack pods beside the application. */
+  readonly lackingNeighbours?: readonly string[];
   /** The budgets that stop a drain of the removed nodes. */
   readonly blockingBudgets?: ReadonlySet<TrackedBudget["object"]> | undefined;
   /** The number of orders of arrival that were tried, and of those that left a pod without a node. */
@@ -88,11 +90,13 @@ export async function playScenario(scenario: CapacityScenario, deps: SimulationD
   const unspread = await unspreadWhileUnreachable(simulation, removedNodes, order);
   await remove(order);
   failures.push(hasFailed());
+  const neighbours = neighboursOf(scenario, deps.features);
   return {
     simulation,
     excused,
     nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null,
-    stuckRollouts: await stuckRolloutsOf(scenario, simulation, deps),
+    stuckRollouts: await stuckRolloutsOf(scenario, simulation, neighbours.overtaken, deps),
+    lackingNeighbours: neighbours.lacking,
     waitingForDeletion: unspread.filter(({ state }) => state === "bound").map(({ source }) => source),
     blockingBudgets,
     orders: { tried: failures.length, failed: failures.filter(Boolean).length },
@@ -132,32 +136,20 @@ async function unspreadWhileUnreachable(
 }
 
 /** @param final the simulation of the final placement, whose own failures need no second mention */
-async function stuckRolloutsOf(scenario: CapacityScenario, final: Simulation, deps: SimulationDeps): Promise<string[]> {
+async function stuckRolloutsOf(
+  scenario: CapacityScenario,
+  final: Simulation,
+  overtaken: readonly string[],
+  deps: SimulationDeps,
+): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  const behindOthers = workloadsBehindMissingPods(scenario, deps).filter((name) => !unfit.has(name));
-  if (rollouts.workloads.size === 0) return behindOthers;
+  if (rollouts.workloads.size === 0) return overtaken.filter((name) => !unfit.has(name));
   const { simulation } = await replay(scenario, deps);
   const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
-  return [...new Set([...stuck, ...behindOthers]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
-}
-
-/** Returns the names of the workloads whose new pods may lose their quota or node to the missing pods of others. */
-function workloadsBehindMissingPods({ contents, rollouts, added }: CapacityScenario, deps: SimulationDeps): string[] {
-  const ownersOf = (pods: ReadonlySet<ClusterPod>) => pods.values().map(({ owner }) => ownerText(owner));
-  const released = new Set([...ownersOf(added), ...rollouts.workloads.keys()]);
-  if (released.size === 0) return [];
-  const missing = [...missingPodsIn(contents, released, deps.features).values()].flat();
-  if (missing.length === 0) return [];
-  // The first hooks have ended before anything is freed.
-  const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
-  const names = [...new Set([...ownersOf(arriving), ...rollouts.workloads.keys()])];
-  if (changesRulesOf(missing, contents, rollouts.earlier)) return names;
-  if (!freesQuotaFor(missing, contents, rollouts.earlier, arriving)) return [];
-  // `Rollouts` counts the missing pods, but not when it checks a DaemonSet's nodes.
-  return names.filter((name) => !rollouts.workloads.has(name) || rollouts.workloads.get(name)?.kind === "DaemonSet");
+  return [...new Set([...stuck, ...overtaken]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */

@@ -21,7 +21,7 @@ import { RealStorage } from "./real_storage.ts";
 
 /** These are the kinds that the manual tells users to dump, without the admission policies, which a test adds. */
 const dumpedKinds =
-  "nodes,ns,pods,deploy,rs,sts,ds,jobs,hpa,svc,sa,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
+  "nodes,ns,pods,deploy,rs,sts,ds,rc,jobs,hpa,svc,sa,pdb,pvc,pv,sc,csinodes,csidrivers,csistoragecapacities,pc,runtimeclasses,limits,quota";
 
 /** The kinds that `clear` deletes. Owners come first, so that they make nothing again. */
 const clearedResources = [
@@ -96,7 +96,7 @@ export class RealCluster implements AsyncDisposable {
       apiServerFlags: [...plugins, "--enable-priority-and-fairness=false", ...apiServerFlags],
     });
     const controllers = [
-      "deployment,replicaset,statefulset,daemonset,disruption,persistentvolume-binder,pvc-protection,pv-protection",
+      "deployment,replicaset,replicationcontroller,statefulset,daemonset,disruption,persistentvolume-binder,pvc-protection,pv-protection",
       ...admits ? ["job,serviceaccount,resourcequota,ephemeral-volume,horizontalpodautoscaling,garbagecollector"] : [],
       ...attaches ? ["attachdetach"] : [],
     ];

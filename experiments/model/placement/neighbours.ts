@@ -1,0 +1,45 @@
+/** Tells what the workloads outside an application that lack pods mean for it. No simulation creates those pods. */
+import type { Features } from "../../../api/versions/mod.ts";
+import { namespaceOf } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
+import type { ClusterContents, ClusterPod } from "../contents.ts";
+import { changesRulesOf, freesQuotaFor, missingPodsIn, providesFor } from "../missing_pods.ts";
+import type { RolloutPlan } from "./rollouts.ts";
+
+interface Application {
+  readonly contents: ClusterContents;
+  readonly added: ReadonlySet<ClusterPod>;
+  /** The names of its objects. */
+  readonly applied: ReadonlySet<string>;
+  readonly rollouts: RolloutPlan;
+}
+
+export interface Neighbours {
+  /** The names of the other workloads that lack pods in a namespace where the application needs new ones. */
+  readonly lacking: readonly string[];
+  /** The names of the application's workloads whose new pods may lose their quota or node to missing pods. */
+  readonly overtaken: readonly string[];
+}
+
+export function neighboursOf({ contents, rollouts, added, applied }: Application, features: Features): Neighbours {
+  const ownersOf = (pods: ReadonlySet<ClusterPod>) => pods.values().map(({ owner }) => ownerText(owner));
+  const released = new Set([...ownersOf(added), ...rollouts.workloads.keys()]);
+  const byWorkload = released.size === 0 ? [] : [...missingPodsIn(contents, released, features)];
+  if (byWorkload.length === 0) return { lacking: [], overtaken: [] };
+  const namespaces = new Set(
+    [...added.values().map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf),
+  );
+  const lacking = byWorkload.filter(([, [pod = {}]]) => namespaces.has(namespaceOf(pod))).map(([name]) => name);
+  const missing = byWorkload.flatMap(([, pods]) => pods);
+  // The first hooks have ended before anything is freed.
+  const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
+  const names = [...new Set([...ownersOf(arriving), ...rollouts.workloads.keys()])];
+  if (changesRulesOf(missing, contents, rollouts.earlier) || providesFor(missing, contents, applied)) {
+    return { lacking, overtaken: names };
+  }
+  if (!freesQuotaFor(missing, contents, rollouts.earlier, arriving)) return { lacking, overtaken: [] };
+  // `Rollouts` counts the missing pods, but not when it checks a DaemonSet's nodes.
+  const isUnbounded = (name: string) =>
+    !rollouts.workloads.has(name) || rollouts.workloads.get(name)?.kind === "DaemonSet";
+  return { lacking, overtaken: names.filter(isUnbounded) };
+}
