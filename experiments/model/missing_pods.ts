@@ -72,10 +72,11 @@ export function changesRulesOf(
 }
 
 /**
- * Returns whether the manifests end a pod under a quota that missing pods and added ones compete for.
+ * Returns whether a quota cannot hold the missing pods beside the added ones. The reason why they are missing does not
+ * matter, because a controller may only be backing off, and a dump does not show that.
  * @param arriving the pods that the manifests add
  */
-export function freesQuotaFor(
+export function competesForQuota(
   missing: readonly Pod[],
   contents: ClusterContents,
   earlier: readonly KubeObject[],
@@ -86,8 +87,7 @@ export function freesQuotaFor(
   const present = [...staying, ...contents.replaced, ...contents.finished].map(({ pod }) => pod);
   const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended: [] });
   for (const { pod } of arriving) quotas.count(pod);
-  const freed = new Set(contents.replaced.map(({ pod }) => namespaceOf(pod)));
-  return missing.some((pod) => freed.has(namespaceOf(pod)) && quotas.charge(pods, pod) !== undefined);
+  return missing.some((pod) => quotas.charge(pods, pod) !== undefined);
 }
 
 /** Returns the objects that the others lack, or have with another spec. */

@@ -29,6 +29,8 @@ interface Case {
   /** The objects of the installed release. */
   readonly installed: readonly KubeObject[];
   readonly neighbour: KubeObject;
+  /** These are patched just before the dump, which may then show a neighbour that is still backing off. */
+  readonly edits: readonly KubeObject[];
   /** The objects of the new release, apart from `app`. */
   readonly others: readonly KubeObject[];
   /** The workload that needs new pods. The other kinds have the same field for the template. */
@@ -58,6 +60,7 @@ function caseOf(seed: number): Case {
     "adds defaults",
     "shrinks",
     "keeps",
+    "follows a raise",
     "adds an account",
     "adds a class",
   );
@@ -71,6 +74,7 @@ function caseOf(seed: number): Case {
   };
   const present = choose(0, 1);
   const hard = 2 + present + choose(0, 1, 2, 20);
+  const raised = hard + choose(2, 4, 20);
   const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
   const limits = [{ type: "Container", defaultRequest: { cpu: "1" } }];
   const sized = (kind: string, name: string, replicas: number, cpu = 1, image = "app") => {
@@ -96,8 +100,9 @@ function caseOf(seed: number): Case {
     )
       .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
     neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement, ...needs }),
+    edits: change === "follows a raise" ? [inRelease(quota(raised))] : [],
     others: [
-      ...change === "deletes" ? [] : [quota(change === "raises" ? hard + choose(2, 4, 20) : hard)],
+      ...change === "deletes" ? [] : [quota(change === "raises" || change === "follows a raise" ? raised : hard)],
       ...change === "adds defaults" ? [objectOf("v1", "LimitRange", "defaults", { spec: { limits } })] : [],
       ...change === "adds an account" ? [objectOf("v1", "ServiceAccount", "shared")] : [],
       ...change === "adds a class" ? [objectOf("scheduling.k8s.io/v1", "PriorityClass", namespace, { value: 0 })] : [],
@@ -136,6 +141,8 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   await retryUntilQuiet(cluster, mayStick);
   await cluster.create(cases.map(({ neighbour }) => neighbour));
   await retryUntilQuiet(cluster, mayStick);
+  for (const each of cases.flatMap(({ edits }) => edits)) await patch(cluster, each, each);
+  await cluster.settle({ mayStick });
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
   const upgrade = async ({ installed }: Case, object: KubeObject) => {
     const exists = installed.some(({ metadata }) => metadata?.name === object.metadata?.name);

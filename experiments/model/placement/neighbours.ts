@@ -1,9 +1,10 @@
 /** Tells what the workloads outside an application that lack pods mean for it. No simulation creates those pods. */
+import type { Pod } from "../../../api/gen/types.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { namespaceOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
-import { changesRulesOf, freesQuotaFor, missingPodsIn, providesFor } from "../missing_pods.ts";
+import { changesRulesOf, competesForQuota, missingPodsIn, providesFor } from "../missing_pods.ts";
 import type { RolloutPlan } from "./rollouts.ts";
 
 interface Application {
@@ -15,8 +16,8 @@ interface Application {
 }
 
 export interface Neighbours {
-  /** The names of the other workloads that lack pods in a namespace where the application needs new ones. */
-  readonly lacking: readonly string[];
+  /** The missing pods of the other workloads in the namespaces where the application needs new ones, by workload. */
+  readonly lacking: ReadonlyMap<string, readonly Pod[]>;
   /** The names of the application's workloads whose new pods may lose their quota or node to missing pods. */
   readonly overtaken: readonly string[];
 }
@@ -25,11 +26,12 @@ export function neighboursOf({ contents, rollouts, added, applied }: Application
   const ownersOf = (pods: ReadonlySet<ClusterPod>) => pods.values().map(({ owner }) => ownerText(owner));
   const released = new Set([...ownersOf(added), ...rollouts.workloads.keys()]);
   const byWorkload = released.size === 0 ? [] : [...missingPodsIn(contents, released, features)];
-  if (byWorkload.length === 0) return { lacking: [], overtaken: [] };
+  if (byWorkload.length === 0) return { lacking: new Map(), overtaken: [] };
   const namespaces = new Set(
     [...added.values().map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf),
   );
-  const lacking = byWorkload.filter(([, [pod = {}]]) => namespaces.has(namespaceOf(pod))).map(([name]) => name);
+  const isNear = (pod: Pod) => namespaces.has(namespaceOf(pod));
+  const lacking = new Map(byWorkload.filter(([, [pod = {}]]) => isNear(pod)));
   const missing = byWorkload.flatMap(([, pods]) => pods);
   // The first hooks have ended before anything is freed.
   const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
@@ -37,9 +39,9 @@ export function neighboursOf({ contents, rollouts, added, applied }: Application
   if (changesRulesOf(missing, contents, rollouts.earlier) || providesFor(missing, contents, applied)) {
     return { lacking, overtaken: names };
   }
-  if (!freesQuotaFor(missing, contents, rollouts.earlier, arriving)) return { lacking, overtaken: [] };
-  // `Rollouts` counts the missing pods, but not when it checks a DaemonSet's nodes.
-  const isUnbounded = (name: string) =>
-    !rollouts.workloads.has(name) || rollouts.workloads.get(name)?.kind === "DaemonSet";
-  return { lacking, overtaken: names.filter(isUnbounded) };
+  if (!competesForQuota(missing.filter(isNear), contents, rollouts.earlier, arriving)) {
+    return { lacking, overtaken: [] };
+  }
+  // `Rollouts` has a more exact bound for the quota that a rollout needs.
+  return { lacking, overtaken: names.filter((name) => !rollouts.workloads.has(name)) };
 }

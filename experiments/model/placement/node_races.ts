@@ -101,6 +101,11 @@ function constraintsKeyOf({ spec }: Readonly<Pod> = {}): string {
   return JSON.stringify([spec?.nodeName, spec?.nodeSelector, spec?.affinity?.nodeAffinity, spec?.tolerations]);
 }
 
+/** Whether a workload's pods may come before or between the release's other pods, in an order that is not simulated. */
+function arrivesAtAnyTime({ role, old }: RolloutPods): boolean {
+  return old.length > 0 || role === "neighbour";
+}
+
 /** Whether the new pods of the rollouts could together take the room into which a daemon's pod grows. */
 function mayLoseRoom(daemon: RolloutPods, pools: readonly Pool[]): boolean {
   const targets = new Set(daemon.next.map(targetNode));
@@ -109,7 +114,7 @@ function mayLoseRoom(daemon: RolloutPods, pools: readonly Pool[]): boolean {
   const [before = {}, after = {}] = [old, daemon.next].map(([pod]) => pod && requestsOf(pod));
   const arriving = new Map<NodeRoom, RolloutPods[]>();
   for (const { members, allowed } of pools) {
-    const rolling = members.filter(({ old }) => old.length > 0);
+    const rolling = members.filter(arrivesAtAnyTime);
     for (const room of allowed) if (targets.has(keyOf(room.node))) arriving.getOrInsert(room, []).push(...rolling);
   }
   return Object.entries(after).some(([resource, amount]) => {
@@ -128,11 +133,12 @@ function mayLoseRoom(daemon: RolloutPods, pools: readonly Pool[]): boolean {
 function membersWithoutGap({ members, allowed }: Pool, pools: readonly Pool[], daemonCount: number): RolloutPods[] {
   const rivals = pools.filter(({ reached }) => allowed.some(({ node }) => reached.has(keyOf(node))))
     .flatMap((pool) => pool.members).filter(({ role }) => role !== "task");
-  const hasRollout = rivals.some(({ old }) => old.length > 0);
+  const hasRollout = rivals.some(arrivesAtAnyTime);
   const during = loadOf(rivals);
   // A pod that replaces none can wait until the old pods are gone.
   const afterwards = loadOf(rivals.map((each) => ({ ...each, old: [] })));
   return members.filter((each) => {
+    if (each.role === "neighbour") return false;
     const rollsOut = each.old.length > 0;
     // The simulation covers a single rollout, and new pods beside which nothing rolls out.
     if (rollsOut ? rivals.length + daemonCount <= 1 : !hasRollout) return false;

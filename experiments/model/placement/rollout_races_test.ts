@@ -292,6 +292,14 @@ Deno.test("missing pods may come first if the manifests bring the class that the
   }
 });
 
+Deno.test("missing pods compete for a quota and a node that have room for them already", async () => {
+  const other = observed(workload("Deployment", "other", 1, requesting(2)));
+  for (const [hard, cpu, expected] of [[4, 9, "unknown"], [9, 4, "unknown"], [5, 5, "fits"]] as const) {
+    const cluster = [node("n0", { cpu }), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(hard, 1), other];
+    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
+  }
+});
+
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
   const other = observed(workload("Deployment", "team/other", 20, requesting(1)));
   const cluster = [node("n0"), ...running("Deployment", "a", ["n0"], requesting(1)), cpuQuota(0, 0, "team"), other];

@@ -10,11 +10,10 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
 import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import * as limits from "../limits.ts";
-import { missingPodsIn } from "../missing_pods.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import { workloadsThatMayLackNode } from "./node_races.ts";
 import { workloadsThatMayLackQuota } from "./quota_races.ts";
@@ -146,8 +145,11 @@ export class Rollouts {
     if (plan.finished !== undefined) this.#quotas.countFinished(plan.finished);
   }
 
-  /** Returns the names of the workloads that may not get all their new pods. */
-  async run(added: ReadonlySet<ClusterPod>): Promise<string[]> {
+  /**
+   * Returns the names of the workloads that may not get all their new pods.
+   * @param missing the pods that other workloads lack, by workload
+   */
+  async run(added: ReadonlySet<ClusterPod>, missing: ReadonlyMap<string, readonly Pod[]>): Promise<string[]> {
     const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
@@ -185,7 +187,16 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
-    const atRisk = this.#atRiskOf(changes, tasksOf(added), this.#heldBack(new Set(names)));
+    const heldBack = [...missing].filter(([name]) => !next.has(name))
+      .map(([name, pods]): RolloutPods => ({
+        name,
+        role: "neighbour",
+        old: [],
+        oldNodes: [],
+        next: pods,
+        unavailable: 0,
+      }));
+    const atRisk = this.#atRiskOf(changes, tasksOf(added), heldBack);
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -201,17 +212,6 @@ export class Rollouts {
     return [...new Set([...withoutRevision.map(ownerText), ...queues.map(({ name }) => name), ...atRisk])];
   }
 
-  /** Returns the other workloads that lack pods under a quota, in the namespaces where the update ends a pod. */
-  #heldBack(updated: ReadonlySet<string>): RolloutPods[] {
-    const ended = [...this.#plan.workloads.values(), ...this.#contents.replaced.map(({ pod }) => pod)];
-    const limited = ofKind(this.#contents.objects, "ResourceQuota").map(namespaceOf);
-    const freed = new Set(ended.map(namespaceOf)).intersection(new Set(limited));
-    if (freed.size === 0) return [];
-    return [...missingPodsIn(this.#contents, updated, this.#features)]
-      .filter(([, [pod = {}]]) => freed.has(namespaceOf(pod)))
-      .map(([name, next]) => ({ name, role: "replicas", old: [], oldNodes: [], next, unavailable: 0 }));
-  }
-
   /** Returns the names of the workloads that another order or placement may leave stuck. */
   #atRiskOf(
     changes: readonly RolloutPods[],
@@ -222,11 +222,9 @@ export class Rollouts {
     const changed = new Set(changes.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
-    const others = new Set(heldBack.map(({ name }) => name));
     return [
       ...workloadsThatMayLackQuota([...changes, ...heldBack], this.#quotas),
-      ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying)
-        .filter((name) => !others.has(name)),
+      ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying),
     ];
   }
 

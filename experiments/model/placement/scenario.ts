@@ -9,7 +9,7 @@ import { budgetsOf, type TrackedBudget } from "./budgets.ts";
 import { Disks } from "./disks.ts";
 import { drain } from "./drain.ts";
 import { unreachable } from "./hung_nodes.ts";
-import { neighboursOf } from "./neighbours.ts";
+import { type Neighbours, neighboursOf } from "./neighbours.ts";
 import { type RolloutPlan, Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
@@ -95,8 +95,8 @@ export async function playScenario(scenario: CapacityScenario, deps: SimulationD
     simulation,
     excused,
     nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null,
-    stuckRollouts: await stuckRolloutsOf(scenario, simulation, neighbours.overtaken, deps),
-    lackingNeighbours: neighbours.lacking,
+    stuckRollouts: await stuckRolloutsOf(scenario, simulation, neighbours, deps),
+    lackingNeighbours: [...neighbours.lacking.keys()],
     waitingForDeletion: unspread.filter(({ state }) => state === "bound").map(({ source }) => source),
     blockingBudgets,
     orders: { tried: failures.length, failed: failures.filter(Boolean).length },
@@ -139,15 +139,15 @@ async function unspreadWhileUnreachable(
 async function stuckRolloutsOf(
   scenario: CapacityScenario,
   final: Simulation,
-  overtaken: readonly string[],
+  { lacking, overtaken }: Neighbours,
   deps: SimulationDeps,
 ): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  if (rollouts.workloads.size === 0) return overtaken.filter((name) => !unfit.has(name));
+  if (rollouts.workloads.size + lacking.size === 0) return overtaken.filter((name) => !unfit.has(name));
   const { simulation } = await replay(scenario, deps);
-  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
+  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, lacking);
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   return [...new Set([...stuck, ...overtaken]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
