@@ -14,6 +14,7 @@ import { namesInUse, namesUsedBy } from "./helm/prerequisites.ts";
 import * as limits from "./limits.ts";
 import { newPodsOf } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
+import { isUpdatedByHand } from "./placement/rollouts.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
@@ -82,7 +83,7 @@ export function competesForQuota(
   earlier: readonly KubeObject[],
   arriving: ReadonlySet<ClusterPod>,
 ): boolean {
-  // The pods that end still count here, so a quota that holds all pods has not been refusing the missing ones.
+  // The pods that end still count here, because the missing ones may start before those are gone.
   const staying = contents.pods.filter((each) => !arriving.has(each) && each.refusal === undefined && !isEnding(each));
   const present = [...staying, ...contents.replaced, ...contents.finished].map(({ pod }) => pod);
   const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended: [] });
@@ -107,7 +108,7 @@ function missingCountOf(workload: KubeObject, present: number): number {
   if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
     const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
     const updated = isObserved ? counted("updatedReplicas") : 0;
-    return replicasOf(workload) - (hasUnfinishedRollout(workload) ? updated : present);
+    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isUpdatedByHand(workload) ? updated : present);
   }
   if (workload.kind === "DaemonSet") return counted("desiredNumberScheduled") - present;
   // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.

@@ -4,6 +4,7 @@ import type { Features } from "../../../api/versions/mod.ts";
 import { namespaceOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
+import * as limits from "../limits.ts";
 import { changesRulesOf, competesForQuota, missingPodsIn, providesFor } from "../missing_pods.ts";
 import type { RolloutPlan } from "./rollouts.ts";
 
@@ -13,6 +14,7 @@ interface Application {
   /** The names of its objects. */
   readonly applied: ReadonlySet<string>;
   readonly rollouts: RolloutPlan;
+  readonly removedNodes: ReadonlySet<string>;
 }
 
 export interface Neighbours {
@@ -22,7 +24,10 @@ export interface Neighbours {
   readonly overtaken: readonly string[];
 }
 
-export function neighboursOf({ contents, rollouts, added, applied }: Application, features: Features): Neighbours {
+export function neighboursOf(
+  { contents, rollouts, added, applied, removedNodes }: Application,
+  features: Features,
+): Neighbours {
   const ownersOf = (pods: ReadonlySet<ClusterPod>) => pods.values().map(({ owner }) => ownerText(owner));
   const released = new Set([...ownersOf(added), ...rollouts.workloads.keys()]);
   const byWorkload = released.size === 0 ? [] : [...missingPodsIn(contents, released, features)];
@@ -36,7 +41,13 @@ export function neighboursOf({ contents, rollouts, added, applied }: Application
   // The first hooks have ended before anything is freed.
   const arriving = new Set(added.values().filter(({ hook }) => hook !== "pre"));
   const names = [...new Set([...ownersOf(arriving), ...rollouts.workloads.keys()])];
-  if (changesRulesOf(missing, contents, rollouts.earlier) || providesFor(missing, contents, applied)) {
+  // The bounds know neither the removed nodes nor the missing pods beyond the limit.
+  const isBeyondBounds = lacking.values().some(({ length }) =>
+    removedNodes.size > 0 || length >= limits.maxRolloutReplicas
+  );
+  if (
+    isBeyondBounds || changesRulesOf(missing, contents, rollouts.earlier) || providesFor(missing, contents, applied)
+  ) {
     return { lacking, overtaken: names };
   }
   if (!competesForQuota(missing.filter(isNear), contents, rollouts.earlier, arriving)) {

@@ -282,7 +282,7 @@ Deno.test("missing pods may take the node of a growing DaemonSet, if its release
 
 Deno.test("missing pods may come first if the manifests bring the class that they name", async () => {
   const other = observed(workload("Deployment", "other", 1, requesting(3, { priorityClassName: "low" })));
-  const cluster = [node("n0", { cpu: 5 }), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
+  const cluster = [node("n0", { cpu: 6 }), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
   for (const [name, expected] of [["low", "unknown"], ["unused", "fits"]] as const) {
     const ranking = objectOf("scheduling.k8s.io/v1", "PriorityClass", name, { value: 0 });
     const manifests = { "app.yaml": [ranking, workload("Deployment", "app", 1, requesting(2))] };
@@ -298,6 +298,31 @@ Deno.test("missing pods compete for a quota and a node that have room for them a
     const cluster = [node("n0", { cpu }), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(hard, 1), other];
     assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
   }
+});
+
+Deno.test("missing pods compete with a changed workload that replaces no pod", async () => {
+  const other = observed(workload("Deployment", "other", 1, requesting(2)));
+  const idle = observed(workload("Deployment", "app", 0, requesting(1)));
+  const cluster = [node("n0"), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(3, 1), other, idle];
+  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), "unknown");
+});
+
+Deno.test("added pods are doubted beside missing ones if nodes are removed, or if too many are missing", async () => {
+  const cases = [[1, [], "fits"], [1, ["n1"], "unknown"], [2_000, [], "unknown"]] as const;
+  for (const [count, withoutNodes, expected] of cases) {
+    const other = observed(workload("Deployment", "other", count, requesting(1)));
+    const cluster = [...zonedNodes(200), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
+    const manifests = { "app.yaml": [workload("Deployment", "app", 1, requesting(1))] };
+    const options = (at: string) => ({ add: [`${at}/app.yaml`], withoutNodes: [...withoutNodes] });
+    assert.equal(answerIn(await benchOn(cluster, options, manifests)).verdict, expected, `${count} ${withoutNodes}`);
+  }
+});
+
+Deno.test("a neighbour that is updated by hand lacks no pods", async () => {
+  const set = workload("StatefulSet", "other", 1, requesting(2), { updateStrategy: { type: "OnDelete" } });
+  const other = [observed(set, { replicas: 1 }), ...podsOf("StatefulSet", "other", ["n0"], requesting(2))];
+  const cluster = [node("n0"), cpuQuota(4, 2), ...other];
+  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), "fits");
 });
 
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
