@@ -137,8 +137,11 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   await using cluster = await RealCluster.start({ admits: true });
   const mayStick = new Set(cases.map(({ namespace }) => namespace));
   await cluster.create(cases.flatMap(({ namespace, node }) => [objectOf("v1", "Namespace", namespace), node]));
-  await cluster.create(cases.flatMap(({ installed }) => installed));
-  await retryUntilQuiet(cluster, mayStick);
+  // The first usage of a quota comes from a cache, and stays too low for minutes if that lacks a pod.
+  for (const kinds of [/Set$|Deployment/, /ResourceQuota/]) {
+    await cluster.create(cases.flatMap(({ installed }) => installed).filter(({ kind = "" }) => kinds.test(kind)));
+    await retryUntilQuiet(cluster, mayStick);
+  }
   await cluster.create(cases.map(({ neighbour }) => neighbour));
   await retryUntilQuiet(cluster, mayStick);
   for (const each of cases.flatMap(({ edits }) => edits)) await patch(cluster, each, each);
