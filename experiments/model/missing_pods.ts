@@ -14,7 +14,6 @@ import { namesInUse, namesUsedBy } from "./helm/prerequisites.ts";
 import * as limits from "./limits.ts";
 import { newPodsOf } from "./new_pods.ts";
 import { Quotas } from "./placement/quotas.ts";
-import { isUpdatedByHand } from "./placement/rollouts.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
@@ -108,7 +107,9 @@ function missingCountOf(workload: KubeObject, present: number): number {
   if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
     const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
     const updated = isObserved ? counted("updatedReplicas") : 0;
-    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isUpdatedByHand(workload) ? updated : present);
+    // A partition or a pause holds back only some new pods, whereas this strategy holds back all.
+    const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
+    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isManual ? updated : present);
   }
   if (workload.kind === "DaemonSet") return counted("desiredNumberScheduled") - present;
   // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.

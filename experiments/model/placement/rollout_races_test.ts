@@ -318,11 +318,13 @@ Deno.test("added pods are doubted beside missing ones if nodes are removed, or i
   }
 });
 
-Deno.test("a neighbour that is updated by hand lacks no pods", async () => {
-  const set = workload("StatefulSet", "other", 1, requesting(2), { updateStrategy: { type: "OnDelete" } });
-  const other = [observed(set, { replicas: 1 }), ...podsOf("StatefulSet", "other", ["n0"], requesting(2))];
-  const cluster = [node("n0"), cpuQuota(4, 2), ...other];
-  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), "fits");
+Deno.test("a neighbour's outdated pods count as missing, unless its strategy is OnDelete", async () => {
+  const cases = [["fits", { type: "OnDelete" }], ["unknown", { rollingUpdate: { partition: 1 } }]] as const;
+  for (const [expected, updateStrategy] of cases) {
+    const set = observed(workload("StatefulSet", "other", 2, requesting(2), { updateStrategy }), { replicas: 2 });
+    const cluster = [node("n0"), cpuQuota(4, 2), set, ...podsOf("StatefulSet", "other", ["n0", "n0"], requesting(1))];
+    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
+  }
 });
 
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
