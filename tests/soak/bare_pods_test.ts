@@ -117,6 +117,8 @@ interface Case {
   readonly first: KubeObject;
   readonly second: KubeObject;
   readonly isServerSide: boolean;
+  /** Whether `kubectl create` makes the pod, which leaves no record of the fields that a later manifest drops. */
+  readonly isCreated: boolean;
   /** Each changed field, with its old and new value. */
   readonly changes: readonly string[];
 }
@@ -143,6 +145,7 @@ function caseOf(seed: number): Case {
     first: podOf(before),
     second: podOf(after),
     isServerSide: pick(random, [false, true]),
+    isCreated: pick(random, [false, false, false, true]),
     changes: changed.map((field) =>
       `${field} ${JSON.stringify(before.get(field))} to ${JSON.stringify(after.get(field))}`
     ),
@@ -171,10 +174,19 @@ async function prepare(cluster: RealCluster): Promise<void> {
   await cluster.settle();
 }
 
+function applying(isServerSide: boolean): string[] {
+  return ["apply", `--server-side=${isServerSide}`];
+}
+
 /** Returns whether the API accepts the pod. */
-async function apply(cluster: RealCluster, pod: KubeObject, isServerSide: boolean, scratch: Scratch): Promise<boolean> {
+async function send(
+  cluster: RealCluster,
+  pod: KubeObject,
+  verb: readonly string[],
+  scratch: Scratch,
+): Promise<boolean> {
   try {
-    await cluster.kubectl("apply", `--server-side=${isServerSide}`, "-f", scratch.write(manifestText([pod])));
+    await cluster.kubectl(...verb, "-f", scratch.write(manifestText([pod])));
     return true;
   } catch (error) {
     if (/is invalid|Forbidden|conflict/.test(`${error}`)) return false;
@@ -188,7 +200,9 @@ testWith([...upstreamPrograms(), "kubectl"], "the update of a bare pod fits only
   await prepare(cluster);
   const cases: Case[] = [];
   for (const each of seeds.map(caseOf)) {
-    if (await apply(cluster, each.first, each.isServerSide, scratch)) cases.push(each);
+    if (await send(cluster, each.first, each.isCreated ? ["create"] : applying(each.isServerSide), scratch)) {
+      cases.push(each);
+    }
   }
   await cluster.settle();
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
@@ -197,7 +211,7 @@ testWith([...upstreamPrograms(), "kubectl"], "the update of a bare pod fits only
   for (const { seed, second, isServerSide, changes } of cases) {
     const own = dump.filter(({ kind, metadata }) => kind !== "Pod" || metadata?.name === second.metadata?.name);
     const verdict = await verdictOnManifests(own, [second], scratch);
-    const isAccepted = await apply(cluster, second, isServerSide, scratch);
+    const isAccepted = await send(cluster, second, applying(isServerSide), scratch);
     const outcome = `${changes.length === 0 ? "unchanged, " : ""}${isAccepted ? "accepted" : "refused"}: ${verdict}`;
     counts.set(outcome, (counts.get(outcome) ?? 0) + 1);
     if (verdict === (isAccepted ? "does not fit" : "fits")) {

@@ -25,11 +25,8 @@ function workloadsThatMayExceed(quota: ResourceQuota, changes: readonly RolloutP
     });
     const allGrowth = amounts.reduce((sum, { growth }) => sum + growth, 0n);
     const spare = parseQuantity(limit).nanos - parseQuantity(used[resource] ?? "0").nanos - allGrowth;
-    // The simulation covers the pods that replace none, unless a neighbour's may come first.
-    const hasNeighbour = amounts.some(({ each, growth }) => each.role === "neighbour" && growth > 0n);
     return amounts.filter(({ each, before, after, growth }) =>
-      (each.old.length > 0 || hasNeighbour && each.role !== "neighbour") && after > 0n && allGrowth > growth &&
-      neededForStep(each, before, after) > spare
+      each.old.length > 0 && after > 0n && allGrowth > growth && neededForStep(each, before, after) > spare
     ).map(({ each }) => each.name);
   });
 }

@@ -62,6 +62,7 @@ export function conflictsOf(
 ): Conflicts {
   const cluster = input.objects.map(({ object }) => object);
   const refusals = takenAllocationsOf(ofKind(given, "Service"), ofKind(cluster, "Service"));
+  const mayMutatePods = cluster.some(({ kind }) => /^Mutating(WebhookConfiguration|AdmissionPolicy)$/.test(kind ?? ""));
   const recreated: KubeObject[] = [];
   const finishedJobs: KubeObject[] = [];
   const staying: string[] = [];
@@ -80,7 +81,10 @@ export function conflictsOf(
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
     const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
-    const reason = changed !== undefined
+    // The client sends no field that both manifests have alike or leave out, whatever value the pod has got since.
+    const reason = object.kind === "Pod" && (mayMutatePods || omitsCommand(object as Pod, before as Pod))
+      ? undefined
+      : changed !== undefined
       ? `an update cannot change ${changed}`
       : object.kind === "Pod"
       ? changedRequestsOf(object as Pod, before as Pod, written as Pod | undefined)
@@ -174,6 +178,13 @@ function isSketch(object: KubeObject, rules: ApiRules): boolean {
     if (error instanceof ValueError) return true;
     throw error;
   }
+}
+
+function omitsCommand(pod: Pod, before: Pod): boolean {
+  const present = new Map(allContainers(before.spec).map((each) => [each.name, each]));
+  return allContainers(pod.spec).some((each) =>
+    (["command", "args"] as const).some((field) => !each[field]?.length && present.get(each.name)?.[field]?.length)
+  );
 }
 
 /** Admission and the API's defaults add to a pod, so only the requests that the manifest states are compared. */

@@ -139,6 +139,18 @@ Deno.test("an empty variable is no change of a bare pod", async () => {
   assert.equal(answerIn(outcome).verdict, "fits");
 });
 
+Deno.test("a bare pod's other command is refused only if the manifest states one and no webhook may have set it", async () => {
+  const podOf = (more: object, spec: object = {}) =>
+    objectOf("v1", "Pod", "p", { spec: { containers: [{ name: "c", image: "i", ...more }], ...spec } });
+  const webhook = objectOf("admissionregistration.k8s.io/v1", "MutatingWebhookConfiguration", "w");
+  const cases = [["does not fit", ["b"], []], ["unknown", [], []], ["unknown", ["b"], [webhook]]] as const;
+  for (const [expected, args, more] of cases) {
+    const cluster = [node("n0"), podOf({ args: ["a"] }, { nodeName: "n0" }), ...more];
+    const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [podOf({ args })] });
+    assert.equal(answerIn(outcome).verdict, expected, JSON.stringify([args, more]));
+  }
+});
+
 Deno.test("a finished Job that is applied again is unknown if it has no room to run again", async () => {
   const jobOf = (cpu: number, more: object = {}) =>
     objectOf("batch/v1", "Job", "j", {
