@@ -3,17 +3,15 @@ import type { Job, Pod } from "../../api/gen/types.ts";
 import { asRecord, equalJson, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers } from "../../api/pods.ts";
-import { pods } from "../../api/resources.ts";
 import type { Features } from "../../api/versions/mod.ts";
 import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { hasUnfinishedRollout, replicasOf } from "../objects/workloads.ts";
-import { type ClusterContents, type ClusterPod, isEnding } from "./contents.ts";
+import type { ClusterContents } from "./contents.ts";
 import { withLargerResources } from "./default_resources.ts";
 import { namesInUse, namesUsedBy } from "./helm/prerequisites.ts";
 import * as limits from "./limits.ts";
 import { newPodsOf } from "./new_pods.ts";
-import { Quotas } from "./placement/quotas.ts";
 import { Readmission } from "./writes/readmission.ts";
 
 /**
@@ -25,12 +23,11 @@ export function missingPodsIn(
   released: ReadonlySet<string>,
   features: Features,
 ): Map<string, Pod[]> {
-  const replaced = new Set(contents.replaced.map(({ owner }) => ownerText(owner)));
   const byOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
   const lacking = contents.objects.filter(keepsCreatingPods).flatMap((workload) => {
     const name = nameOf(workload);
     const present = byOwner.get(name) ?? [];
-    const count = released.has(name) || replaced.has(name) ? 0 : missingCountOf(workload, present.length);
+    const count = released.has(name) ? 0 : missingCountOf(workload, present.length);
     return count > 0 ? { name, workload, count, running: present[0]?.pod } : [];
   });
   if (lacking.length === 0) return new Map();
@@ -42,52 +39,25 @@ export function missingPodsIn(
 }
 
 /**
- * Returns whether the manifests have an object that a missing pod may be waiting for, such as its ServiceAccount.
+ * Returns a test of whether the manifests may admit a missing pod, because they change the rules of its namespace or
+ * bring an object that it names, such as its ServiceAccount.
+ * @param earlier the objects of the cluster before the update
  * @param applied the names of the manifests' objects
  */
-export function providesFor(missing: readonly Pod[], contents: ClusterContents, applied: ReadonlySet<string>): boolean {
-  const inUse = namesInUse(contents.pods);
-  // A namespace that exists may still get another Pod Security level or node selector.
-  return [...new Set(missing)].flatMap(namesUsedBy)
-    .some((name) => applied.has(name) && (name.startsWith("namespace/") || !inUse.has(name)));
-}
-
-/**
- * Returns whether the manifests change a quota or a LimitRange of a missing pod's namespace. That may admit any number
- * of those pods, which then need nodes and claims too.
- * @param earlier the objects of the cluster before the update
- */
-export function changesRulesOf(
-  missing: readonly Pod[],
-  { objects }: ClusterContents,
-  earlier: readonly KubeObject[],
-): boolean {
-  const changed = new Set([
-    ...differingFrom(ofKind(earlier, "ResourceQuota"), ofKind(objects, "ResourceQuota")),
-    ...differingFrom(ofKind(earlier, "LimitRange"), ofKind(objects, "LimitRange")),
-    // The defaults of a new LimitRange admit the pods that a quota has refused for stating no requests.
-    ...differingFrom(ofKind(objects, "LimitRange"), ofKind(earlier, "LimitRange")),
-  ].map(namespaceOf));
-  return missing.some((pod) => changed.has(namespaceOf(pod)));
-}
-
-/**
- * Returns whether a quota cannot hold the missing pods beside the added ones. The reason why they are missing does not
- * matter, because a controller may only be backing off, and a dump does not show that.
- * @param arriving the pods that the manifests add
- */
-export function competesForQuota(
-  missing: readonly Pod[],
+export function admissionTestOf(
   contents: ClusterContents,
   earlier: readonly KubeObject[],
-  arriving: ReadonlySet<ClusterPod>,
-): boolean {
-  // The pods that end still count here, because the missing ones may start before those are gone.
-  const staying = contents.pods.filter((each) => !arriving.has(each) && each.refusal === undefined && !isEnding(each));
-  const present = [...staying, ...contents.replaced, ...contents.finished].map(({ pod }) => pod);
-  const quotas = new Quotas(contents.objects, { present, reported: ofKind(earlier, "ResourceQuota"), ended: [] });
-  for (const { pod } of arriving) quotas.count(pod);
-  return missing.some((pod) => quotas.charge(pods, pod) !== undefined);
+  applied: ReadonlySet<string>,
+): (pod: Pod) => boolean {
+  const rulesIn = (objects: readonly KubeObject[]) =>
+    ["ResourceQuota", "LimitRange"].flatMap((kind) => ofKind(objects, kind));
+  const before = rulesIn(earlier);
+  const after = rulesIn(contents.objects);
+  const changed = new Set([...differingFrom(before, after), ...differingFrom(after, before)].map(namespaceOf));
+  const inUse = namesInUse(contents.pods);
+  // A namespace that exists may still get another Pod Security level or node selector.
+  const isBrought = (name: string) => applied.has(name) && (name.startsWith("namespace/") || !inUse.has(name));
+  return (pod) => changed.has(namespaceOf(pod)) || namesUsedBy(pod).some(isBrought);
 }
 
 /** Returns the objects that the others lack, or have with another spec. */

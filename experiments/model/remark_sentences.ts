@@ -149,10 +149,15 @@ export const plainSentences = {
   "rollout-may-stick": withAdvice(
     listing("These workloads may get stuck during the rollouts, because a new pod may find no free node or quota"),
     "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
-      "If a quota on ReplicaSets or ControllerRevisions is full, raise it. If other workloads of the namespace lack pods, " +
-      "let those start first.",
+      "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
   ),
-  "neighbour-lacks-pods": listing("These other workloads lack pods, which may take quota and nodes before yours do"),
+  "neighbour-may-start": withAdvice(
+    listing(
+      "These other workloads lack pods, which may start at any time and take the quota or the nodes that yours need",
+    ),
+    "Let those pods start or scale their workloads down, and ask again with a new dump.",
+  ),
+  "neighbour-lacks-pods": listing("These other workloads lack pods, which may take nodes before yours do"),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",
   ),

@@ -80,7 +80,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const added = new Set(installation.contents.pods).difference(new Set(before.pods));
   const scenario = { ...installation, added, removedNodes: new Set<string>(), hasQuestion: true };
   const deps = simulationDepsOf(scenario.contents, { seed: 1 });
-  const { simulation, stuckRollouts = [], orders } = await playScenario(scenario, deps);
+  const { simulation, stuckRollouts = [], orders, neighbours } = await playScenario(scenario, deps);
   const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
   // The model still counts the claims that a scale-down deletes, so a cluster may admit a refused pod with claims.
@@ -105,6 +105,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     })),
     ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
     ...remarkOn("unknown", "rollout-may-stick", stuckRollouts),
+    ...remarkOn("unknown", "neighbour-may-start", neighbours?.unpredictable ?? []),
   ];
 }
 

@@ -142,7 +142,7 @@ async function verdictOn(updates: readonly Update[], limits: readonly Size[], is
 const settings = [
   ["a quota", [0], 0.7, undefined],
   ["a quota", [0], 0.7, "DaemonSet"],
-  ["a quota", [0], 0.5, "neighbour"],
+  ["a node", [0], 0.5, "neighbour"],
   ["a node", [0], 0.5, undefined],
   ["three nodes", [0, 1, 2], 0.3, undefined],
   ["three nodes", [0, 1, 2], 0.5, "DaemonSet"],
@@ -292,10 +292,12 @@ Deno.test("missing pods may come first if the manifests bring the class that the
   }
 });
 
-Deno.test("missing pods compete for a quota and a node that have room for them already", async () => {
+Deno.test("missing pods compete for a node that has room for them already, and for any quota", async () => {
   const other = observed(workload("Deployment", "other", 1, requesting(2)));
-  for (const [hard, cpu, expected] of [[4, 9, "unknown"], [9, 4, "unknown"], [5, 5, "fits"]] as const) {
-    const cluster = [node("n0", { cpu }), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(hard, 1), other];
+  for (
+    const [quotas, cpu, expected] of [[[cpuQuota(99, 1)], 99, "unknown"], [[], 4, "unknown"], [[], 5, "fits"]] as const
+  ) {
+    const cluster = [node("n0", { cpu }), ...podsOf("Pod", "a", ["n0"], requesting(1)), ...quotas, other];
     assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
   }
 });
@@ -325,6 +327,12 @@ Deno.test("a neighbour's outdated pods count as missing, unless its strategy is 
     const cluster = [node("n0"), cpuQuota(4, 2), set, ...podsOf("StatefulSet", "other", ["n0", "n0"], requesting(1))];
     assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
   }
+});
+
+Deno.test("missing pods may take the quota that a mere scale-down frees", async () => {
+  const other = observed(workload("Deployment", "other", 1, requesting(1)));
+  const cluster = [node("n0"), ...running("Deployment", "a", ["n0", "n0"], requesting(1)), cpuQuota(2, 2), other];
+  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "a", 1, requesting(1))), "unknown");
 });
 
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {

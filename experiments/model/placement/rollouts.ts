@@ -223,7 +223,7 @@ export class Rollouts {
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
     return [
-      ...workloadsThatMayLackQuota([...changes, ...heldBack], this.#quotas),
+      ...workloadsThatMayLackQuota(changes, this.#quotas),
       ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying),
     ];
   }

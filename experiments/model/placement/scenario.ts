@@ -39,8 +39,7 @@ export interface ScenarioResult {
   readonly waitingForDeletion?: readonly ClusterPod[];
   /** The names of the workloads that fit in the end, but not at some step on the way. */
   readonly stuckRollouts?: readonly string[];
-  /** The names of the other workloads that lack pods beside the application. */
-  readonly lackingNeighbours?: readonly string[];
+  readonly neighbours?: Neighbours;
   /** The budgets that stop a drain of the removed nodes. */
   readonly blockingBudgets?: ReadonlySet<TrackedBudget["object"]> | undefined;
   /** The number of orders of arrival that were tried, and of those that left a pod without a node. */
@@ -96,7 +95,7 @@ export async function playScenario(scenario: CapacityScenario, deps: SimulationD
     excused,
     nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null,
     stuckRollouts: await stuckRolloutsOf(scenario, simulation, neighbours, deps),
-    lackingNeighbours: [...neighbours.lacking.keys()],
+    neighbours,
     waitingForDeletion: unspread.filter(({ state }) => state === "bound").map(({ source }) => source),
     blockingBudgets,
     orders: { tried: failures.length, failed: failures.filter(Boolean).length },
@@ -139,17 +138,17 @@ async function unspreadWhileUnreachable(
 async function stuckRolloutsOf(
   scenario: CapacityScenario,
   final: Simulation,
-  { lacking, overtaken }: Neighbours,
+  { lacking }: Neighbours,
   deps: SimulationDeps,
 ): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  if (rollouts.workloads.size + lacking.size === 0) return overtaken.filter((name) => !unfit.has(name));
+  if (rollouts.workloads.size + lacking.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
   const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, lacking);
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
-  return [...new Set([...stuck, ...overtaken]), ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
+  return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
 
 /** Returns the cluster as it is before the question, with the pods that stay and those that an update replaces. */
