@@ -174,8 +174,9 @@ async function prepare(cluster: RealCluster): Promise<void> {
   await cluster.settle();
 }
 
+/** `bench` does not judge the conflicts between the managers of two tools, so those are forced. */
 function applying(isServerSide: boolean): string[] {
-  return ["apply", `--server-side=${isServerSide}`];
+  return isServerSide ? ["apply", "--server-side", "--force-conflicts"] : ["apply"];
 }
 
 /** Returns whether the API accepts the pod. */
@@ -189,7 +190,7 @@ async function send(
     await cluster.kubectl(...verb, "-f", scratch.write(manifestText([pod])));
     return true;
   } catch (error) {
-    if (/is invalid|Forbidden|conflict/.test(`${error}`)) return false;
+    if (/is invalid|Forbidden/.test(`${error}`)) return false;
     throw error;
   }
 }
