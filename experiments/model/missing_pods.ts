@@ -74,14 +74,20 @@ function keepsCreatingPods({ kind = "", metadata }: KubeObject): boolean {
 
 function missingCountOf(workload: KubeObject, present: number): number {
   const counted = (field: string) => Number(getPath(workload, "status", field) ?? 0);
+  const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
+  const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
   if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
-    const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
-    const updated = isObserved ? counted("updatedReplicas") : 0;
-    // A partition or a pause holds back only some new pods, whereas this strategy holds back all.
-    const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
-    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isManual ? updated : present);
+    // A pause does not stop the pods that the new ReplicaSet wants already, so it is ignored.
+    const partition = Number(getPath(workload, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0);
+    const done = partition + (isObserved ? counted("updatedReplicas") : 0);
+    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isManual ? Math.min(done, present) : present);
   }
-  if (workload.kind === "DaemonSet") return counted("desiredNumberScheduled") - present;
+  if (workload.kind === "DaemonSet") {
+    // A status without a generation was written by hand, and may just lack the count of updated pods.
+    const isRolling = !isManual && counted("observedGeneration") > 0;
+    const done = isObserved ? counted("updatedNumberScheduled") : 0;
+    return counted("desiredNumberScheduled") - (isRolling ? Math.min(done, present) : present);
+  }
   // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.
   if (workload.kind !== "Job") return replicasOf(workload) - Math.max(present, counted("replicas"));
   const { spec, status } = workload as Job;

@@ -8,10 +8,10 @@ import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
 import type { Input } from "../../input/types.ts";
-import { nameOf, objectText, ofKind } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
-import type { ClusterContents } from "../contents.ts";
+import { type ClusterContents, isEnding } from "../contents.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
@@ -149,6 +149,11 @@ export async function installApplication(
     .filter((name) => release.deleted.has(name) && !names.has(name));
   const deletedRules = ["ResourceQuota", "LimitRange"].flatMap((kind) => ofKind(present, kind)).map(nameOf)
     .filter((name) => release.deleted.has(name));
+  const limited = new Set(ofKind(whole.contents.objects, "ResourceQuota").map(namespaceOf))
+    .intersection(new Set(added.map(({ pod }) => namespaceOf(pod))));
+  const terminating = whole.contents.pods.filter(isEnding).map(({ pod }) => pod).filter((pod) =>
+    limited.has(namespaceOf(pod))
+  );
   const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
     cluster,
     before: contents,
@@ -227,6 +232,8 @@ export async function installApplication(
         ...each,
         doubtsRefusal: "of pods" as const,
       })),
+      ...remarkOn("fits", "terminating-holds-quota", terminating.map(nameOf))
+        .map((each) => ({ ...each, overcount: { workloads: terminating } })),
       ...remarkOn("unknown", "quota-delayed", whole.racingQuotas),
       ...conflicts.remarks,
       ...remarkOn(

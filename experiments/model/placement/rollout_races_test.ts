@@ -320,8 +320,10 @@ Deno.test("added pods are doubted beside missing ones if nodes are removed, or i
   }
 });
 
-Deno.test("a neighbour's outdated pods count as missing, unless its strategy is OnDelete", async () => {
-  const cases = [["fits", { type: "OnDelete" }], ["unknown", { rollingUpdate: { partition: 1 } }]] as const;
+Deno.test("a neighbour's outdated pods count as missing, unless its strategy keeps them", async () => {
+  const cases = [["fits", { type: "OnDelete" }], ["fits", { rollingUpdate: { partition: 2 } }], ["unknown", {
+    rollingUpdate: { partition: 1 },
+  }]] as const;
   for (const [expected, updateStrategy] of cases) {
     const set = observed(workload("StatefulSet", "other", 2, requesting(2), { updateStrategy }), { replicas: 2 });
     const cluster = [node("n0"), cpuQuota(4, 2), set, ...podsOf("StatefulSet", "other", ["n0", "n0"], requesting(1))];
@@ -333,6 +335,28 @@ Deno.test("missing pods may take the quota that a mere scale-down frees", async 
   const other = observed(workload("Deployment", "other", 1, requesting(1)));
   const cluster = [node("n0"), ...running("Deployment", "a", ["n0", "n0"], requesting(1)), cpuQuota(2, 2), other];
   assert.equal(await verdictOnAdding(cluster, workload("Deployment", "a", 1, requesting(1))), "unknown");
+});
+
+Deno.test("a neighbouring DaemonSet lacks pods until its rollout has finished", async () => {
+  for (const [updatedNumberScheduled, expected] of [[0, "unknown"], [1, "fits"]] as const) {
+    const status = { desiredNumberScheduled: 1, updatedNumberScheduled };
+    const other = observed(workload("DaemonSet", "other", 1, requesting(3)), status);
+    const cluster = [node("n0"), cpuQuota(3, 1), other, ...podsOf("DaemonSet", "other", ["n0"], requesting(1))];
+    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
+  }
+});
+
+Deno.test("a quota that a terminating pod fills is no certain refusal", async () => {
+  for (
+    const [deletionTimestamp, expected] of [[undefined, "does not fit"], ["2026-01-01T00:00:00Z", "unknown"]] as const
+  ) {
+    const pod = objectOf("v1", "Pod", "p", {
+      metadata: { deletionTimestamp },
+      spec: requesting(2, { nodeName: "n0" }),
+    });
+    const cluster = [node("n0"), cpuQuota(2, 2), pod];
+    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(1))), expected);
+  }
 });
 
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
