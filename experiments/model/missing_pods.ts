@@ -77,10 +77,11 @@ function missingCountOf(workload: KubeObject, present: number): number {
   const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
   const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
   if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
-    // A pause does not stop the pods that the new ReplicaSet wants already, so it is ignored.
+    // A pause or a lower partition holds back only some new pods, and the status does not say which.
     const partition = Number(getPath(workload, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0);
-    const done = partition + (isObserved ? counted("updatedReplicas") : 0);
-    return replicasOf(workload) - (hasUnfinishedRollout(workload) && !isManual ? Math.min(done, present) : present);
+    const done = isObserved ? counted("updatedReplicas") : 0;
+    const isRolling = hasUnfinishedRollout(workload) && !isManual && partition < replicasOf(workload);
+    return replicasOf(workload) - (isRolling ? Math.min(done, present) : present);
   }
   if (workload.kind === "DaemonSet") {
     // A status without a generation was written by hand, and may just lack the count of updated pods.

@@ -257,7 +257,7 @@ export const plainSentences = {
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),
     "Delete them first, and ask again with a new dump.",
   ),
-  "terminating-holds-quota": listing("These terminating pods are counted against the quota, which they will soon free"),
+  "terminating-holds-quota": listing("These terminating pods are counted against the quota, which they may soon free"),
   "quota-delayed": withAdvice(
     listing(
       "A quota takes a while to notice a deletion or a higher limit, so it may refuse these objects, which Helm and kubectl send only once",

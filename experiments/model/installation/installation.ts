@@ -11,7 +11,7 @@ import type { Input } from "../../input/types.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
-import { type ClusterContents, isEnding } from "../contents.ts";
+import type { ClusterContents } from "../contents.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
@@ -151,8 +151,8 @@ export async function installApplication(
     .filter((name) => release.deleted.has(name));
   const limited = new Set(ofKind(whole.contents.objects, "ResourceQuota").map(namespaceOf))
     .intersection(new Set(added.map(({ pod }) => namespaceOf(pod))));
-  const terminating = whole.contents.pods.filter(isEnding).map(({ pod }) => pod).filter((pod) =>
-    limited.has(namespaceOf(pod))
+  const terminating = whole.contents.pods.map(({ pod }) => pod).filter((pod) =>
+    pod.metadata?.deletionTimestamp !== undefined && limited.has(namespaceOf(pod))
   );
   const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
     cluster,

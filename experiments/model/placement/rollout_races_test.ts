@@ -325,7 +325,10 @@ Deno.test("a neighbour's outdated pods count as missing, unless its strategy kee
     rollingUpdate: { partition: 1 },
   }]] as const;
   for (const [expected, updateStrategy] of cases) {
-    const set = observed(workload("StatefulSet", "other", 2, requesting(2), { updateStrategy }), { replicas: 2 });
+    const set = observed(workload("StatefulSet", "other", 2, requesting(2), { updateStrategy }), {
+      replicas: 2,
+      updatedReplicas: 1,
+    });
     const cluster = [node("n0"), cpuQuota(4, 2), set, ...podsOf("StatefulSet", "other", ["n0", "n0"], requesting(1))];
     assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
   }
