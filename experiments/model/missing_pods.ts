@@ -77,7 +77,7 @@ function missingCountOf(workload: KubeObject, present: number): number {
   const isManual = getPath(workload, "spec", "updateStrategy", "type") === "OnDelete";
   const isObserved = counted("observedGeneration") >= (workload.metadata?.generation ?? 0);
   if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
-    // A pause or a lower partition holds back only some new pods, and the status does not say which.
+    // A pause, or a partition below the number of replicas, holds back only some pods, and no status says which.
     const partition = Number(getPath(workload, "spec", "updateStrategy", "rollingUpdate", "partition") ?? 0);
     const done = isObserved ? counted("updatedReplicas") : 0;
     const isRolling = hasUnfinishedRollout(workload) && !isManual && partition < replicasOf(workload);
