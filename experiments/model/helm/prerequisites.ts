@@ -1,5 +1,6 @@
 /** Finds the objects that a release's pods need at a time when Helm has not created them yet, or has deleted them. */
 import type { Pod } from "../../../api/gen/types.ts";
+import { getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
@@ -17,8 +18,12 @@ import type { Release } from "./releases.ts";
 
 /** Returns the names of the objects without which a pod, or the pods of a workload, do not start. */
 export function namesUsedBy(object: KubeObject): string[] {
-  const spec = podPartOf(object)?.pod.spec;
-  if (spec === undefined) return [];
+  const stated = podPartOf(object)?.pod.spec;
+  if (stated === undefined) return [];
+  // A StatefulSet's claim template takes the place of the volume with its name.
+  const templates = items(getPath(object, "spec", "volumeClaimTemplates"));
+  const replaced = new Set(templates.map((each) => getPath(each, "metadata", "name")));
+  const spec = { ...stated, volumes: stated.volumes?.filter(({ name }) => !replaced.has(name)) ?? [] };
   const namespace = namespaceOf(object);
   const claims = claimKeysOf({ metadata: object.metadata ?? {}, spec });
   return [

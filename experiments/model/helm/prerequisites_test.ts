@@ -67,6 +67,16 @@ Deno.test("a workload cannot use a hook that is deleted, and a claim that a pod 
   ]);
 });
 
+Deno.test("an upgrade may delete a claim whose volume a claim template replaces", () => {
+  const deleting = { ...upgrade, deleted: new Set(["persistentvolumeclaim/data"]) };
+  const set = (name: string) =>
+    workload("StatefulSet", "db", 1, requesting(1, usingClaim), { volumeClaimTemplates: [{ metadata: { name } }] });
+  check([
+    [[set("v")], [claim], deleting, ""],
+    [[set("other")], [claim], deleting, "does not fit: needed-object-deleted"],
+  ]);
+});
+
 Deno.test("an upgrade may not delete what a workload needs for its next pod", () => {
   const deleting = { ...upgrade, deleted: new Set(["secret/key"]) };
   const needed = "does not fit: needed-object-deleted";
