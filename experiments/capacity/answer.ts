@@ -24,7 +24,7 @@ import {
 } from "../model/installation/unmodelled_admission.ts";
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
-import { neighbourRemarks } from "../model/placement/neighbours.ts";
+import { neighbourRemarks, temporaryUseRemarks } from "../model/placement/neighbours.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
 import type { PodState, Simulation } from "../model/placement/simulation.ts";
 import { objectsOf, type Overcount, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
@@ -116,6 +116,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
       result.stuckRollouts ?? [],
     ),
     result.neighbours === undefined ? [] : neighbourRemarks(result.neighbours),
+    counts.unfit > 0 && scenario.added.size > 0 ? temporaryUseRemarks(scenario) : [],
   ].flat();
   const hasRefusedPod = pods.some(({ outcome, heldBy }) => outcome === "unfit" && heldBy === "admission");
   const remarks = withoutDeniers(allRemarks, hasRefusedPod);

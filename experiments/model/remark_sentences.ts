@@ -157,6 +157,9 @@ export const plainSentences = {
     ),
     "Let those pods start or scale their workloads down, and ask again with a new dump.",
   ),
+  "may-free-room": listing(
+    "These terminating pods and unfinished rollouts count as they are, but may soon free room or quota",
+  ),
   "neighbour-lacks-pods": listing("These other workloads lack pods, which may take nodes before yours do"),
   "strategy-keeps-settings": listing(
     "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",

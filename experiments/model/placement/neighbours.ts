@@ -1,8 +1,9 @@
-/** Tells what the workloads outside an application that lack pods mean for it. No simulation creates those pods. */
+/** Tells what the workloads outside an application that are about to gain or lose pods mean for it. */
 import type { Pod } from "../../../api/gen/types.ts";
 import type { Features } from "../../../api/versions/mod.ts";
-import { namespaceOf, ofKind } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
+import { hasUnfinishedRollout } from "../../objects/workloads.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import * as limits from "../limits.ts";
 import { admissionTestOf, missingPodsIn } from "../missing_pods.ts";
@@ -50,6 +51,15 @@ export function neighboursOf(
       )
       .map(([name]) => name),
   };
+}
+
+/** Names the terminating pods and unfinished rollouts, whose room a pod that does not fit now may get later. */
+export function temporaryUseRemarks({ contents, applied }: Pick<Application, "contents" | "applied">): Remark[] {
+  const terminating = contents.pods.filter(({ pod, from }) =>
+    from !== null && pod.metadata?.deletionTimestamp !== undefined
+  );
+  const rolling = contents.objects.filter(hasUnfinishedRollout).map(nameOf).filter((name) => !applied.has(name));
+  return remarkOn("fits", "may-free-room", [...terminating.map(({ pod }) => nameOf(pod)), ...rolling]);
 }
 
 /** Returns a remark that names the workloads which make the answer unknown, and one for the rest. */

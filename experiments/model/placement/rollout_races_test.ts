@@ -362,6 +362,21 @@ Deno.test("a quota that a terminating pod fills is no certain refusal", async ()
   }
 });
 
+Deno.test("a pod that does not fit is reported with the terminating pods and rollouts that may free room", async () => {
+  const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z" };
+  const cluster = [
+    node("n0", { cpu: 4 }),
+    objectOf("v1", "Pod", "p", { metadata, spec: requesting(1, { nodeName: "n0" }) }),
+    observed(workload("Deployment", "other", 1, requesting(1)), { replicas: 2, updatedReplicas: 1 }),
+    ...podsOf("Deployment", "other", ["n0", "n0"], requesting(1)),
+  ];
+  for (const cpu of [1, 2]) {
+    const manifests = { "app.yaml": [workload("Deployment", "app", 1, requesting(cpu))] };
+    const { summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
+    assert.equal(/may soon free room or quota: deployment\/other.* pod\/p/.test(summary), cpu === 2, summary);
+  }
+});
+
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
   const other = observed(workload("Deployment", "team/other", 20, requesting(1)));
   const cluster = [node("n0"), ...running("Deployment", "a", ["n0"], requesting(1)), cpuQuota(0, 0, "team"), other];
