@@ -21,7 +21,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
     options;
   const { files, input, isBlank } = await helmValuesOf(values);
   // Without a cluster, helm takes every kind for absent, and a chart then leaves it out or uses a removed version.
-  const kinds = resources.map((info) => `${apiVersionOf(info)}/${info.kind}`);
+  const kinds = [...new Set(resources.flatMap((info) => [apiVersionOf(info), `${apiVersionOf(info)}/${info.kind}`]))];
   const args = [
     ...["template", releaseName, asOperand(path), "--include-crds", `--namespace=${namespace}`],
     ...options.isUpgrade ? ["--is-upgrade"] : [],

@@ -11,6 +11,8 @@ interface Chart {
   readonly crds?: readonly object[];
   /** The chart has these only if `.Capabilities` has widgets. */
   readonly optional?: readonly object[];
+  /** The chart has these only if `.Capabilities` has the group version of APIServices. */
+  readonly aggregated?: readonly object[];
 }
 
 async function add(
@@ -22,7 +24,8 @@ async function add(
   const print = (directory: string, objects: readonly object[] = []) =>
     objects.map((each) => `printf '%s\\n' --- '# Source: a/${directory}/a.yaml' '${JSON.stringify(each)}'\n`).join("");
   const script = `#!/bin/sh\n${print("crds", chart.crds)}${print("templates", chart.templates)}` +
-    `case "$*" in *example.com/v1/Widget*) ${print("templates", chart.optional)};; esac\n`;
+    `case "$*" in *example.com/v1/Widget*) ${print("templates", chart.optional)};; esac\n` +
+    `case "$*" in *apiregistration.k8s.io/v1,*) ${print("templates", chart.aggregated)};; esac\n`;
   const root = await Deno.makeTempDir();
   const path = Deno.env.get("PATH") ?? "";
   try {
@@ -88,6 +91,11 @@ Deno.test("an upgrade without values is doubted, unless the cluster's workloads 
   assert.match(await add(installed, { templates: [webOf(9)] }, reset), /^does not fit/);
   assert.match(await add([], { templates: [webOf(9)] }), /^does not fit/);
   assert.match(await add([ownedBy("b", web)], { templates: [webOf(2)] }), /^does not fit: Helm would refuse/);
+});
+
+Deno.test("a chart finds the built-in group versions among its capabilities", async () => {
+  const aggregated = [workload("Deployment", "adapter", 1, requesting(1))];
+  assert.match(await add([], { templates: [web], aggregated }), /^fits: 2 of 2/);
 });
 
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
