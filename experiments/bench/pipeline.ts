@@ -1,6 +1,7 @@
 /** Takes a benchmark from its input to its report. */
 import { loadavg } from "node:os";
 import { hostPlatform, usageError } from "../../cluster/system/mod.ts";
+import { pauses } from "../engine/measurement/pauses.ts";
 import { demandOf } from "../objects/shapes.ts";
 import { finishedRun } from "./analysis/run_result.ts";
 import { type Contender, hasQueue, hasUserPlugins, unusedProfileNotes } from "./contenders.ts";
@@ -55,7 +56,10 @@ export async function measure(input: CurveInput, setup: BenchSetup, hooks: Bench
     ? planRuns(cases, contenders, { seed, repeat })
     : searchRuns(input.searches, contenders, { seed, repeat, sloMs }, results.finished);
   const total = Array.isArray(planned) ? planned.length : null;
+  // A short run never pauses by itself, so many of them would keep a signal waiting.
+  const pause = pauses();
   for await (const { benchCase, contender, seed } of planned) {
+    await pause();
     if (signal.aborted) break;
     const identity = { run: results.finished.length + 1, workload: benchCase.name, scheduler: contender.name, seed };
     const label = contender.label ?? contender.name;

@@ -13,6 +13,7 @@ import {
   runText,
   virtualDepsOf,
 } from "../bench/mod.ts";
+import { pauses } from "../engine/measurement/pauses.ts";
 import { unreadPoliciesOf } from "../input/mod.ts";
 import { clusterOf } from "./cluster.ts";
 import { readQuestion } from "./question.ts";
@@ -36,7 +37,10 @@ export async function answer(source: InputFile | null, setup: BenchSetup, hooks:
 
   const capacity: BenchReport["capacity"][number][] = [];
   const planned = interleaved(contenders.map((contender) => ({ contender })), { seed, repeat });
+  // A short run never pauses by itself, so many of them would keep a signal waiting.
+  const pause = pauses();
   for (const { contender, seed } of planned) {
+    await pause();
     if (signal.aborted) break;
     const identity = { run: capacity.length + 1, workload: name, scheduler: contender.name, seed };
     const label = contender.label ?? contender.name;
