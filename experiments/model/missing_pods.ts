@@ -27,7 +27,8 @@ export function missingPodsIn(
   const lacking = contents.objects.filter(keepsCreatingPods).flatMap((workload) => {
     const name = nameOf(workload);
     const present = byOwner.get(name) ?? [];
-    const count = released.has(name) ? 0 : missingCountOf(workload, present.length);
+    const lasting = present.filter(({ pod }) => pod.metadata?.deletionTimestamp === undefined);
+    const count = released.has(name) ? 0 : missingCountOf(workload, lasting.length);
     return count > 0 ? { name, workload, count, running: present[0]?.pod } : [];
   });
   if (lacking.length === 0) return new Map();

@@ -31,6 +31,8 @@ interface Case {
   readonly neighbour: KubeObject;
   /** These are patched just before the dump, which may then show a neighbour that is still backing off. */
   readonly edits: readonly KubeObject[];
+  /** The neighbour's next version, if the dump is taken while its old pods terminate. */
+  readonly recreated: KubeObject | undefined;
   /** The objects of the new release, apart from `app`. */
   readonly others: readonly KubeObject[];
   /** The workload that needs new pods. The other kinds have the same field for the template. */
@@ -61,10 +63,13 @@ function caseOf(seed: number): Case {
     "shrinks",
     "keeps",
     "follows a raise",
+    "meets a recreation",
     "adds an account",
     "adds a class",
   );
-  const kind = choose("Deployment", "StatefulSet", "ReplicaSet", "ReplicationController", "Job", "DaemonSet");
+  const kind = change === "meets a recreation"
+    ? "Deployment"
+    : choose("Deployment", "StatefulSet", "ReplicaSet", "ReplicationController", "Job", "DaemonSet");
   const count = kind === "DaemonSet" ? 1 : choose(1, 2, 4);
   // The quota refuses a pod without requests until a LimitRange gives it some.
   const size = change === "adds defaults" ? { containers: [{ name: "c", image: "app" }] } : requesting(choose(1, 2, 3));
@@ -74,6 +79,7 @@ function caseOf(seed: number): Case {
   };
   const present = choose(0, 1);
   const hard = 2 + present + choose(0, 1, 2, 20);
+  const strategy = { type: "Recreate", rollingUpdate: null };
   const raised = hard + choose(2, 4, 20);
   const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
   const limits = [{ type: "Container", defaultRequest: { cpu: "1" } }];
@@ -101,6 +107,9 @@ function caseOf(seed: number): Case {
       .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
     neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement, ...needs }),
     edits: change === "follows a raise" ? [inRelease(quota(raised))] : [],
+    recreated: change === "meets a recreation"
+      ? workload(kind, `${namespace}/neighbour`, count, requesting(4, placement), { strategy })
+      : undefined,
     others: [
       ...change === "deletes" ? [] : [quota(change === "raises" || change === "follows a raise" ? raised : hard)],
       ...change === "adds defaults" ? [objectOf("v1", "LimitRange", "defaults", { spec: { limits } })] : [],
@@ -146,6 +155,16 @@ async function runInKubernetes(cases: readonly Case[]): Promise<{ dump: KubeObje
   await retryUntilQuiet(cluster, mayStick);
   for (const each of cases.flatMap(({ edits }) => edits)) await patch(cluster, each, each);
   await cluster.settle({ mayStick });
+  const recreated = cases.flatMap(({ recreated }) => recreated ?? []);
+  for (const each of recreated) await patch(cluster, each, each);
+  const recreating = new Set(recreated.map(({ metadata }) => metadata?.namespace));
+  const isOld = ({ metadata, spec }: Pod) =>
+    recreating.has(metadata?.namespace) && metadata?.labels?.["app"] === "neighbour" &&
+    spec?.containers[0]?.resources?.requests?.["cpu"] !== "4";
+  await until(async () => (await cluster.pods()).filter(isOld).every(({ metadata }) => metadata?.deletionTimestamp), {
+    description: "the old pods of those neighbours terminate",
+    timeoutMs: 60_000,
+  });
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
   const upgrade = async ({ installed }: Case, object: KubeObject) => {
     const exists = installed.some(({ metadata }) => metadata?.name === object.metadata?.name);

@@ -377,6 +377,14 @@ Deno.test("a pod that does not fit is reported with the terminating pods and rol
   }
 });
 
+Deno.test("a neighbour whose only pod is terminating lacks its replacement", async () => {
+  const terminating = podsOf("Deployment", "other", ["n0"], requesting(1))
+    .map((pod) => ({ ...pod, metadata: { ...pod.metadata, deletionTimestamp: "2026-01-01T00:00:00Z" } }));
+  const other = observed(workload("Deployment", "other", 1, requesting(3)));
+  const cluster = [node("n0"), cpuQuota(3, 1), other, ...terminating];
+  assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), "unknown");
+});
+
 Deno.test("the pods that another namespace's quota refuses take no node from a rollout", async () => {
   const other = observed(workload("Deployment", "team/other", 20, requesting(1)));
   const cluster = [node("n0"), ...running("Deployment", "a", ["n0"], requesting(1)), cpuQuota(0, 0, "team"), other];
