@@ -67,10 +67,12 @@ function caseOf(seed: number): Case {
     "adds an account",
     "adds a class",
   );
-  const kind = change === "meets a recreation"
+  // The old pod must fit beside the release, since `bench` refuses what only a terminating pod's node would hold.
+  const isRecreated = change === "meets a recreation";
+  const kind = isRecreated
     ? "Deployment"
     : choose("Deployment", "StatefulSet", "ReplicaSet", "ReplicationController", "Job", "DaemonSet");
-  const count = kind === "DaemonSet" ? 1 : choose(1, 2, 4);
+  const count = kind === "DaemonSet" || isRecreated ? 1 : choose(1, 2, 4);
   // The quota refuses a pod without requests until a LimitRange gives it some.
   const size = change === "adds defaults" ? { containers: [{ name: "c", image: "app" }] } : requesting(choose(1, 2, 3));
   const needs = {
@@ -78,7 +80,7 @@ function caseOf(seed: number): Case {
     ...change === "adds a class" && { priorityClassName: namespace },
   };
   const present = choose(0, 1);
-  const hard = 2 + present + choose(0, 1, 2, 20);
+  const hard = 2 + present + (isRecreated ? choose(4, 4, 5, 20) : choose(0, 1, 2, 20));
   const strategy = { type: "Recreate", rollingUpdate: null };
   const raised = hard + choose(2, 4, 20);
   const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "quota", { spec: { hard: { cpu: `${cpu}` } } });
@@ -96,7 +98,7 @@ function caseOf(seed: number): Case {
   const appKind = isRollout ? choose("Deployment", "StatefulSet", "DaemonSet") : "Deployment";
   const replicas = isRollout ? 1 : present + choose(1, 2);
   const app = inRelease(isRollout ? sized(appKind, "app", 1, choose(1, 2), "app:2") : sized(appKind, "app", replicas));
-  const room = 2 + present + choose(1, 2, 3, 20);
+  const room = 2 + present + (isRecreated ? 20 : choose(1, 2, 3, 20));
   return {
     namespace,
     description: `the release ${change} beside a ${kind}`,
@@ -107,7 +109,7 @@ function caseOf(seed: number): Case {
       .map((each) => ({ ...each, metadata: { ...each.metadata, annotations } })),
     neighbour: neighbourOf(kind, namespace, count, { ...size, ...placement, ...needs }),
     edits: change === "follows a raise" ? [inRelease(quota(raised))] : [],
-    recreated: change === "meets a recreation"
+    recreated: isRecreated
       ? workload(kind, `${namespace}/neighbour`, count, requesting(4, placement), { strategy })
       : undefined,
     others: [
