@@ -256,6 +256,12 @@ export const plainSentences = {
   ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
+  "taken-as-deleted": withAdvice(
+    listing(
+      "The answer assumes that helm upgrade deletes these, which it does not if only a failed revision created them",
+    ),
+    "If helm history shows a failed upgrade, delete them yourself.",
+  ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),
     "Delete them first, and ask again with a new dump.",

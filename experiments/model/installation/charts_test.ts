@@ -98,6 +98,13 @@ Deno.test("a chart finds the built-in group versions among its capabilities", as
   assert.match(await add([], { templates: [web], aggregated }), /^fits: 2 of 2/);
 });
 
+Deno.test("an upgrade names the objects that it takes to be deleted", async () => {
+  const old = ownedBy("a", workload("Deployment", "old", 0, requesting(1)));
+  const assumed = /only a failed revision created them: deployment\/old/;
+  assert.match(await add([...installed, old], { templates: [web] }, reset), assumed);
+  assert.doesNotMatch(await add([...installed, old], { templates: [web, old] }, reset), assumed);
+});
+
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
   for (const cpu of ["1", "9"]) {
     const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard: { cpu } } };

@@ -228,6 +228,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
+      ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,
         doubtsRefusal: "of pods" as const,
