@@ -258,9 +258,9 @@ export const plainSentences = {
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
   "taken-as-deleted": withAdvice(
     listing(
-      "The answer assumes that helm upgrade deletes these, which it does not if only a failed revision created them",
+      "The answer assumes that helm upgrade deletes these, which it does not if only a failed upgrade created them",
     ),
-    "If helm history shows a failed upgrade, delete them yourself.",
+    "If the last upgrade failed, those that the last deployed revision lacks (helm get manifest --revision) stay.",
   ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),

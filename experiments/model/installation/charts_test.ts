@@ -100,7 +100,7 @@ Deno.test("a chart finds the built-in group versions among its capabilities", as
 
 Deno.test("an upgrade names the objects that it takes to be deleted", async () => {
   const old = ownedBy("a", workload("Deployment", "old", 0, requesting(1)));
-  const assumed = /only a failed revision created them: deployment\/old/;
+  const assumed = /only a failed upgrade created them: deployment\/old/;
   assert.match(await add([...installed, old], { templates: [web] }, reset), assumed);
   assert.doesNotMatch(await add([...installed, old], { templates: [web, old] }, reset), assumed);
 });
