@@ -56,6 +56,17 @@ async function drain(client: RestClient, name: string): Promise<void> {
   }
 }
 
+/** Returns once a scheduler has seen the earlier changes of nodes, which its watch of nodes delivers in order. */
+async function awaitNodeChanges(client: RestClient): Promise<void> {
+  const labels = { changed: "true" };
+  await client.patch(infoOf({ kind: "Node" }), { name: "spare" }, "merge", { metadata: { labels } });
+  const { status: _status, ...made } = pod("", { spec: { nodeSelector: labels } });
+  await client.create(pods, { ...made, metadata: { namespace: "default", name: "after-nodes" } });
+  await until(async () => (await client.get<Pod>(pods, "after-nodes", "default")).spec?.nodeName, {
+    timeoutMs: 120_000,
+  });
+}
+
 /** A pod without a refusal is bound, or waits for a volume controller, which does not run. */
 async function outcomesIn(client: RestClient, names: readonly string[]): Promise<Record<string, string>> {
   const { items } = await client.list<Pod>(pods);
@@ -105,8 +116,15 @@ for (const round of seeds) {
     const refused = cases.filter((_, i) => first[names[i] ?? ""] !== accepted);
     const refusedNames = names.filter((name) => first[name] !== accepted);
     for (const name of refusedNames) await upstream.client.delete(pods, name, "default").catch(nullIfNotFound);
+    // A new zone may make a pod fit less, and watches of different resources have no order among them.
+    const { ofNodes = [], others = [] } = Object.groupBy(
+      refused.flatMap(({ changes }) => changes),
+      ({ object }) => object.kind === "Node" ? "ofNodes" : "others",
+    );
     for (const client of clients) {
-      for (const each of refused.flatMap(({ changes }) => changes)) await change(client, each);
+      for (const each of ofNodes) await change(client, each);
+      await awaitNodeChanges(client);
+      for (const each of others) await change(client, each);
     }
     await drain(upstream.client, "changed");
     for (const each of refused) await upstream.client.create(pods, each.pod);

@@ -76,7 +76,7 @@ export function randomVolumeCase(random: Prng, name: string): VolumeCase {
     const claimRef = { namespace, name: claim };
     if (state === "bound") objects.push(object, volumeFor(claim, accessModes, { claimRef }, "Bound"));
     else sooner(object);
-    // No change makes a pod fit less, since a scheduler may accept it between two of them.
+    // Only the change of the node may make a pod fit less, since a scheduler may accept it between two others.
     if (state === "reserved") objects.push(volumeFor(claim, accessModes, { claimRef }, "Available"));
     if (state === "free" || state === "naming") sooner(volumeFor(claim, accessModes, {}, "Available"));
     return { name: claim, persistentVolumeClaim: { claimName: claim } };
