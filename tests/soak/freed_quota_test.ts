@@ -17,6 +17,7 @@ import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { verdictOnManifests } from "../long/capacity/added_verdict.ts";
 import { nodeForPods } from "../long/capacity/random_cluster.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
+import { putHelmOnPath } from "../long/capacity/real_helm.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 
 const seeds = seedsOfVariable("FREED_QUOTAS", 40, numberVariable("FREED_QUOTAS_SEED", 1));
@@ -192,11 +193,12 @@ function isRunning({ namespace, app: { spec }, replicas }: Case, pods: readonly 
 }
 
 testWith(
-  [...upstreamPrograms(), "kubectl", "helm"],
+  [...upstreamPrograms(), "kubectl"],
   "a release that frees quota fits only if it gets its pods after its neighbour has taken what it can",
   async () => {
     const cases = seeds.map(caseOf);
     using scratch = new Scratch();
+    using _helm = await putHelmOnPath(scratch.root);
     const { dump, pods } = await runInKubernetes(cases);
     const counts = new Map<string, number>();
     const wrong: string[] = [];

@@ -16,27 +16,33 @@ interface Run {
   result?: Deno.CommandOutput;
 }
 
+/** Puts Helm on the PATH, where `bench` looks for it, until the result is disposed. @param directory a scratch one */
+export async function putHelmOnPath(directory: string): Promise<Disposable> {
+  const program = await fetchedTool(Deno.env.get("INSTALLATION_HELM") === "3" ? olderHelmTool : helmTool);
+  await Deno.mkdir(`${directory}/bin`);
+  await Deno.symlink(program, `${directory}/bin/helm`);
+  const before = Deno.env.get("PATH") ?? "";
+  Deno.env.set("PATH", `${directory}/bin:${before}`);
+  return { [Symbol.dispose]: () => Deno.env.set("PATH", before) };
+}
+
 export class RealHelm implements AsyncDisposable {
   readonly #cluster: RealCluster;
   readonly #directory: string;
-  readonly #pathBefore = Deno.env.get("PATH") ?? "";
+  readonly #onPath: Disposable;
   readonly #runs = new Map<Installation, Run>();
   readonly #outputs = new Map<Release, Promise<Deno.CommandOutput>>();
 
-  /** Puts Helm on the PATH, where `bench` looks for it, until this is disposed. */
   static async create(cluster: RealCluster, directory: string): Promise<RealHelm> {
-    const program = await fetchedTool(Deno.env.get("INSTALLATION_HELM") === "3" ? olderHelmTool : helmTool);
-    await Deno.mkdir(`${directory}/bin`);
     await Deno.writeTextFile(`${directory}/empty.yaml`, "{}\n");
-    await Deno.symlink(program, `${directory}/bin/helm`);
     await new Deno.Command(programPath("mkfifo"), { args: [`${directory}/pipe`] }).output();
-    return new RealHelm(cluster, directory);
+    return new RealHelm(cluster, directory, await putHelmOnPath(directory));
   }
 
-  private constructor(cluster: RealCluster, directory: string) {
+  private constructor(cluster: RealCluster, directory: string, onPath: Disposable) {
     this.#cluster = cluster;
     this.#directory = directory;
-    Deno.env.set("PATH", `${directory}/bin:${this.#pathBefore}`);
+    this.#onPath = onPath;
   }
 
   #chartOf({ namespace }: Release): string {
@@ -146,7 +152,7 @@ export class RealHelm implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    Deno.env.set("PATH", this.#pathBefore);
+    this.#onPath[Symbol.dispose]();
     for (const { process, result } of this.#runs.values()) if (result === undefined) process.kill("SIGKILL");
     await Promise.all(this.#runs.values().map(({ output }) => output));
   }
