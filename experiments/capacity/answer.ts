@@ -100,7 +100,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     controlPlaneRemarks(scenario),
     scenario.remarks,
     simulation.provisioner.remarks,
-    terminatingClaimRemarks(scenario, pods),
+    terminatingClaimRemarks(scenario, result, pods),
     replacementPolicyRemarks(contents.objects, replacements.map(({ pod }) => pod)),
     defaultsRemarks(contents, {
       replacements: replacements.map(({ source }) => source),
@@ -227,13 +227,24 @@ function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Rema
   return [remark, { code: "control-plane-assumed", verdict: remark.verdict, about: [] }];
 }
 
-/** The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns. */
-function terminatingClaimRemarks({ contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
+/**
+ * The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns. The
+ * claims of a stuck rollout are named too, because removing an old pod, as the advice on it says, deletes their data.
+ */
+function terminatingClaimRemarks(
+  { contents }: CapacityScenario,
+  { stuckRollouts = [] }: Result,
+  pods: readonly JudgedPod[],
+): Remark[] {
   const waiting = pods.filter(({ outcome, source }) => outcome === "unfit" && source.owner.kind === "StatefulSet");
   const needed = new Set(waiting.flatMap(({ source }) => claimKeysOf(source.pod)));
+  const stuck = new Set(stuckRollouts);
+  const ofStuck = [...contents.pods, ...contents.replaced].filter(({ owner }) => stuck.has(ownerText(owner)));
+  const used = needed.union(new Set(ofStuck.flatMap(({ pod }) => claimKeysOf(pod))));
   const claims = ofKind(contents.objects, "PersistentVolumeClaim")
-    .filter((each) => each.metadata?.deletionTimestamp !== undefined && needed.has(keyOf(each)));
-  return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal: true }));
+    .filter((each) => each.metadata?.deletionTimestamp !== undefined && used.has(keyOf(each)));
+  const doubtsRefusal = claims.some((each) => needed.has(keyOf(each)));
+  return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal }));
 }
 
 /** Every real node has a disk, so generated or hand-written nodes that state none say nothing about it. */
