@@ -20,6 +20,7 @@ import {
   randomAdmission,
 } from "../long/capacity/random_admission.ts";
 import { firstEditSeed, randomEdit } from "../long/capacity/random_edits.ts";
+import { firstFailedUpgradeSeed, randomFailedUpgrade } from "../long/capacity/random_failed_upgrade.ts";
 import {
   type Installation,
   newVersion,
@@ -42,9 +43,9 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * Every third seed is a chart, which Helm installs or upgrades, or every seed with `INSTALLATION_CHART_PERIOD=1`.
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
- * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, and those from
- * 25,001 on upgrades of patched objects. Without `INSTALLATION_SEED`, a half, a fifth, a fifth, a tenth and a fifth as
- * many of these follow the others.
+ * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, those from 25,001 on
+ * upgrades of patched objects, and those from 30,001 on upgrades after a failed one. Without `INSTALLATION_SEED`, a
+ * half, a fifth, a fifth, a tenth, a fifth and a tenth as many of these follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -308,6 +309,7 @@ function isAdmissionCase({ namespace }: Installation): boolean {
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstFailedUpgradeSeed) return randomFailedUpgrade(seed);
   if (seed >= firstEditSeed) return randomEdit(seed);
   if (seed >= firstLeftoverSeed) return randomLeftovers(seed);
   if (seed >= firstAdmissionSeed) return randomAdmission(seed);
@@ -333,6 +335,7 @@ testWith(
       seedRange(firstImplicitSeed, Math.floor(seeds / 5)),
       seedRange(firstLeftoverSeed, Math.floor(seeds / 10)),
       seedRange(firstEditSeed, Math.floor(seeds / 5)),
+      seedRange(firstFailedUpgradeSeed, Math.floor(seeds / 10)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;

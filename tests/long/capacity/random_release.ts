@@ -10,6 +10,8 @@ import { upgradeFeatures } from "./upgrade_features.ts";
 
 export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
+  /** If there are any, an upgrade that adds these to the earlier version fails first. */
+  readonly failed: readonly KubeObject[];
   /** Whether `bench` gets the output of `helm template`, and not the chart. */
   readonly isPiped: boolean;
   /** Whether the chart has its CRDs in the directory `crds`, and not among its templates. */
@@ -95,10 +97,9 @@ function objectThatExists(draft: ReleaseDraft): void {
 /** The earlier version has a further workload, which leaves no room for larger pods until it is deleted. */
 function droppedWorkload(draft: ReleaseDraft): void {
   if (draft.earlierShape === undefined || draft.keepsAnnotation) return;
-  const spec = podPartOf(draft.task("old", "2400m"))?.pod.spec;
-  const template = { metadata: { labels: { app: "old" } }, spec: { ...spec, restartPolicy: "Always" } };
-  const selector = { matchLabels: { app: "old" } };
-  draft.dropped.push(draft.object("apps/v1 Deployment", "old", { spec: { selector, template } }));
+  draft.dropped.push(draft.deployment("old", "2400m"));
+  // No dump shows that a deployed revision has created it.
+  draft.mayBeUnknown = true;
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
@@ -225,6 +226,7 @@ export function releaseOf(draft: ReleaseDraft): Release {
     earlier: [...dropped, ...earlier],
     application: [...draft.added, ...application],
     hooks,
+    failed: draft.failed,
     hasCrdDirectory: draft.hasCrdDirectory,
     reusesValues: draft.reusesValues,
     // The output of Helm may be only a part of a release, so `bench` leaves the room to the workloads that it lacks.

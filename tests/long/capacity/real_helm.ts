@@ -1,4 +1,5 @@
 /** Writes generated releases as charts, and lets Helm install them into a real control plane. */
+import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { secrets } from "../../../api/resources.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
@@ -104,11 +105,16 @@ export class RealHelm implements AsyncDisposable {
     await this.#writeChart(release, chart, release.earlier);
     // The API may refuse a part of it, and Helm upgrades a failed release too.
     await this.#spawn(release, "install", chart).output();
+    if (release.failed.length === 0) return;
+    await this.#writeChart(release, chart, [...release.failed, ...release.earlier]);
+    // No pod starts until the cluster settles.
+    const { stderr } = await this.#spawn(release, "upgrade", chart, "--wait", "--timeout=1s").output();
+    assert.match(new TextDecoder().decode(stderr), /UPGRADE FAILED.*deadline exceeded/s);
   }
 
   /** Returns once Helm has ended or has recorded the revision. Its hooks finish only while the cluster settles. */
   async start(release: Release): Promise<void> {
-    const { namespace, application, hooks, earlier } = release;
+    const { namespace, application, hooks, earlier, failed } = release;
     await this.#writeChart(release, this.#chartOf(release), [...application, ...hooks]);
     // Without --wait, a later hook races with the workload for room.
     const waits = hooks.some(({ metadata }) => metadata?.annotations?.["helm.sh/hook"]?.startsWith("post"));
@@ -116,7 +122,7 @@ export class RealHelm implements AsyncDisposable {
     const process = this.#spawn(release, verb, this.#chartOf(release), "--timeout=1h", ...waits ? ["--wait"] : []);
     const run: Run = { process, output: process.output().then((result) => run.result = result) };
     this.#runs.set(release, run);
-    const labelSelector = `owner=helm,version=${earlier.length > 0 ? 2 : 1}`;
+    const labelSelector = `owner=helm,version=${1 + Math.sign(earlier.length) + Math.sign(failed.length)}`;
     await until(
       async () =>
         run.result !== undefined ||

@@ -1,6 +1,7 @@
 /** Collects the objects of a generated release while its features are drawn. */
 import type { PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { Draft } from "./random_installation.ts";
 import { finishesLabel } from "./real_cluster.ts";
 import { hostDrivers } from "./real_storage.ts";
@@ -13,6 +14,8 @@ export class ReleaseDraft extends Draft {
   readonly hooks: KubeObject[] = [];
   /** The objects that only the earlier version has. */
   readonly dropped: KubeObject[] = [];
+  /** The objects that only a failed upgrade of the earlier version has. */
+  readonly failed: KubeObject[] = [];
   /** The objects that the workload's pods need. */
   readonly needs: KubeObject[] = [];
   /** The objects that only the new version has. */
@@ -36,6 +39,13 @@ export class ReleaseDraft extends Draft {
 
   needed(kind: NeededKind, name: string): KubeObject {
     return this.object(`v1 ${kind}`, name, kind === "PersistentVolumeClaim" ? { spec: this.claimSpec("1Gi") } : {});
+  }
+
+  /** Returns a further workload with one pod. */
+  deployment(name: string, cpu: string): KubeObject {
+    const spec = podPartOf(this.task(name, cpu))?.pod.spec;
+    const template = { metadata: { labels: { app: name } }, spec: { ...spec, restartPolicy: "Always" } };
+    return this.object("apps/v1 Deployment", name, { spec: { selector: { matchLabels: { app: name } }, template } });
   }
 
   /** Returns a Job or a Pod that finishes at once. */

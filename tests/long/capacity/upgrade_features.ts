@@ -27,6 +27,8 @@ function droppedClaim(draft: ReleaseDraft): void {
   if (isCreatedByHelm) draft.added.push(draft.needed("PersistentVolumeClaim", "new"));
   draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { persistentvolumeclaims: "2" } } }));
   draft.isNeverPiped = true;
+  // No dump shows that a deployed revision has created the old claim.
+  draft.mayBeUnknown = !isCreatedByHelm;
 }
 
 function reusedValues(draft: ReleaseDraft): void {
