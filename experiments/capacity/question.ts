@@ -17,7 +17,12 @@ import { maxNodes } from "../input/limits.ts";
 import type { Assumption, Input } from "../input/mod.ts";
 import type { CapacityAnswer } from "../model/answer_types.ts";
 import { contentsOf } from "../model/contents.ts";
-import { install, type QuestionSetup } from "../model/installation/installation.ts";
+import {
+  doubtingDeletions,
+  install,
+  type Installation,
+  type QuestionSetup,
+} from "../model/installation/installation.ts";
 import { type CapacityScenario, playScenario } from "../model/placement/scenario.ts";
 import type { Simulation, SimulationDeps } from "../model/placement/simulation.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
@@ -40,6 +45,14 @@ export interface Question {
   answer(contender: Contender, seed: number, deps: VirtualDeps): Promise<AnsweredRun | null>;
 }
 
+interface PreparedQuestion {
+  readonly scenario: CapacityScenario;
+  /** The same upgrade if Helm deletes nothing, in which it must fit too. */
+  readonly withoutDeletions: CapacityScenario | undefined;
+  readonly options: QuestionOptions;
+  readonly workload: BenchWorkload;
+}
+
 /** @throws CliError for bad input */
 export async function readQuestion(
   name: string,
@@ -51,7 +64,7 @@ export async function readQuestion(
   const present = withPodsOfTemplates(contentsOf(cluster), featuresOf(setup.version));
   if (present.nodes.length > maxNodes) throw usageError(`Too many nodes: the limit is ${maxNodes}`);
   const removedNodes = selectNodes(withoutNodes, present.nodes);
-  const { contents, applied, rollouts, remarks, decidingResources } = add.length === 0
+  const installation: Installation = add.length === 0
     ? {
       contents: present,
       applied: new Set<string>(),
@@ -60,29 +73,31 @@ export async function readQuestion(
       decidingResources: new Set<string>(),
     }
     : await install(cluster, present, options, setup);
-  const added = new Set(contents.pods).difference(new Set(present.pods));
-  const scenario = {
+  const scenarioOf = ({ contents, applied, rollouts, remarks, decidingResources }: Installation) => ({
     contents,
     remarks,
     decidingResources,
-    added,
+    added: new Set(contents.pods).difference(new Set(present.pods)),
     applied,
     rollouts,
     removedNodes,
     hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
-  };
+  });
+  const { contents } = installation;
+  const keeping = await installation.withoutDeletions?.();
+  const scenarios = { scenario: scenarioOf(installation), withoutDeletions: keeping && scenarioOf(keeping) };
   if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
   const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
   // The log and the packing policies look at a sample of the pods, to see which resources matter.
   const workload: BenchWorkload = { name, operations: [{ opcode: "createPods", namespace: "", pods }] };
   return {
     assumptions: contents.assumptions,
-    answer: (contender, seed, deps) => answerQuestion({ scenario, options, workload }, contender, seed, deps),
+    answer: (contender, seed, deps) => answerQuestion({ ...scenarios, options, workload }, contender, seed, deps),
   };
 }
 
 async function answerQuestion(
-  { scenario, options, workload }: { scenario: CapacityScenario; options: QuestionOptions; workload: BenchWorkload },
+  { scenario, withoutDeletions, options, workload }: PreparedQuestion,
   contender: Contender,
   seed: number,
   deps: VirtualDeps,
@@ -101,11 +116,16 @@ async function answerQuestion(
       deps.signal.throwIfAborted();
     },
   };
+  const play = (each: CapacityScenario) =>
+    options.fewestNodes ? findFewestNodes(each, options.nodeShape, simulationDeps) : playScenario(each, simulationDeps);
   try {
-    const result = options.fewestNodes
-      ? await findFewestNodes(scenario, options.nodeShape, simulationDeps)
-      : await playScenario(scenario, simulationDeps);
-    const answer = answerOf(scenario, result);
+    const result = await play(scenario);
+    let answer = answerOf(scenario, result);
+    if (answer.verdict !== "does not fit" && withoutDeletions !== undefined) {
+      if (isWorse(answerOf(withoutDeletions, await play(withoutDeletions)), answer)) {
+        answer = answerOf({ ...scenario, remarks: doubtingDeletions(scenario.remarks) }, result);
+      }
+    }
     // A plug-in that has failed no longer filters, so pods may be where they must not.
     const verdict = problems.size > 0 && answer.verdict === "fits" ? "unknown" : answer.verdict;
     return { answer: { ...answer, verdict }, log: logOf(result.simulation, workload), problems: [...problems] };
@@ -113,6 +133,11 @@ async function answerQuestion(
     if (deps.signal.aborted && error === deps.signal.reason) return null;
     throw error;
   }
+}
+
+function isWorse(answer: CapacityAnswer, than: CapacityAnswer): boolean {
+  return answer.verdict !== than.verdict && answer.verdict !== "fits" ||
+    (answer.fewestNodes?.nodes ?? 0) > (than.fewestNodes?.nodes ?? 0);
 }
 
 /** Returns the rows of pods.csv. All happens in one instant, and a victim has a row before that of its replacement. */

@@ -256,11 +256,10 @@ export const plainSentences = {
   ),
   "release-secret-refused": listing("The API would refuse Helm's own Secret", reasonAlone),
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
-  "taken-as-deleted": withAdvice(
-    listing(
-      "The answer assumes that helm upgrade deletes these, which it does not if only a failed upgrade created them",
-    ),
-    "If the last upgrade failed, those that the last deployed revision lacks (helm get manifest --revision) stay.",
+  "taken-as-deleted": listing("helm upgrade deletes these, unless a failed upgrade left them behind"),
+  "deletion-needed": withAdvice(
+    listing("The answer depends on helm upgrade deleting these, which it keeps if a failed upgrade left them behind"),
+    "Helm deletes those that helm get manifest --revision N shows, where N is deployed in helm history.",
   ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),

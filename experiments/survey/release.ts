@@ -5,7 +5,7 @@ import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
 import { otherReleasesOf } from "../model/helm/releases.ts";
-import { installApplication, type Installation } from "../model/installation/installation.ts";
+import { doubtingDeletions, installApplication, type Installation } from "../model/installation/installation.ts";
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
@@ -32,7 +32,7 @@ export async function readForCluster(
   const { application, release } = await readRelease(present, contents, options, {});
   const setup = { version: {}, schedulerNames: ["default-scheduler"], keepsEdits: true };
   const installation = await installApplication({ application, release }, dump, contents, options, setup);
-  const remarks = [...installation.remarks, ...await placementRemarks(installation, contents)];
+  const remarks = await remarksOf(installation, contents);
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
   ).intersection(release.deleted);
@@ -73,6 +73,15 @@ export async function readForCluster(
         : remarkOn("unknown", "deleted-if-whole-chart", obsolete),
     ],
   };
+}
+
+async function remarksOf(installation: Installation, before: ClusterContents): Promise<Remark[]> {
+  const remarks = [...installation.remarks, ...await placementRemarks(installation, before)];
+  const passes = ({ verdict }: Remark) => verdict === "fits";
+  const keeping = remarks.every(passes) ? await installation.withoutDeletions?.() : undefined;
+  return keeping === undefined || (await remarksOf(keeping, before)).every(passes)
+    ? remarks
+    : doubtingDeletions(remarks);
 }
 
 /** The survey's own installation makes up what the cluster lacks, and scales a workload to its autoscaler's minimum. */

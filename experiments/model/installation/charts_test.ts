@@ -100,9 +100,25 @@ Deno.test("a chart finds the built-in group versions among its capabilities", as
 
 Deno.test("an upgrade names the objects that it takes to be deleted", async () => {
   const old = ownedBy("a", workload("Deployment", "old", 0, requesting(1)));
-  const assumed = /only a failed upgrade created them: deployment\/old/;
+  const assumed = /^fits.*left them behind: deployment\/old/;
   assert.match(await add([...installed, old], { templates: [web] }, reset), assumed);
   assert.doesNotMatch(await add([...installed, old], { templates: [web, old] }, reset), assumed);
+});
+
+Deno.test("an upgrade that needs the room of a dropped workload is unknown, since Helm may keep that", async () => {
+  const old = [
+    ownedBy("a", workload("Deployment", "old", 2, requesting(6))),
+    ...podsOf("Deployment", "old", ["n0", "n1"], requesting(6)),
+  ];
+  const upgrade = (cpu: number, options: BenchOptions = {}) => {
+    const templates = [web, workload("Deployment", "new", 1, requesting(cpu))];
+    return add([...installed, ...old], { templates }, { ...reset, ...options });
+  };
+  const doubted = /^unknown: The answer depends on helm upgrade deleting these.*deployment\/old/;
+  assert.match(await upgrade(2), /^fits/);
+  assert.match(await upgrade(3), doubted);
+  assert.match(await upgrade(9), /^does not fit/);
+  assert.match(await upgrade(2, { fewestNodes: true }), doubted);
 });
 
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
@@ -300,7 +316,7 @@ Deno.test("what an upgrade deletes frees its quota for the controllers, but not 
   const cluster = [...installed, quota, ownedBy("a", claimOf("old"))];
   const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
   const database = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
-  assert.match(await add(cluster, { templates: [web, database] }, reset), /^fits/);
+  assert.match(await add(cluster, { templates: [web, database] }, reset), /^unknown.*deleting these.*claim\/old/);
   assert.match(await add(cluster, { templates: [web, claimOf("new")] }, reset), /^does not fit.*exceeded quota/);
   const volumes = [{ name: "old", persistentVolumeClaim: { claimName: "old" } }];
   const holder = { metadata: { name: "backup" }, spec: requesting(1, { volumes, nodeName: "n0" }) };
@@ -408,7 +424,7 @@ Deno.test("an upgrade frees the count/pods of the Jobs that it replaces or delet
     assert.match(await upgrade([podCount(2, 2), done, ...finishedPodOf("other")], web, hook), /^does not fit/, events);
   }
   const old = [podCount(2, 2), ownedBy("a", jobOf("m1", { parallelism: 0 })), ...finishedPodOf("m1")];
-  assert.match(await upgrade(old, web, jobOf("m2")), /^fits/);
+  assert.match(await upgrade(old, web, jobOf("m2")), /^unknown.*deleting these.*job\/m1/);
   for (const job of [hookOf(jobOf("m"), "pre-upgrade"), jobOf("m")]) {
     assert.match(await upgrade([podCount(2, 1)], webOf(2), job), /^unknown: These workloads may get stuck/);
     assert.match(await upgrade([podCount(3, 1)], webOf(2), job), /^fits/);

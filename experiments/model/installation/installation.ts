@@ -55,6 +55,11 @@ export interface Installation {
   readonly rollouts: RolloutPlan;
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
+  /**
+   * Installs the application again, but deletes nothing. Helm deletes only what its last deployed revision had, and a
+   * cluster does not show which revision has created an object. It is undefined if the upgrade deletes nothing.
+   */
+  readonly withoutDeletions?: (() => Promise<Installation>) | undefined;
 }
 
 const replicatedKinds: readonly string[] = ["Deployment", "ReplicaSet", "ReplicationController", "StatefulSet"];
@@ -77,8 +82,9 @@ export async function installApplication(
   cluster: Input,
   contents: ClusterContents,
   options: QuestionOptions,
-  { version, schedulerNames, keepsEdits = false }: QuestionSetup,
+  setup: QuestionSetup,
 ): Promise<Installation> {
+  const { version, schedulerNames, keepsEdits = false } = setup;
   const objectUpdates = objectUpdatesOf(manifests.application, cluster, keepsEdits);
   const { application, release } = afterUpdates(manifests, objectUpdates);
   const present = cluster.objects.map(({ object }) => object);
@@ -194,6 +200,7 @@ export async function installApplication(
   // A release without a workload may have left no trace in the input, unless its namespace is absent.
   const mayBeInstalled = release.isUpgrade || !lacksNamespace(release.namespace);
   const isRefused = added.some(({ refusal }) => refusal !== undefined);
+  const keeping = { ...manifests, release: { ...manifests.release, deleted: new Set<string>() } };
   return {
     // The assumptions about the application come first, since the text shows only some.
     contents: { ...whole.contents, assumptions: [...whole.contents.assumptions, ...contents.assumptions] },
@@ -205,6 +212,9 @@ export async function installApplication(
       finished: whole.finished,
     },
     decidingResources: resourcesDecidingOn(given, release, contents),
+    withoutDeletions: release.isRendered && release.deleted.size > 0
+      ? () => installApplication(keeping, cluster, contents, options, setup)
+      : undefined,
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
       ...keptReplicasRemarks(given, existing),
@@ -269,6 +279,13 @@ export async function installApplication(
       ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
   };
+}
+
+/** Returns the remarks of an installation that may fail if the upgrade deletes nothing. */
+export function doubtingDeletions(remarks: readonly Remark[]): Remark[] {
+  return remarks.map((each) =>
+    each.code === "taken-as-deleted" ? { code: "deletion-needed", verdict: "unknown", about: each.about } : each
+  );
 }
 
 /** Returns the manifests with the result of its update in place of each. */
