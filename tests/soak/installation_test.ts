@@ -216,6 +216,7 @@ class Batch {
       let failure = await failureNow();
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
       const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
+        isRelease(each) && each.mayNeedDeletion && answer.remarks.some(({ code }) => code === "deletion-needed") ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
       // Helm's output may go to kubectl, which does not fail for Helm's reasons.

@@ -2,7 +2,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { pick } from "../../kit/random.ts";
 import { type Release, releaseOf } from "./random_release.ts";
-import { ReleaseDraft } from "./release_draft.ts";
+import { asHook, ReleaseDraft } from "./release_draft.ts";
 
 export const firstFailedUpgradeSeed = 30_001;
 
@@ -24,14 +24,23 @@ const holders: readonly ((draft: ReleaseDraft, isNeeded: boolean) => KubeObject)
   },
 ];
 
+/** The failed revision's pod takes the room of a deleted workload, before a later hook asks for it. */
+function withPendingLeftover(draft: ReleaseDraft): Release {
+  draft.mayNeedDeletion = true;
+  draft.dropped.push(draft.deployment("old", "2"));
+  draft.failed.push(draft.deployment("waiting", "2400m"));
+  draft.hooks.push(asHook(draft.task("migrate", "1400m"), "post-upgrade"));
+  return releaseOf(draft);
+}
+
 export function randomFailedUpgrade(seed: number): Release {
   const draft = new ReleaseDraft(seed, seed % 2 === 0 ? "Deployment" : "StatefulSet");
   const { random } = draft;
   draft.earlierShape = { ...draft.shape, cpu: "250m", replicas: 1 };
   draft.shape = { ...draft.earlierShape, replicas: 2 };
   draft.isNeverPiped = true;
-  // No dump shows which revision has created the object.
-  const isNeeded = draft.mayBeUnknown = random.int(3) > 0;
+  if (seed % 5 === 0) return withPendingLeftover(draft);
+  const isNeeded = draft.mayNeedDeletion = random.int(3) > 0;
   const holder = pick(random, holders)(draft, isNeeded);
   (random.int(3) === 0 ? draft.dropped : draft.failed).push(holder);
   return releaseOf(draft);

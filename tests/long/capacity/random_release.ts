@@ -12,6 +12,8 @@ export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
   /** If there are any, an upgrade that adds these to the earlier version fails first. */
   readonly failed: readonly KubeObject[];
+  /** Whether the outcome may depend on which revision has created an object, which no dump shows. */
+  readonly mayNeedDeletion: boolean;
   /** Whether `bench` gets the output of `helm template`, and not the chart. */
   readonly isPiped: boolean;
   /** Whether the chart has its CRDs in the directory `crds`, and not among its templates. */
@@ -98,8 +100,7 @@ function objectThatExists(draft: ReleaseDraft): void {
 function droppedWorkload(draft: ReleaseDraft): void {
   if (draft.earlierShape === undefined || draft.keepsAnnotation) return;
   draft.dropped.push(draft.deployment("old", "2400m"));
-  // No dump shows that a deployed revision has created it.
-  draft.mayBeUnknown = true;
+  draft.mayNeedDeletion = true;
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
@@ -227,6 +228,7 @@ export function releaseOf(draft: ReleaseDraft): Release {
     application: [...draft.added, ...application],
     hooks,
     failed: draft.failed,
+    mayNeedDeletion: draft.mayNeedDeletion,
     hasCrdDirectory: draft.hasCrdDirectory,
     reusesValues: draft.reusesValues,
     // The output of Helm may be only a part of a release, so `bench` leaves the room to the workloads that it lacks.

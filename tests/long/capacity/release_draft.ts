@@ -25,6 +25,7 @@ export class ReleaseDraft extends Draft {
   hasCrdDirectory = false;
   reusesValues = false;
   isNeverPiped = false;
+  mayNeedDeletion = false;
 
   constructor(seed: number, kind?: string) {
     super(seed, ["zone-a"], kind);

@@ -27,8 +27,7 @@ function droppedClaim(draft: ReleaseDraft): void {
   if (isCreatedByHelm) draft.added.push(draft.needed("PersistentVolumeClaim", "new"));
   draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { persistentvolumeclaims: "2" } } }));
   draft.isNeverPiped = true;
-  // No dump shows that a deployed revision has created the old claim.
-  draft.mayBeUnknown = !isCreatedByHelm;
+  draft.mayNeedDeletion = !isCreatedByHelm;
 }
 
 function reusedValues(draft: ReleaseDraft): void {
