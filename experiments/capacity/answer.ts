@@ -228,8 +228,8 @@ function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Rema
 }
 
 /**
- * The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns. The
- * claims of a stuck rollout are named too, because removing an old pod, as the advice on it says, deletes their data.
+ * The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns.
+ * The claims of a stuck rollout are named too, because the advice to remove an old pod first would delete their data.
  */
 function terminatingClaimRemarks(
   { contents }: CapacityScenario,

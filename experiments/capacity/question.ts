@@ -17,12 +17,8 @@ import { maxNodes } from "../input/limits.ts";
 import type { Assumption, Input } from "../input/mod.ts";
 import type { CapacityAnswer } from "../model/answer_types.ts";
 import { contentsOf } from "../model/contents.ts";
-import {
-  doubtingDeletions,
-  install,
-  type Installation,
-  type QuestionSetup,
-} from "../model/installation/installation.ts";
+import { doubtingDeletions } from "../model/helm/deletions.ts";
+import { install, type Installation, type QuestionSetup } from "../model/installation/installation.ts";
 import { type CapacityScenario, playScenario } from "../model/placement/scenario.ts";
 import type { Simulation, SimulationDeps } from "../model/placement/simulation.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
@@ -121,8 +117,9 @@ async function answerQuestion(
   try {
     const result = await play(scenario);
     let answer = answerOf(scenario, result);
-    if (answer.verdict !== "does not fit" && withoutDeletions !== undefined) {
-      if (isWorse(answerOf(withoutDeletions, await play(withoutDeletions)), answer)) {
+    if (answer.verdict === "fits" && withoutDeletions !== undefined) {
+      const other = answerOf(withoutDeletions, await play(withoutDeletions));
+      if (other.verdict !== "fits" || (other.fewestNodes?.nodes ?? 0) > (answer.fewestNodes?.nodes ?? 0)) {
         answer = answerOf({ ...scenario, remarks: doubtingDeletions(scenario.remarks) }, result);
       }
     }
@@ -133,11 +130,6 @@ async function answerQuestion(
     if (deps.signal.aborted && error === deps.signal.reason) return null;
     throw error;
   }
-}
-
-function isWorse(answer: CapacityAnswer, than: CapacityAnswer): boolean {
-  return answer.verdict !== than.verdict && answer.verdict !== "fits" ||
-    (answer.fewestNodes?.nodes ?? 0) > (than.fewestNodes?.nodes ?? 0);
 }
 
 /** Returns the rows of pods.csv. All happens in one instant, and a victim has a row before that of its replacement. */

@@ -130,7 +130,7 @@ export const plainSentences = {
   ),
   "claim-made-again": withAdvice(
     listing(
-      "These claims are being deleted, so their data is lost when their pods end, and a StatefulSet may then start those pods on new, empty claims",
+      "These claims are being deleted, so their data is lost when their pods end, and only a StatefulSet makes new, empty ones",
     ),
     "Save that data first.",
   ),
@@ -258,8 +258,8 @@ export const plainSentences = {
   "deleted-keeps-room": listing("These workloads still count, although helm upgrade would delete them"),
   "taken-as-deleted": listing("helm upgrade deletes these, unless a failed upgrade left them behind"),
   "deletion-needed": withAdvice(
-    listing("The answer depends on helm upgrade deleting these, which it keeps if a failed upgrade left them behind"),
-    "Helm deletes those that helm get manifest --revision N shows, where N is deployed in helm history.",
+    listing("The answer may depend on helm upgrade deleting these, which it keeps if a failed upgrade left them"),
+    "It deletes only those that helm get manifest shows for the revision that helm history calls deployed, or else the last.",
   ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),

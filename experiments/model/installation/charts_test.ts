@@ -114,11 +114,26 @@ Deno.test("an upgrade that needs the room of a dropped workload is unknown, sinc
     const templates = [web, workload("Deployment", "new", 1, requesting(cpu))];
     return add([...installed, ...old], { templates }, { ...reset, ...options });
   };
-  const doubted = /^unknown: The answer depends on helm upgrade deleting these.*deployment\/old/;
+  const doubted = /^unknown: The answer may depend on helm upgrade deleting these.*deployment\/old/;
   assert.match(await upgrade(2), /^fits/);
   assert.match(await upgrade(3), doubted);
   assert.match(await upgrade(9), /^does not fit/);
   assert.match(await upgrade(2, { fewestNodes: true }), doubted);
+});
+
+Deno.test("an upgrade is unknown if a dropped workload's pending pod may take the room of another", async () => {
+  const dropped = (name: string, nodeName: string, cpu: number) => [
+    ownedBy("a", workload("Deployment", name, 1, requesting(cpu))),
+    ...podsOf("Deployment", name, [nodeName], requesting(cpu)),
+  ];
+  const cluster = [...installed, ...podsOf("Pod", "full", ["n1"], requesting(8))];
+  const templates = [web, workload("StatefulSet", "db", 3, requesting(1))];
+  const upgrade = (...more: object[]) => add([...cluster, ...more], { templates }, reset);
+  assert.match(await upgrade(...dropped("old", "n0", 4)), /^fits/);
+  assert.match(await upgrade(...dropped("left", "", 9)), /^fits/);
+  assert.match(await upgrade(...dropped("old", "n0", 4), ...dropped("left", "", 6)), /^unknown.*deleting these/);
+  const podsAlone = [...dropped("old", "n0", 4), ...dropped("left", "", 6)].filter(({ kind }) => kind === "Pod");
+  assert.match(await upgrade(...podsAlone), /^unknown.*deleting these/);
 });
 
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {

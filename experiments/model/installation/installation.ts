@@ -12,6 +12,7 @@ import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.t
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
+import { deletionRemarks } from "../helm/deletions.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
@@ -55,10 +56,7 @@ export interface Installation {
   readonly rollouts: RolloutPlan;
   readonly remarks: readonly Remark[];
   readonly decidingResources: ReadonlySet<string>;
-  /**
-   * Installs the application again, but deletes nothing. Helm deletes only what its last deployed revision had, and a
-   * cluster does not show which revision has created an object. It is undefined if the upgrade deletes nothing.
-   */
+  /** Installs the application again as if Helm kept what the chart no longer has, if there is any such object. */
   readonly withoutDeletions?: (() => Promise<Installation>) | undefined;
 }
 
@@ -238,7 +236,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
-      ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
+      ...deletionRemarks(release, contents),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,
         doubtsRefusal: "of pods" as const,
@@ -279,13 +277,6 @@ export async function installApplication(
       ...release.isRendered ? uncheckedOf(release, present) : [],
     ],
   };
-}
-
-/** Returns the remarks of an installation that may fail if the upgrade deletes nothing. */
-export function doubtingDeletions(remarks: readonly Remark[]): Remark[] {
-  return remarks.map((each) =>
-    each.code === "taken-as-deleted" ? { code: "deletion-needed", verdict: "unknown", about: each.about } : each
-  );
 }
 
 /** Returns the manifests with the result of its update in place of each. */

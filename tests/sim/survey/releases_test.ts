@@ -54,7 +54,7 @@ Deno.test("an upgrade deletes the release's budget, and keeps another's", async 
 Deno.test("what an upgrade deletes frees its room, and leaves the cluster's Services and routes empty", async () => {
   const found = await upgrade([installed(app({ cpu: 7 })), service()], app({ name: "next", cpu: 7 }));
   assert.match(found, /^error service\/web: selector matches nothing/);
-  assert.match(found, /^warning .*depends on helm upgrade deleting these.*deployment\/web/m);
+  assert.match(found, /^warning .*depend on helm upgrade deleting these.*deployment\/web/m);
   assert.match(await upgrade([installed(app(), service()), ingress("web", { number: 80 })], app()), /^error .*ingress/);
 });
 
