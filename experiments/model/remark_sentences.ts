@@ -130,7 +130,7 @@ export const plainSentences = {
   ),
   "claim-made-again": withAdvice(
     listing(
-      "These claims are being deleted, so their data is lost when their pods end, and only a StatefulSet makes new, empty ones",
+      "These claims are being deleted, so their data is lost when their pods end, and any claim that replaces one is empty",
     ),
     "Save that data first.",
   ),
@@ -260,6 +260,9 @@ export const plainSentences = {
   "deletion-needed": withAdvice(
     listing("The answer may depend on helm upgrade deleting these, which it keeps if a failed upgrade left them"),
     "It deletes only those that helm get manifest shows for the revision that helm history calls deployed, or else the last.",
+  ),
+  "pending-may-stay": listing(
+    "The manifests lack these. If helm upgrade deletes only some, a pending pod of the others may take the freed room",
   ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),

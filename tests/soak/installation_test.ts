@@ -216,7 +216,7 @@ class Batch {
       let failure = await failureNow();
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
       const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
-        isRelease(each) && each.mayNeedDeletion && answer.remarks.some(({ code }) => code === "deletion-needed") ||
+        isRelease(each) && each.mayNeedDeletion && doubtsOnlyDeletions(answer) ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
       // Helm's output may go to kubectl, which does not fail for Helm's reasons.
@@ -253,6 +253,11 @@ class Batch {
     }
     return { wrong, fitting };
   }
+}
+
+function doubtsOnlyDeletions({ remarks }: CapacityAnswer): boolean {
+  const doubts = remarks.filter(({ verdict }) => verdict === "unknown");
+  return doubts.length > 0 && doubts.every(({ code }) => code === "deletion-needed" || code === "pending-may-stay");
 }
 
 /** Helm creates a pod only once, perhaps before a quota has given back what an old pod or an earlier hook has used. */

@@ -131,9 +131,12 @@ Deno.test("an upgrade is unknown if a dropped workload's pending pod may take th
   const upgrade = (...more: object[]) => add([...cluster, ...more], { templates }, reset);
   assert.match(await upgrade(...dropped("old", "n0", 4)), /^fits/);
   assert.match(await upgrade(...dropped("left", "", 9)), /^fits/);
-  assert.match(await upgrade(...dropped("old", "n0", 4), ...dropped("left", "", 6)), /^unknown.*deleting these/);
+  assert.match(await upgrade(...dropped("old", "n0", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
   const podsAlone = [...dropped("old", "n0", 4), ...dropped("left", "", 6)].filter(({ kind }) => kind === "Pod");
-  assert.match(await upgrade(...podsAlone), /^unknown.*deleting these/);
+  assert.match(await upgrade(...podsAlone), /^unknown.*freed room/);
+  const labels = { "app.kubernetes.io/instance": "b" };
+  assert.match(await upgrade(...podsAlone.map((each) => withMetadata(each, { labels }))), /^fits/);
+  assert.match(await upgrade(...dropped("left", "", 9), ...dropped("other", "", 9)), /^fits/);
 });
 
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
