@@ -24,6 +24,9 @@ const bindingsLead = "Bindings of admission policies that may";
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;
 
+const helmDeletes =
+  "Helm deletes only those that helm get manifest shows for the revision that helm history calls deployed, or else the last.";
+
 /** These sentences need only the objects that the remark is about. */
 export const plainSentences = {
   // The API and admission
@@ -259,10 +262,13 @@ export const plainSentences = {
   "taken-as-deleted": listing("helm upgrade deletes these, unless a failed upgrade left them behind"),
   "deletion-needed": withAdvice(
     listing("The answer may depend on helm upgrade deleting these, which it keeps if a failed upgrade left them"),
-    "It deletes only those that helm get manifest shows for the revision that helm history calls deployed, or else the last.",
+    helmDeletes,
   ),
-  "pending-may-stay": listing(
-    "The manifests lack these. If helm upgrade deletes only some, a pending pod of the others may take the freed room",
+  "pending-may-stay": withAdvice(
+    listing(
+      "The manifests lack these. If helm upgrade deletes only some, a pending pod of the others may take the freed room",
+    ),
+    helmDeletes,
   ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),

@@ -6,14 +6,13 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
-import type { ClusterContents, ClusterPod } from "../contents.ts";
+import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import type { Release } from "./releases.ts";
 
-/** @param needsRoom whether the upgrade creates any pod */
-export function deletionRemarks(release: Release, contents: ClusterContents, needsRoom: boolean): Remark[] {
+export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
   return [
-    ...remarkOn("unknown", "pending-may-stay", needsRoom ? competingObjectsOf(release, contents) : []),
+    ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
   ];
 }
@@ -26,20 +25,22 @@ function competingObjectsOf(release: Release, { pods, objects }: ClusterContents
   if (!release.isUpgrade || release.objects.size === 0) return new Set();
   const kept = new Set([...release.objects].map(nameOf));
   // Only a workload's own object shows its release for certain, and many dumps lack CronJobs.
-  const mayBeOfRelease = ({ owner, pod }: ClusterPod) =>
-    owner.object === undefined && owner.managedBy === "controller" && owner.kind !== "CronJob" &&
-    owner.namespace === release.namespace && !kept.has(ownerText(owner)) &&
-    (pod.metadata?.labels?.["app.kubernetes.io/instance"] ?? release.name) === release.name;
-  const { pending = [], bound = [] } = Object.groupBy(
-    pods.filter(({ isNew, pod }) => !isNew && pod.metadata?.deletionTimestamp === undefined)
-      .filter((each) => release.deleted.has(ownerText(each.owner)) || mayBeOfRelease(each)),
-    ({ from }) => from === null ? "pending" : "bound",
+  function mayBeOfRelease({ owner, pod }: ClusterPod): boolean {
+    if (owner.object !== undefined || owner.managedBy !== "controller") return false;
+    if (owner.namespace !== release.namespace || kept.has(ownerText(owner))) return false;
+    const instance = pod.metadata?.labels?.["app.kubernetes.io/instance"];
+    return instance === undefined ? owner.kind !== "CronJob" : instance === (release.name ?? instance);
+  }
+  const dropped = pods.filter((each) =>
+    !each.isNew && !isEnding(each) && (release.deleted.has(ownerText(each.owner)) || mayBeOfRelease(each))
   );
-  const ownClaims = new Set(pending.flatMap(({ pod }) => claimKeysOf(pod)));
-  const claims = ofKind(objects, "PersistentVolumeClaim").filter((each) => !ownClaims.has(keyOf(each))).map(nameOf)
-    .filter((name) => release.deleted.has(name));
-  const names = new Set([...[...pending, ...bound].map(({ owner }) => ownerText(owner)), ...claims]);
-  return pending.length > 0 && bound.length + claims.length > 0 && names.size > 1 ? names : new Set();
+  const workloads = new Set(dropped.map(({ owner }) => ownerText(owner)));
+  const claims = ofKind(objects, "PersistentVolumeClaim").filter((each) => release.deleted.has(nameOf(each)));
+  const pending = dropped.filter(({ from }) => from === null);
+  // A pod cannot start once a claim of its own is deleted.
+  const competes = ({ pod }: ClusterPod) =>
+    workloads.size > 1 || claims.some((each) => !claimKeysOf(pod).includes(keyOf(each)));
+  return pending.some(competes) ? workloads.union(new Set(claims.map(nameOf))) : new Set();
 }
 
 /** Returns the remarks of an installation that may fail if the upgrade keeps some of those objects. */

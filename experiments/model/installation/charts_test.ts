@@ -136,7 +136,7 @@ Deno.test("an upgrade is unknown if a dropped workload's pending pod may take th
   assert.match(await upgrade(...podsAlone), /^unknown.*freed room/);
   const labels = { "app.kubernetes.io/instance": "b" };
   assert.match(await upgrade(...podsAlone.map((each) => withMetadata(each, { labels }))), /^fits/);
-  assert.match(await upgrade(...dropped("left", "", 9), ...dropped("other", "", 9)), /^fits/);
+  assert.match(await upgrade(...dropped("old", "", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
 });
 
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {

@@ -236,7 +236,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
-      ...deletionRemarks(release, contents, newPods.size > 0),
+      ...deletionRemarks(release, contents),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,
         doubtsRefusal: "of pods" as const,
