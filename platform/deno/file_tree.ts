@@ -1,7 +1,7 @@
 import { fromLatin1, toLatin1 } from "../../base/bytes.ts";
 import type { FileAttributes, FileTree, TreeEntry, TreeEntryKind, TreeFile } from "../archives.ts";
 import { DiskError, type DiskErrorKind } from "../mod.ts";
-import { errnoOf, type Libc, openLibc } from "./libc.ts";
+import { errnoOf, errnoOfCall, type Libc, openLibc } from "./libc.ts";
 
 /** Linux ABI constants. These have the same values on every architecture that Deno supports. */
 const writeNew = 0o2000301; // O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC
@@ -68,8 +68,7 @@ export function openFileTree(directory: string): FileTree {
   return treeAt(libc, { root, base, shown: base }, () => library.close());
 }
 
-function failure(libc: Libc, doing: string, path: string): DiskError {
-  const errno = errnoOf(libc);
+function failure(libc: Libc, doing: string, path: string, errno = errnoOf(libc)): DiskError {
   const [kind, text] = errors[errno] ?? ["io", `error ${errno}`];
   return new DiskError(kind, `Cannot ${doing} ${new TextDecoder().decode(fromLatin1(path))}: ${text}`);
 }
@@ -83,8 +82,8 @@ interface OpenDirectory {
 }
 
 function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () => {}): FileTree {
-  const fail = (doing: string, path: string): never => {
-    throw failure(libc, doing, `${shown}/${path}`);
+  const fail = (doing: string, path: string, errno = errnoOf(libc)): never => {
+    throw failure(libc, doing, `${shown}/${path}`, errno);
   };
   const relative = (path: string) => cString(path === "" ? "." : path);
   const absolute = (path: string) => cString(`${base}/${path}`);
@@ -109,11 +108,10 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
   }
 
   function remove(path: string): void {
-    if (libc.unlinkat(root, relative(path), 0) === 0) return;
-    const errno = errnoOf(libc);
-    if (errno === 2) return;
+    const errno = errnoOfCall(libc, () => libc.unlinkat(root, relative(path), 0));
+    if (errno === 0 || errno === 2) return;
     // Linux returns EISDIR for a directory; POSIX specifies EPERM.
-    if (errno !== 21 && errno !== 1) fail("remove", path);
+    if (errno !== 21 && errno !== 1) fail("remove", path, errno);
     for (const name of list(path)) remove(`${path}/${name}`);
     if (libc.unlinkat(root, relative(path), removeDirectory) !== 0) fail("remove", path);
   }
@@ -143,7 +141,8 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     privileged,
     keepsOwners,
     makeDirectory(path) {
-      if (libc.mkdirat(root, relative(path), 0o755) !== 0) fail("make directory", path);
+      const errno = errnoOfCall(libc, () => libc.mkdirat(root, relative(path), 0o755));
+      if (errno !== 0) fail("make directory", path, errno);
     },
     makeFile(path) {
       const descriptor = libc.openat(root, relative(path), writeNew, 0o600);
@@ -165,17 +164,18 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     setAttributes(path, kind, attributes) {
       const { uid, gid, mode } = attributes;
       // Change the owner first, because chown clears the setuid bit.
-      const isOwned = !privileged || libc.fchownat(root, relative(path), uid, gid, noFollow) === 0;
+      const errno = privileged ? errnoOfCall(libc, () => libc.fchownat(root, relative(path), uid, gid, noFollow)) : 0;
       // Ignore EPERM and EINVAL: in a user namespace, chown fails for unmapped IDs.
-      if (!isOwned && ![1, 22].includes(errnoOf(libc))) fail("change the owner of", path);
+      if (![0, 1, 22].includes(errno)) fail("change the owner of", path, errno);
       if (kind !== "link" && libc.fchmodat(root, relative(path), mode, 0) !== 0) fail("change the mode of", path);
       setTimes(path, attributes);
     },
     setExtended,
     stat(path) {
       const buffer = new Uint8Array(256);
-      if (libc.statx(root, relative(path), noFollow, basicStats, buffer) === 0) return entryOf(buffer);
-      return errnoOf(libc) === 2 ? null : fail("stat", path);
+      const errno = errnoOfCall(libc, () => libc.statx(root, relative(path), noFollow, basicStats, buffer));
+      if (errno === 0) return entryOf(buffer);
+      return errno === 2 ? null : fail("stat", path, errno);
     },
     openDirectory(path) {
       const opened = libc.openat(root, relative(path), readOnly | onlyDirectory | noLink, 0);
