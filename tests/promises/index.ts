@@ -25,8 +25,8 @@ export const promises: Readonly<Record<string, string>> = {
     demands client certificates is not accepted => addons/ingress/effects_test.ts => client certificates close a listener
   `,
   "timers.md": `
-    a fault of the control plane makes no healthy node NotReady => tests/sim/bystanders/run_test.ts => harm no healthy node or pod
-    spares the pod if the node is Ready again => tests/sim/bystanders/run_test.ts => harms neither that node's pods
+    a fault of the control plane makes no healthy node NotReady => tests/long/sim/bystanders_test.ts => harm no healthy node or pod
+    spares the pod if the node is Ready again => tests/long/sim/bystanders_test.ts => harms neither that node's pods
     also if the term ends while the leader is paused => tests/sim/client_rate_limits_test.ts => paused beyond their terms
   `,
   "configuration.md": `

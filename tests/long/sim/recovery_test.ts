@@ -1,11 +1,11 @@
 /** These tests cover the recoveries that the judge of bystanders does not draw. */
 import assert from "node:assert/strict";
-import type { Node, Pod } from "../../api/gen/types.ts";
-import { diskClasses } from "../../api/local_classes.ts";
-import { nodes, persistentVolumeClaims, pods, storageClasses } from "../../api/resources.ts";
-import { startSimCluster } from "../../cluster/sim/mod.ts";
-import { History } from "./bystanders/history.ts";
-import { describe } from "./bystanders/judge.ts";
+import type { Node, Pod } from "../../../api/gen/types.ts";
+import { diskClasses } from "../../../api/local_classes.ts";
+import { nodes, persistentVolumeClaims, pods, storageClasses } from "../../../api/resources.ts";
+import { startSimCluster } from "../../../cluster/sim/mod.ts";
+import { History } from "../../sim/bystanders/history.ts";
+import { describe } from "../../sim/bystanders/judge.ts";
 
 function podWithClaim(name: string, node: string, claimName: string): Pod {
   return {

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { drawOf, judgeSeed, runPlanted } from "./judge.ts";
+import { drawOf, judgeSeed, runPlanted } from "../../sim/planted_outages/judge.ts";
 
 Deno.test("the report finds each planted outage within its resolution, and invents none", async () => {
   const seeds = [1, 2, 3, 4, 6, 25, 269];

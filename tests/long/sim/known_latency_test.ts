@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { highestRateOf, nextRate, trialsOf } from "../../../experiments/bench/rate_search.ts";
-import { judgeKnownLatency } from "./judge.ts";
-import { measureKnown } from "./run.ts";
+import { judgeKnownLatency } from "../../sim/known_latency/judge.ts";
+import { measureKnown } from "../../sim/known_latency/run.ts";
 
 Deno.test("a benchmark puts each planted delay into its part of the path, and names what limits the rate", async () => {
   for (let seed = 1; seed <= 8; seed++) await judgeKnownLatency(seed);

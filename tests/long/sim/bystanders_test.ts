@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
-import type { Plan } from "./plan.ts";
-import { runBystandersSeed } from "./run.ts";
+import type { Plan } from "../../sim/bystanders/plan.ts";
+import { runBystandersSeed } from "../../sim/bystanders/run.ts";
 
 Deno.test("no pod is evicted when a long partition of all workers heals, with the default timers", async () => {
   const machines = ["worker-1", "worker-2", "worker-3", "worker-4"];

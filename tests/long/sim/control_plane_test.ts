@@ -1,21 +1,21 @@
 import assert from "node:assert/strict";
-import { nodes, pods } from "../../api/resources.ts";
-import { timersOf } from "../../cluster/model/mod.ts";
-import { controlPlaneExperiment, faultMsOf } from "../../experiments/chaos/control_plane.ts";
-import { failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
-import { reportOf } from "../../experiments/engine/analysis/report.ts";
-import { resultOf, type RunResult } from "../../experiments/engine/analysis/run_result.ts";
-import { recordingOf } from "../../experiments/engine/analysis/testing.ts";
-import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
-import { experimentFormat } from "../../experiments/engine/experiment_file/fields.ts";
-import { readExperiment } from "../../experiments/engine/experiment_file/read.ts";
-import { requireSound, runPipeline } from "../../experiments/engine/pipeline.ts";
-import { canRun, groupsOf } from "../../experiments/engine/plan/runs.ts";
-import { experimentHtml } from "../../experiments/engine/report/html.ts";
-import { experimentText } from "../../experiments/engine/report/text.ts";
-import { driveRun } from "../../experiments/engine/run/run.ts";
-import { virtualSubject } from "../../experiments/engine/subjects/virtual.ts";
-import { run } from "./virtual_experiment.ts";
+import { nodes, pods } from "../../../api/resources.ts";
+import { timersOf } from "../../../cluster/model/mod.ts";
+import { controlPlaneExperiment, faultMsOf } from "../../../experiments/chaos/control_plane.ts";
+import { failureCases, parseCases } from "../../../experiments/chaos/failure_cases.ts";
+import { reportOf } from "../../../experiments/engine/analysis/report.ts";
+import { resultOf, type RunResult } from "../../../experiments/engine/analysis/run_result.ts";
+import { recordingOf } from "../../../experiments/engine/analysis/testing.ts";
+import { probeNames } from "../../../experiments/engine/clients/probe_paces.ts";
+import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
+import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
+import { requireSound, runPipeline } from "../../../experiments/engine/pipeline.ts";
+import { canRun, groupsOf } from "../../../experiments/engine/plan/runs.ts";
+import { experimentHtml } from "../../../experiments/engine/report/html.ts";
+import { experimentText } from "../../../experiments/engine/report/text.ts";
+import { driveRun } from "../../../experiments/engine/run/run.ts";
+import { virtualSubject } from "../../../experiments/engine/subjects/virtual.ts";
+import { run } from "../../sim/virtual_experiment.ts";
 
 const settings = { repeat: 1, seed: 1, rate: 2, forMs: undefined, timers: "upstream" } as const;
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
-import type { Pod } from "../../api/gen/types.ts";
-import { pods } from "../../api/resources.ts";
-import { startSimCluster } from "../../cluster/sim/mod.ts";
+import type { Pod } from "../../../api/gen/types.ts";
+import { pods } from "../../../api/resources.ts";
+import { startSimCluster } from "../../../cluster/sim/mod.ts";
 
 Deno.test("a simulated worker's loss of power ends its containers, and the kill of its kubelet does not", async () => {
   await using cluster = await startSimCluster({ seed: 1, controlPlanes: 1, workers: 2 });
