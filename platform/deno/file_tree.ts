@@ -1,7 +1,7 @@
 import { fromLatin1, toLatin1 } from "../../base/bytes.ts";
 import type { FileAttributes, FileTree, TreeEntry, TreeEntryKind, TreeFile } from "../archives.ts";
 import { DiskError, type DiskErrorKind } from "../mod.ts";
-import { errnoOf, errnoOfCall, type Libc, openLibc } from "./libc.ts";
+import { type Libc, openLibc, resultOf } from "./libc.ts";
 
 /** Linux ABI constants. These have the same values on every architecture that Deno supports. */
 const writeNew = 0o2000301; // O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC
@@ -58,17 +58,15 @@ export function openFileTree(directory: string): FileTree {
   const library = openLibc();
   const libc = library.symbols;
   const base = toLatin1(new TextEncoder().encode(directory));
-  const root = libc.openat(-100, cString(base), readOnly, 0);
-  try {
-    if (root < 0) throw failure(libc, "open", base);
-  } catch (error) {
+  const root = resultOf(libc, () => libc.openat(-100, cString(base), readOnly, 0));
+  if (root < 0) {
     library.close();
-    throw error;
+    throw failure("open", base, -root);
   }
   return treeAt(libc, { root, base, shown: base }, () => library.close());
 }
 
-function failure(libc: Libc, doing: string, path: string, errno = errnoOf(libc)): DiskError {
+function failure(doing: string, path: string, errno: number): DiskError {
   const [kind, text] = errors[errno] ?? ["io", `error ${errno}`];
   return new DiskError(kind, `Cannot ${doing} ${new TextDecoder().decode(fromLatin1(path))}: ${text}`);
 }
@@ -82,9 +80,13 @@ interface OpenDirectory {
 }
 
 function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () => {}): FileTree {
-  const fail = (doing: string, path: string, errno = errnoOf(libc)): never => {
-    throw failure(libc, doing, `${shown}/${path}`, errno);
-  };
+  /** Returns the result of a call, or one of the expected errnos, negated. @throws DiskError for another errno */
+  function run(doing: string, path: string, call: () => number | bigint, expected: readonly number[] = []): number {
+    const result = resultOf(libc, call);
+    if (result < 0 && !expected.includes(-result)) throw failure(doing, `${shown}/${path}`, -result);
+    return result;
+  }
+
   const relative = (path: string) => cString(path === "" ? "." : path);
   const absolute = (path: string) => cString(`${base}/${path}`);
   const privileged = Deno.uid() === 0;
@@ -97,36 +99,31 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
       timesView.setBigInt64(at, BigInt(modified.seconds), true);
       timesView.setBigInt64(at + 8, BigInt(modified.nanoseconds), true);
     }
-    if (libc.utimensat(root, relative(path), times, noFollow) !== 0) fail("set the time of", path);
+    run("set the time of", path, () => libc.utimensat(root, relative(path), times, noFollow));
   }
 
   function setExtended(path: string, name: string, value: Uint8Array): void {
     const bytes = value as Uint8Array<ArrayBuffer>;
-    if (libc.lsetxattr(absolute(path), cString(name), bytes, BigInt(bytes.length), 0) !== 0) {
-      fail(`set ${name} of`, path);
-    }
+    run(`set ${name} of`, path, () => libc.lsetxattr(absolute(path), cString(name), bytes, BigInt(bytes.length), 0));
   }
 
   function remove(path: string): void {
-    const errno = errnoOfCall(libc, () => libc.unlinkat(root, relative(path), 0));
-    if (errno === 0 || errno === 2) return;
     // Linux returns EISDIR for a directory; POSIX specifies EPERM.
-    if (errno !== 21 && errno !== 1) fail("remove", path, errno);
+    const errno = -run("remove", path, () => libc.unlinkat(root, relative(path), 0), [1, 2, 21]);
+    if (errno === 0 || errno === 2) return;
     for (const name of list(path)) remove(`${path}/${name}`);
-    if (libc.unlinkat(root, relative(path), removeDirectory) !== 0) fail("remove", path);
+    run("remove", path, () => libc.unlinkat(root, relative(path), removeDirectory));
   }
 
   /** Lists a directory with getdents64, because Deno's API only supports UTF-8 names. */
   function list(path: string): string[] {
-    const descriptor = libc.openat(root, relative(path), readOnly, 0);
-    if (descriptor < 0) fail("open", path);
+    const descriptor = run("open", path, () => libc.openat(root, relative(path), readOnly, 0));
     const names = [] as string[];
     const buffer = new Uint8Array(65_536);
     const view = new DataView(buffer.buffer);
     try {
       for (;;) {
-        const length = Number(libc.syscall(BigInt(getdents), descriptor, buffer, buffer.length, 0));
-        if (length < 0) fail("list", path);
+        const length = run("list", path, () => libc.syscall(BigInt(getdents), descriptor, buffer, buffer.length, 0));
         if (length === 0) return names.filter((name) => name !== "." && name !== "..").sort();
         for (let at = 0; at < length; at += view.getUint16(at + 16, true)) {
           names.push(toLatin1(buffer.subarray(at + 19, buffer.indexOf(0, at + 19))));
@@ -141,52 +138,47 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
     privileged,
     keepsOwners,
     makeDirectory(path) {
-      const errno = errnoOfCall(libc, () => libc.mkdirat(root, relative(path), 0o755));
-      if (errno !== 0) fail("make directory", path, errno);
+      run("make directory", path, () => libc.mkdirat(root, relative(path), 0o755));
     },
     makeFile(path) {
-      const descriptor = libc.openat(root, relative(path), writeNew, 0o600);
-      if (descriptor < 0) fail("make", path);
-      return treeFile(libc, descriptor, (doing) => fail(doing, path));
+      const descriptor = run("make", path, () => libc.openat(root, relative(path), writeNew, 0o600));
+      return treeFile(libc, descriptor, (doing, call) => run(doing, path, call));
     },
     makeLink(path, target) {
-      if (libc.symlinkat(cString(target), root, relative(path)) !== 0) fail("make link", path);
+      run("make link", path, () => libc.symlinkat(cString(target), root, relative(path)));
     },
     makeName(path, existing) {
-      if (libc.linkat(root, relative(existing), root, relative(path), 0) !== 0) fail("link", path);
+      run("link", path, () => libc.linkat(root, relative(existing), root, relative(path), 0));
     },
     makeDevice(path, kind, major, minor) {
       const device = (minor & 0xff) | ((major & 0xfff) << 8) | ((minor & ~0xff) << 12);
-      const made = libc.syscall(BigInt(mknodat), root, relative(path), deviceModes[kind] | 0o600, device >>> 0);
-      if (Number(made) !== 0) fail("make device", path);
+      const mode = deviceModes[kind] | 0o600;
+      run("make device", path, () => libc.syscall(BigInt(mknodat), root, relative(path), mode, device >>> 0));
     },
     remove,
     setAttributes(path, kind, attributes) {
       const { uid, gid, mode } = attributes;
       // Change the owner first, because chown clears the setuid bit.
-      const errno = privileged ? errnoOfCall(libc, () => libc.fchownat(root, relative(path), uid, gid, noFollow)) : 0;
+      const chown = () => libc.fchownat(root, relative(path), uid, gid, noFollow);
       // Ignore EPERM and EINVAL: in a user namespace, chown fails for unmapped IDs.
-      if (![0, 1, 22].includes(errno)) fail("change the owner of", path, errno);
-      if (kind !== "link" && libc.fchmodat(root, relative(path), mode, 0) !== 0) fail("change the mode of", path);
+      if (privileged) run("change the owner of", path, chown, [1, 22]);
+      if (kind !== "link") run("change the mode of", path, () => libc.fchmodat(root, relative(path), mode, 0));
       setTimes(path, attributes);
     },
     setExtended,
     stat(path) {
       const buffer = new Uint8Array(256);
-      const errno = errnoOfCall(libc, () => libc.statx(root, relative(path), noFollow, basicStats, buffer));
-      if (errno === 0) return entryOf(buffer);
-      return errno === 2 ? null : fail("stat", path, errno);
+      const result = run("stat", path, () => libc.statx(root, relative(path), noFollow, basicStats, buffer), [2]);
+      return result < 0 ? null : entryOf(buffer);
     },
     openDirectory(path) {
-      const opened = libc.openat(root, relative(path), readOnly | onlyDirectory | noLink, 0);
-      if (opened < 0) fail("open", path);
+      const opened = run("open", path, () => libc.openat(root, relative(path), readOnly | onlyDirectory | noLink, 0));
       return treeAt(libc, { root: opened, base: `/proc/self/fd/${opened}`, shown: `${shown}/${path}` });
     },
     list,
     readLink(path) {
       const buffer = new Uint8Array(4096);
-      const length = Number(libc.readlinkat(root, relative(path), buffer, BigInt(buffer.length)));
-      if (length < 0) fail("read link", path);
+      const length = run("read link", path, () => libc.readlinkat(root, relative(path), buffer, BigInt(buffer.length)));
       return toLatin1(buffer.subarray(0, length));
     },
     readExtended(path) {
@@ -201,15 +193,17 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
       return found;
     },
     read(path, offset, length) {
-      const descriptor = libc.openat(root, relative(path), readOnly | noLink | nonBlocking, 0);
-      if (descriptor < 0) fail("open", path);
+      const descriptor = run("open", path, () => libc.openat(root, relative(path), readOnly | noLink | nonBlocking, 0));
       try {
         const bytes = new Uint8Array(length);
         let filled = 0;
         while (filled < length) {
           const part = bytes.subarray(filled);
-          const count = Number(libc.pread(descriptor, part, BigInt(part.length), BigInt(offset + filled)));
-          if (count < 0) fail("read", path);
+          const count = run(
+            "read",
+            path,
+            () => libc.pread(descriptor, part, BigInt(part.length), BigInt(offset + filled)),
+          );
           if (count === 0) break;
           filled += count;
         }
@@ -219,7 +213,9 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
       }
     },
     sync() {
-      if (libc.syncfs(root) !== 0) fail("sync", "");
+      // The kernel reports a lost write only once, so a failed syncfs must not be repeated.
+      let result: number | undefined;
+      run("sync", "", () => result ??= libc.syncfs(root));
     },
     close() {
       libc.close(root);
@@ -237,18 +233,21 @@ function mapsSeveralIds(): boolean {
   }
 }
 
-function treeFile(libc: Libc, descriptor: number, fail: (doing: string) => never): TreeFile {
+function treeFile(
+  libc: Libc,
+  descriptor: number,
+  run: (doing: string, call: () => number | bigint) => number,
+): TreeFile {
   return {
     write(offset, bytes) {
       for (let at = 0; at < bytes.length;) {
         const part = (at === 0 ? bytes : bytes.subarray(at)) as Uint8Array<ArrayBuffer>;
-        const count = Number(libc.pwrite(descriptor, part, BigInt(part.length), BigInt(offset + at)));
-        if (count <= 0) fail("write");
-        at += count;
+        // A write that makes no progress counts as a failure, so that the loop ends.
+        at += run("write", () => Number(libc.pwrite(descriptor, part, BigInt(part.length), BigInt(offset + at))) || -1);
       }
     },
     truncate(sizeBytes) {
-      if (libc.ftruncate(descriptor, BigInt(sizeBytes)) !== 0) fail("truncate");
+      run("truncate", () => libc.ftruncate(descriptor, BigInt(sizeBytes)));
     },
     close: () => void libc.close(descriptor),
   };

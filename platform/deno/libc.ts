@@ -42,24 +42,21 @@ export function openLibc(): { readonly symbols: Libc; close(): void } {
   };
 }
 
-/** A wait on a futex leaves one of these: EINTR, EAGAIN and ETIMEDOUT. */
-const errnosOfWaits: readonly number[] = [4, 11, 110];
+/** The runtime may leave these in errno: none, EINTR, EAGAIN and ETIMEDOUT. */
+const errnosOfWaits: readonly number[] = [0, 4, 11, 110];
+const inputOutputError = 5;
 const maxAttempts = 3;
 
 /**
- * Makes a call that is safe to repeat after a failure, and returns its errno, or 0. The runtime may wait for one of its
- * threads between the call and the read of errno, which overwrites that, so such a value makes it try again.
+ * Makes a call that is safe to repeat after a failure, and returns its result or its negated errno. The runtime may wait
+ * for one of its threads before errno is read, which overwrites that, so such a value makes it try again.
  */
-export function errnoOfCall(libc: Libc, call: () => number): number {
+export function resultOf(libc: Libc, call: () => number | bigint): number {
   for (let attempt = 1;; attempt++) {
-    if (call() >= 0) return 0;
-    const errno = errnoOf(libc);
-    if (attempt === maxAttempts || !errnosOfWaits.includes(errno)) return errno;
+    const result = Number(call());
+    if (result >= 0) return result;
+    const at = libc.__errno_location();
+    const errno = at === null ? 0 : new Deno.UnsafePointerView(at).getInt32();
+    if (attempt === maxAttempts || !errnosOfWaits.includes(errno)) return -(errno || inputOutputError);
   }
-}
-
-/** Returns the errno of the last call that failed. Where a failure is expected, use {@linkcode errnoOfCall}. */
-export function errnoOf(libc: Libc): number {
-  const at = libc.__errno_location();
-  return at === null ? 0 : new Deno.UnsafePointerView(at).getInt32();
 }

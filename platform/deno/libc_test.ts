@@ -1,6 +1,6 @@
 import { notStrictEqual as notEqual, strictEqual as equal } from "node:assert/strict";
 import { must } from "../../base/assert.ts";
-import { errnoOfCall, openLibc } from "./libc.ts";
+import { openLibc, resultOf } from "./libc.ts";
 import { skipIf } from "./test_tools.ts";
 
 Deno.test({
@@ -29,15 +29,17 @@ Deno.test({
     const badDescriptor = 9;
     const tryAgain = 11;
     const errno = new Int32Array(Deno.UnsafePointerView.getArrayBuffer(must(libc.__errno_location(), "it exists"), 4));
-    const overwritten = (times: number) => () => {
+    const overwritten = (times: number, value = tryAgain) => () => {
       const result = libc.syncfs(-1);
-      if (times-- > 0) errno[0] = tryAgain;
+      if (times-- > 0) errno[0] = value;
       return result;
     };
     try {
-      equal(errnoOfCall(libc, overwritten(1)), badDescriptor);
-      equal(errnoOfCall(libc, overwritten(Infinity)), tryAgain);
-      equal(errnoOfCall(libc, () => 0), 0);
+      equal(resultOf(libc, overwritten(1)), -badDescriptor);
+      equal(resultOf(libc, overwritten(1, 0)), -badDescriptor);
+      equal(resultOf(libc, overwritten(Infinity)), -tryAgain);
+      equal(resultOf(libc, overwritten(Infinity, 0)) < 0, true);
+      equal(resultOf(libc, () => 7n), 7);
     } finally {
       library.close();
     }
