@@ -108,8 +108,8 @@ function treeAt(libc: Libc, { root, base, shown }: OpenDirectory, onClose = () =
   }
 
   function remove(path: string): void {
-    // Linux returns EISDIR for a directory; POSIX specifies EPERM.
-    const errno = -run("remove", path, () => libc.unlinkat(root, relative(path), 0), [1, 2, 21]);
+    // Only EISDIR shows a directory. Linux returns EPERM for a protected link too, which must not be followed.
+    const errno = -run("remove", path, () => libc.unlinkat(root, relative(path), 0), [2, 21]);
     if (errno === 0 || errno === 2) return;
     for (const name of list(path)) remove(`${path}/${name}`);
     run("remove", path, () => libc.unlinkat(root, relative(path), removeDirectory));

@@ -48,8 +48,8 @@ const inputOutputError = 5;
 const maxAttempts = 3;
 
 /**
- * Makes a call that is safe to repeat after a failure, and returns its result or its negated errno. The runtime may wait
- * for one of its threads before errno is read, which overwrites that, so such a value makes it try again.
+ * Makes a call that is safe to repeat after a failure, and returns its result or its negated errno. The runtime may
+ * wait for one of its threads before errno is read, which overwrites that, so such a value makes it try again.
  */
 export function resultOf(libc: Libc, call: () => number | bigint): number {
   for (let attempt = 1;; attempt++) {
