@@ -1,5 +1,7 @@
-/** Generates an upgrade whose chart lacks an object that a deployed revision or only a failed one has created. */
+/** Generates an upgrade that follows a failed revision, or whose chart lacks an object of an earlier one. */
 import type { KubeObject } from "../../../api/meta.ts";
+import { must } from "../../../base/assert.ts";
+import { podPartOf } from "../../../experiments/objects/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { type Release, releaseOf } from "./random_release.ts";
 import { asHook, ReleaseDraft } from "./release_draft.ts";
@@ -33,13 +35,49 @@ function withPendingLeftover(draft: ReleaseDraft): Release {
   return releaseOf(draft);
 }
 
+/** The installation fails in its hook, and leaves only that. Helm then runs the hooks of an upgrade. */
+function withFailedInstallation(draft: ReleaseDraft): Release {
+  draft.mayBeUnknown = true;
+  const sizes = pick(draft.random, [["100m", "5"], ["5", "100m"]]);
+  const first = asHook(draft.task("prepare", sizes[0] ?? ""), "pre-install");
+  draft.dropped.push(first);
+  draft.hooks.push(first, asHook(draft.task("migrate", sizes[1] ?? ""), "pre-upgrade"));
+  return releaseOf(draft);
+}
+
+/** A merge on the client removes only what the deployed revision had. */
+function withFailedField(draft: ReleaseDraft): Release {
+  draft.mayBeUnknown = true;
+  const sidecar = { name: "sidecar", image: "app", resources: { requests: { cpu: "5" } } };
+  const addsSidecar = draft.random.int(2) === 0;
+  draft.failedEdit = (workload) => {
+    const spec = must(podPartOf(workload)?.pod.spec, "it is a workload");
+    if (addsSidecar) spec.containers.push(sidecar);
+    else spec.nodeSelector = { ...spec.nodeSelector, absent: "true" };
+  };
+  return releaseOf(draft);
+}
+
+/** The autoscaler's minimum does not fit, and the upgrade deletes it. */
+function withDroppedAutoscaler(draft: ReleaseDraft): Release {
+  draft.mayNeedDeletion = true;
+  draft.shape = { ...draft.shape, cpu: "1500m" };
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: draft.kind, name: draft.name };
+  const spec = { scaleTargetRef, minReplicas: 4, maxReplicas: 9 };
+  draft.dropped.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", draft.name, { spec }));
+  return releaseOf(draft);
+}
+
+const specialCases = [withPendingLeftover, withFailedInstallation, withFailedField, withDroppedAutoscaler];
+
 export function randomFailedUpgrade(seed: number): Release {
   const draft = new ReleaseDraft(seed, seed % 2 === 0 ? "Deployment" : "StatefulSet");
   const { random } = draft;
   draft.earlierShape = { ...draft.shape, cpu: "250m", replicas: 1 };
   draft.shape = { ...draft.earlierShape, replicas: 2 };
   draft.isNeverPiped = true;
-  if (seed % 5 === 0) return withPendingLeftover(draft);
+  const special = specialCases[seed % 7];
+  if (special !== undefined) return special(draft);
   const isNeeded = draft.mayNeedDeletion = random.int(3) > 0;
   const holder = pick(random, holders)(draft, isNeeded);
   (random.int(3) === 0 ? draft.dropped : draft.failed).push(holder);

@@ -10,8 +10,10 @@ import { upgradeFeatures } from "./upgrade_features.ts";
 
 export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
-  /** If there are any, an upgrade that adds these to the earlier version fails first. */
+  /** If there are any, an upgrade that adds these to the earlier version or replaces its objects fails first. */
   readonly failed: readonly KubeObject[];
+  /** Whether Helm 4 merges its updates on the client, as Helm 3 does. */
+  readonly isClientSide: boolean;
   /** Whether the outcome may depend on which revision has created an object, which no dump shows. */
   readonly mayNeedDeletion: boolean;
   /** Whether `bench` gets the output of `helm template`, and not the chart. */
@@ -222,12 +224,15 @@ export function releaseOf(draft: ReleaseDraft): Release {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
   }
   draft.edit?.(must(earlier.at(-1), "it is an upgrade"), must(application.at(-1), "the workload comes last"));
+  const edited = draft.failedEdit === undefined ? [] : structuredClone(earlier.slice(-1));
+  for (const each of edited) draft.failedEdit?.(each);
   return {
     ...installation,
     earlier: [...dropped, ...earlier],
     application: [...draft.added, ...application],
     hooks,
-    failed: draft.failed,
+    failed: [...draft.failed, ...edited],
+    isClientSide: edited.length > 0,
     mayNeedDeletion: draft.mayNeedDeletion,
     hasCrdDirectory: draft.hasCrdDirectory,
     reusesValues: draft.reusesValues,

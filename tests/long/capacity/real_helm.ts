@@ -5,6 +5,7 @@ import { secrets } from "../../../api/resources.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { fetchedTool, helmTool, olderHelmTool } from "../../../cli/npm_tools.ts";
 import type { BenchOptions } from "../../../experiments/bench/setup.ts";
+import { nameOf } from "../../../experiments/objects/objects.ts";
 import { programPath } from "../../../platform/deno/test_tools.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import type { Installation } from "./random_installation.ts";
@@ -104,10 +105,13 @@ export class RealHelm implements AsyncDisposable {
     const chart = `${this.#chartOf(release)}-earlier`;
     await this.#writeChart(release, chart, release.earlier);
     // The API may refuse a part of it, and Helm upgrades a failed release too.
-    await this.#spawn(release, "install", chart).output();
+    const mode = release.isClientSide && Deno.env.get("INSTALLATION_HELM") !== "3" ? ["--server-side=false"] : [];
+    // No pod starts until the cluster settles, so a hook makes the installation fail.
+    const hasHook = release.earlier.some(({ metadata }) => metadata?.annotations?.["helm.sh/hook"] !== undefined);
+    await this.#spawn(release, "install", chart, ...mode, ...hasHook ? ["--timeout=1s"] : []).output();
     if (release.failed.length === 0) return;
-    await this.#writeChart(release, chart, [...release.failed, ...release.earlier]);
-    // No pod starts until the cluster settles.
+    const objects = new Map([...release.earlier, ...release.failed].map((each) => [nameOf(each), each]));
+    await this.#writeChart(release, chart, [...objects.values()]);
     const { stderr } = await this.#spawn(release, "upgrade", chart, "--wait", "--timeout=1s").output();
     assert.match(new TextDecoder().decode(stderr), /UPGRADE FAILED.*deadline exceeded/s);
   }

@@ -26,6 +26,8 @@ export class ReleaseDraft extends Draft {
   reusesValues = false;
   isNeverPiped = false;
   mayNeedDeletion = false;
+  /** Changes the earlier workload, in place, for an upgrade that fails. Helm then merges on the client. */
+  failedEdit: ((workload: KubeObject) => void) | undefined;
 
   constructor(seed: number, kind?: string) {
     super(seed, ["zone-a"], kind);
