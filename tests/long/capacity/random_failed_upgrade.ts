@@ -61,6 +61,8 @@ function withFailedField(draft: ReleaseDraft): Release {
 /** The autoscaler's minimum does not fit, and the upgrade deletes it. */
 function withDroppedAutoscaler(draft: ReleaseDraft): Release {
   draft.mayNeedDeletion = true;
+  // Helm 4 would refuse to overwrite a number that the autoscaler has changed.
+  draft.earlierShape = { ...draft.shape, replicas: 4 };
   draft.shape = { ...draft.shape, cpu: "1500m" };
   const scaleTargetRef = { apiVersion: "apps/v1", kind: draft.kind, name: draft.name };
   const spec = { scaleTargetRef, minReplicas: 4, maxReplicas: 9 };
