@@ -270,6 +270,16 @@ export const plainSentences = {
     ),
     helmDeletes,
   ),
+  "installation-may-have-failed": withAdvice(
+    listing("The cluster has these hooks already, so an installation may have failed, and Helm would then upgrade"),
+    "This answer is for helm install, whose hooks differ. It holds if helm history finds no release.",
+  ),
+  "failed-field-may-stay": withAdvice(
+    listing(
+      "These workloads are not rolled out, and the chart leaves out a field that a failed upgrade may have added",
+    ),
+    "Helm 3 and --server-side=false keep such a field. The answer holds if helm history shows no failed revision.",
+  ),
   "rule-deleted": withAdvice(
     listing("helm upgrade deletes these while pods are being created, so a pod may or may not be subject to them"),
     "Delete them first, and ask again with a new dump.",
@@ -456,7 +466,8 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     const conflicts = facts.isUpgrade
       ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
       : "";
-    return `This answer does not check ${conflicts}the templates' lookups, or Helm's own record of the release.`;
+    return `This answer does not check ${conflicts}the templates' lookups, or Helm's own record of the release. ` +
+      "It assumes that helm history shows no failed revision after the deployed one.";
   },
   "owned-by-sibling": ({ about, facts: { sibling, resources } }) =>
     `The release ${sibling.name} in ${sibling.namespace} is of the same chart, and probably owns these ` +

@@ -139,6 +139,41 @@ Deno.test("an upgrade is unknown if a dropped workload's pending pod may take th
   assert.match(await upgrade(...dropped("old", "", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
 });
 
+Deno.test("a hook that an installation left is doubted, if an upgrade would run other hooks", async () => {
+  const hook = (events: string) => {
+    const spec = { template: { spec: requesting(1, { restartPolicy: "Never" }) } };
+    const metadata = { name: "prepare", annotations: { "helm.sh/hook": events } };
+    return { apiVersion: "batch/v1", kind: "Job", metadata, spec };
+  };
+  const left = [{ ...withMetadata(hook("pre-install"), { uid: "a" }), status: { failed: 1 } }];
+  assert.match(await add(left, { templates: [web, hook("pre-install")] }), /^unknown.*may have failed.*job\/prepare/);
+  assert.match(await add(left, { templates: [web, hook("pre-install,pre-upgrade")] }), /^fits/);
+  assert.match(await add([], { templates: [web, hook("pre-install")] }), /^fits/);
+});
+
+Deno.test("a field that the chart leaves out is doubted while its workload is not rolled out", async () => {
+  const selecting = ownedBy("a", workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } })));
+  const upgrade = (before: KubeObject, replicas: number) => {
+    const status = { replicas, updatedReplicas: 1, readyReplicas: 1 };
+    return add([{ ...before, status }, ...installed.slice(1)], { templates: [webOf(2)] }, reset);
+  };
+  assert.match(await upgrade(selecting, 2), /^unknown.*failed upgrade may have added.*nodeSelector/);
+  assert.match(await upgrade(selecting, 1), /^fits/);
+  assert.match(await upgrade(ownedBy("a", web), 2), /^fits/);
+});
+
+Deno.test("an autoscaler that the upgrade deletes cannot make it not fit", async () => {
+  const spec = {
+    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
+    minReplicas: 4,
+    maxReplicas: 4,
+  };
+  const autoscaler = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "web" }, spec };
+  const upgrade = (object: object) => add([...installed, object], { templates: [webOf(5)] }, reset);
+  assert.match(await upgrade(ownedBy("a", autoscaler)), /^unknown.*deleting these.*horizontalpodautoscaler\/web/);
+  assert.match(await upgrade(autoscaler), /^does not fit/);
+});
+
 Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
   for (const cpu of ["1", "9"]) {
     const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard: { cpu } } };

@@ -33,6 +33,7 @@ import { mergeRemarks } from "../writes/merge_refusals.ts";
 import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
 import { customResourcesInPolicies } from "./api_requests.ts";
+import { failedRevisionRemarks } from "./failed_revisions.ts";
 import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
@@ -94,7 +95,10 @@ export async function installApplication(
     objects: release.isRendered ? [secret, ...application.objects] : [...application.objects, ...last],
   };
   const given = read.objects.map(({ object }) => object);
-  const existing = [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)];
+  const isDeletedAutoscaler = (object: KubeObject) =>
+    object.kind === "HorizontalPodAutoscaler" && release.isRendered && release.deleted.has(nameOf(object));
+  const existing = [...contents.objects, ...contents.nodes, ...unreadWorkloadsOf(contents)]
+    .filter((each) => !isDeletedAutoscaler(each));
   const completed = complete(read, existing, {
     schedulerNames,
     listedKinds: contents.listedKinds,
@@ -237,6 +241,7 @@ export async function installApplication(
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
       ...deletionRemarks(release, contents),
+      ...failedRevisionRemarks(release, present, [...objectUpdates.values()]),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,
         doubtsRefusal: "of pods" as const,
