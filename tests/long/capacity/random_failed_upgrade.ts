@@ -39,7 +39,9 @@ function withPendingLeftover(draft: ReleaseDraft): Release {
 function withFailedInstallation(draft: ReleaseDraft): Release {
   draft.mayBeUnknown = true;
   const sizes = pick(draft.random, [["100m", "5"], ["5", "100m"]]);
-  const first = asHook(draft.task("prepare", sizes[0] ?? ""), "pre-install");
+  // A shared hook must not hide the one that only an upgrade runs.
+  const events = pick(draft.random, ["pre-install", "pre-install,pre-upgrade"]);
+  const first = asHook(draft.task("prepare", sizes[0] ?? ""), events);
   draft.dropped.push(first);
   draft.hooks.push(first, asHook(draft.task("migrate", sizes[1] ?? ""), "pre-upgrade"));
   return releaseOf(draft);
