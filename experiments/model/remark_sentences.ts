@@ -272,7 +272,7 @@ export const plainSentences = {
   ),
   "installation-may-have-failed": withAdvice(
     listing("The cluster has these hooks already, so an installation may have failed, and Helm would then upgrade"),
-    "This answer is for helm install, whose hooks differ. It holds if helm history finds no release.",
+    "This answer is for helm install, whose hooks may differ. It holds if helm history finds no release.",
   ),
   "failed-field-may-stay": withAdvice(
     listing(
@@ -466,8 +466,9 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     const conflicts = facts.isUpgrade
       ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
       : "";
-    return `This answer does not check ${conflicts}the templates' lookups, or Helm's own record of the release. ` +
-      "It assumes that helm history shows no failed revision after the deployed one.";
+    const history = facts.isUpgrade ? "shows no failed or pending revision" : "finds no release";
+    return `This answer does not check ${conflicts}the templates' lookups, Helm's timeout, or Helm's own record of ` +
+      `the release. It assumes that helm history ${history}.`;
   },
   "owned-by-sibling": ({ about, facts: { sibling, resources } }) =>
     `The release ${sibling.name} in ${sibling.namespace} is of the same chart, and probably owns these ` +

@@ -139,7 +139,7 @@ Deno.test("an upgrade is unknown if a dropped workload's pending pod may take th
   assert.match(await upgrade(...dropped("old", "", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
 });
 
-Deno.test("a hook that an installation left is doubted, if an upgrade would run other hooks", async () => {
+Deno.test("a hook that an installation left is doubted, since an upgrade may run other hooks", async () => {
   const hook = (events: string) => {
     const spec = { template: { spec: requesting(1, { restartPolicy: "Never" }) } };
     const metadata = { name: "prepare", annotations: { "helm.sh/hook": events } };
@@ -147,7 +147,9 @@ Deno.test("a hook that an installation left is doubted, if an upgrade would run 
   };
   const left = [{ ...withMetadata(hook("pre-install"), { uid: "a" }), status: { failed: 1 } }];
   assert.match(await add(left, { templates: [web, hook("pre-install")] }), /^unknown.*may have failed.*job\/prepare/);
-  assert.match(await add(left, { templates: [web, hook("pre-install,pre-upgrade")] }), /^fits/);
+  const migration = withMetadata(hook("pre-upgrade"), { name: "migrate" });
+  const templates = [web, hook("pre-install,pre-upgrade"), migration];
+  assert.match(await add(left, { templates }), /^unknown.*may have failed.*job\/prepare/);
   assert.match(await add([], { templates: [web, hook("pre-install")] }), /^fits/);
 });
 

@@ -26,16 +26,14 @@ export function failedRevisionRemarks(
   ];
 }
 
-/** An installation that fails in a hook leaves no other object, and the next attempt is an upgrade with other hooks. */
+/**
+ * An installation that fails in a hook leaves no other object, and the next attempt is an upgrade.
+ * The hooks of that upgrade cannot be compared with these, because the chart was read for an installation.
+ */
 function hooksLeftBehind({ isUpgrade, objects }: Release, cluster: readonly KubeObject[]): string[] {
   if (isUpgrade) return [];
-  const installing = stepsOf([...objects], false);
-  const upgrading = stepsOf([...objects], true);
-  const areAlike = (["pre", "post"] as const).every((phase) =>
-    new Set(installing[phase]).symmetricDifference(new Set(upgrading[phase])).size === 0
-  );
   const present = new Set(cluster.map(nameOf));
-  return areAlike ? [] : installing.pre.map(nameOf).filter((name) => present.has(name));
+  return stepsOf([...objects], false).pre.map(nameOf).filter((name) => present.has(name));
 }
 
 /** A workload without a status was written by hand. */
