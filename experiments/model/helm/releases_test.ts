@@ -104,10 +104,11 @@ Deno.test("a hook that exists is doubted unless Helm deletes it first", async ()
   const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", uid: "a" } };
   const hookWith = (policy: string) => ({
     ...account,
-    metadata: { name: "a", annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy } },
+    metadata: { name: "a", annotations: { "helm.sh/hook": "pre-upgrade", "helm.sh/hook-delete-policy": policy } },
   });
-  assert.match(await add([node("n0"), account], [web, hookWith("hook-failed")]), /^unknown: Hooks that exist/);
-  assert.match(await add([node("n0"), account], [web, hookWith("before-hook-creation")]), /^fits/);
+  const cluster = [node("n0"), ...running, account];
+  assert.match(await add(cluster, [web, hookWith("hook-failed")]), /^unknown: Hooks that exist/);
+  assert.match(await add(cluster, [web, hookWith("before-hook-creation")]), /^fits/);
 });
 
 Deno.test("the summary says that a redacted dump is why an unchanged workload is taken to roll out", async () => {

@@ -1,4 +1,4 @@
-/** Finds the signs that a release's last revision has failed, which no dump states, and after which Helm acts otherwise. */
+/** Finds the signs that a revision of a release has failed, which no dump states, and after which Helm acts otherwise. */
 import { formatPaths } from "../../../api/apply/field_set.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
