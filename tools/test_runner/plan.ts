@@ -114,14 +114,17 @@ const slowest: readonly string[] = [
   "tests/e2e/containers_test.ts",
   "tests/e2e/",
   "tests/sim/",
+  // The jobs that use a cluster's addresses run one at a time, so they start while others can run beside them.
+  "cluster/",
+  "experiments/",
+  "bench/",
+  "cli/",
   "apiserver/",
   "store/",
   "kubelet/",
   "platform/",
   "containers/",
   "proxy/",
-  "cluster/",
-  "bench/",
 ];
 
 /** Exported for the test that checks that every listed path exists. */
