@@ -113,7 +113,11 @@ export class RealHelm implements AsyncDisposable {
     const objects = new Map([...release.earlier, ...release.failed].map((each) => [nameOf(each), each]));
     await this.#writeChart(release, chart, [...objects.values()]);
     const { stderr } = await this.#spawn(release, "upgrade", chart, "--wait", "--timeout=1s").output();
-    assert.match(new TextDecoder().decode(stderr), /UPGRADE FAILED.*deadline exceeded/s);
+    // Helm reports its timeout in other words if its client's rate limiter notices the deadline first.
+    assert.match(
+      new TextDecoder().decode(stderr),
+      /UPGRADE FAILED.*(deadline exceeded|would exceed context deadline)/s,
+    );
   }
 
   /** Returns once Helm has ended or has recorded the revision. Its hooks finish only while the cluster settles. */
