@@ -1,4 +1,4 @@
-/** Generates an upgrade that follows a failed revision, or whose chart lacks an object of an earlier one. */
+/** Generates an upgrade that follows a failed revision, or whose chart lacks an object or a field of an earlier one. */
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
@@ -72,7 +72,26 @@ function withDroppedAutoscaler(draft: ReleaseDraft): Release {
   return releaseOf(draft);
 }
 
-const specialCases = [withPendingLeftover, withFailedInstallation, withFailedField, withDroppedAutoscaler];
+/** The chart hands its replicas to an autoscaler. They drop to 1, and a quota may refuse the pods that return. */
+function withNewAutoscaler(draft: ReleaseDraft): Release {
+  draft.mayBeUnknown = draft.keepsAnnotation = true;
+  draft.earlierShape = { ...draft.shape, replicas: 4 };
+  draft.shape = { ...draft.shape, replicas: undefined };
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: draft.kind, name: draft.name };
+  const spec = { scaleTargetRef, minReplicas: 4, maxReplicas: 9 };
+  draft.others.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", draft.name, { spec }));
+  const hard = { pods: pick(draft.random, ["2", "2", "9"]) };
+  draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
+  return releaseOf(draft);
+}
+
+const specialCases = [
+  withPendingLeftover,
+  withFailedInstallation,
+  withFailedField,
+  withDroppedAutoscaler,
+  withNewAutoscaler,
+];
 
 export function randomFailedUpgrade(seed: number): Release {
   const draft = new ReleaseDraft(seed, seed % 2 === 0 ? "Deployment" : "StatefulSet");
