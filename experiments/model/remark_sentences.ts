@@ -202,6 +202,12 @@ export const plainSentences = {
   "replicas-kept": listing(
     "These workloads state no replicas and are taken to keep their number, but drop to 1 if the earlier manifests stated one",
   ),
+  "replicas-handed-over": withAdvice(
+    listing(
+      "These workloads get a new autoscaler and state no replicas, so they probably drop to 1 pod and grow again",
+    ),
+    "The deleted pods may not return if other pods are pending, a node is cordoned or a quota is exceeded.",
+  ),
   "fields-changed-by-others": withAdvice(
     listing(
       "Another program has changed these fields, so Helm 4 refuses the upgrade if the chart sets them",
@@ -466,9 +472,11 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     const conflicts = facts.isUpgrade
       ? "Helm 4's conflicts with edited labels, annotations or CRDs and with edits that the input does not show, "
       : "";
-    const history = facts.isUpgrade ? "shows no failed or pending revision" : "finds no release";
+    const assumed = facts.isUpgrade
+      ? "ends with a deployed revision and has no failed one, and that you upgrade without --reuse-values"
+      : "finds no release";
     return `This answer does not check ${conflicts}the templates' lookups, Helm's timeout, or Helm's own record of ` +
-      `the release. It assumes that helm history ${history}.`;
+      `the release. It assumes that helm history ${assumed}.`;
   },
   "owned-by-sibling": ({ about, facts: { sibling, resources } }) =>
     `The release ${sibling.name} in ${sibling.namespace} is of the same chart, and probably owns these ` +

@@ -122,6 +122,18 @@ Deno.test("an upgrade without replicas keeps the number of the pods, also under 
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
 });
 
+Deno.test("replicas that are handed to a new autoscaler are doubted, since they first drop to 1", async () => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const autoscaler = (minReplicas: number) =>
+    objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
+  const running = (...hosts: string[]) => [...nodes, ...podsOf("Deployment", "web", hosts, requesting(1))];
+  const unstated = workload("Deployment", "web", 0, requesting(1), { replicas: undefined });
+  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(2)]), /^unknown.*new autoscaler.*deployment\/web/);
+  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(1)]), /^fits/);
+  assert.match(await add(running("n0"), [unstated, autoscaler(2)]), /^fits/);
+  assert.match(await add([...running("n0", "n1"), autoscaler(2)], [unstated, autoscaler(2)]), /^fits.*drop to 1/);
+});
+
 Deno.test("the summary names a release of the same chart that the application does not upgrade", async () => {
   const release = (name: string, chart: string) => {
     const made = workload("Deployment", name, 1, requesting(1));

@@ -38,7 +38,8 @@ export function droppedFieldRemarks(updates: readonly ObjectUpdate[]): Remark[] 
 
 /**
  * A workload without `replicas` is taken to keep its number, but falls to one if the earlier manifest stated any.
- * That does not matter under an autoscaler of the cluster, which would return to the number that it has chosen.
+ * An autoscaler must then create the deleted pods again, and they may have lost their room or their quota.
+ * That is likely if the autoscaler is new, since a chart usually states the number until it has one.
  */
 export function keptReplicasRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const replicas = new Map(cluster.map((each) => [nameOf(each), getPath(each, "spec", "replicas")]));
@@ -50,7 +51,14 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
     names.filter((name) => Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)),
   );
   const overcount = { workloads: given.filter((each) => larger.has(nameOf(each))), keepsOnePod: true } as const;
+  const mayLosePods = names.filter((name) => Number(replicas.get(name)) > 1);
+  const handedOver = mayLosePods.filter((name) => !autoscaled.has(name) && (minimums.get(name) ?? 1) > 1);
+  const stillScaled = mayLosePods.filter((name) =>
+    autoscaled.has(name) && (minimums.get(name) ?? autoscaled.get(name)) !== 1
+  );
   return [
+    ...remarkOn("unknown", "replicas-handed-over", handedOver),
+    ...remarkOn("fits", "replicas-kept", stillScaled),
     ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
     ...remarkOn("fits", "replicas-kept", larger).map((each) => ({ ...each, overcount })),
   ];
