@@ -485,7 +485,7 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     const lead = isUpgrade
       ? "Cluster-wide objects whose owners and immutable fields are not checked"
       : "Cluster-wide objects that are taken to be new";
-    return `${lead}: ${someOf(about.map(inFull), namesShown)} (add ${resources} to the dump's kinds).`;
+    return `${lead}: ${someOf(about.map(inFull), namesShown)} (check that the dump includes ${resources}).`;
   },
   "owners-unchecked": ({ about, facts }) =>
     `Kinds whose owners${facts.isUpgrade ? " and immutable fields" : ""} are not checked, since the input has none: ` +
