@@ -128,10 +128,19 @@ Deno.test("replicas that are handed to a new autoscaler are doubted, since they 
     objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
   const running = (...hosts: string[]) => [...nodes, ...podsOf("Deployment", "web", hosts, requesting(1))];
   const unstated = workload("Deployment", "web", 0, requesting(1), { replicas: undefined });
-  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(2)]), /^unknown.*new autoscaler.*deployment\/web/);
+  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(2)]), /^unknown.*grow again: deployment\/web/);
   assert.match(await add(running("n0", "n1"), [unstated, autoscaler(1)]), /^fits/);
   assert.match(await add(running("n0"), [unstated, autoscaler(2)]), /^fits/);
   assert.match(await add([...running("n0", "n1"), autoscaler(2)], [unstated, autoscaler(2)]), /^fits.*drop to 1/);
+  const alreadyScaled = [...running("n0", "n1"), autoscaler(1)];
+  assert.doesNotMatch(await add(alreadyScaled, [unstated, autoscaler(1)]), /drop to 1/);
+
+  const warnings = (answer: string) => answer.match(/drop to 1/g)?.length;
+  assert.equal(warnings(await add(running("n0", "n0", "n1"), [unstated, autoscaler(2)])), 1);
+  const other = podsOf("Deployment", "other", ["n0", "n1"], requesting(0));
+  const otherUnstated = workload("Deployment", "other", 0, requesting(0), { replicas: undefined });
+  const both = [...running("n0", "n1"), ...other, autoscaler(2)];
+  assert.equal(warnings(await add(both, [unstated, otherUnstated, autoscaler(2)])), 1);
 });
 
 Deno.test("the summary names a release of the same chart that the application does not upgrade", async () => {

@@ -53,14 +53,15 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
   const overcount = { workloads: given.filter((each) => larger.has(nameOf(each))), keepsOnePod: true } as const;
   const mayLosePods = names.filter((name) => Number(replicas.get(name)) > 1);
   const handedOver = mayLosePods.filter((name) => !autoscaled.has(name) && (minimums.get(name) ?? 1) > 1);
+  // An autoscaler with a minimum of 1 accepts the one pod that stays, so it need not create the others again.
   const stillScaled = mayLosePods.filter((name) =>
     autoscaled.has(name) && (minimums.get(name) ?? autoscaled.get(name)) !== 1
   );
+  const kept = larger.difference(new Set(handedOver)).union(new Set(stillScaled));
   return [
-    ...remarkOn("unknown", "replicas-handed-over", handedOver),
-    ...remarkOn("fits", "replicas-kept", stillScaled),
+    ...remarkOn("unknown", "replicas-handed-over", handedOver).map((each) => ({ ...each, overcount })),
     ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
-    ...remarkOn("fits", "replicas-kept", larger).map((each) => ({ ...each, overcount })),
+    ...remarkOn("fits", "replicas-kept", kept).map((each) => ({ ...each, overcount })),
   ];
 }
 
