@@ -72,14 +72,17 @@ function withDroppedAutoscaler(draft: ReleaseDraft): Release {
   return releaseOf(draft);
 }
 
-/** The chart hands its replicas to an autoscaler. They drop to 1, and a quota may refuse the pods that return. */
-function withNewAutoscaler(draft: ReleaseDraft): Release {
+/** The chart hands its replicas to a new or present autoscaler. They drop to 1, and a quota may refuse their return. */
+function withHandedOverReplicas(draft: ReleaseDraft): Release {
   draft.mayBeUnknown = draft.keepsAnnotation = true;
   draft.earlierShape = { ...draft.shape, replicas: 4 };
   draft.shape = { ...draft.shape, replicas: undefined };
   const scaleTargetRef = { apiVersion: "apps/v1", kind: draft.kind, name: draft.name };
   const spec = { scaleTargetRef, minReplicas: 4, maxReplicas: 9 };
-  draft.others.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", draft.name, { spec }));
+  const isNew = draft.random.int(2) === 0;
+  (isNew ? draft.added : draft.others).push(
+    draft.object("autoscaling/v2 HorizontalPodAutoscaler", draft.name, { spec }),
+  );
   const hard = { pods: pick(draft.random, ["2", "2", "9"]) };
   draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard } }));
   return releaseOf(draft);
@@ -90,7 +93,7 @@ const specialCases = [
   withFailedInstallation,
   withFailedField,
   withDroppedAutoscaler,
-  withNewAutoscaler,
+  withHandedOverReplicas,
 ];
 
 export function randomFailedUpgrade(seed: number): Release {
