@@ -204,7 +204,7 @@ export const plainSentences = {
   ),
   "replicas-handed-over": withAdvice(
     listing(
-      "These workloads state no replicas and have an autoscaler that the dump lacks, so they probably drop to 1 pod and grow again",
+      "These workloads seem to hand their replicas over to an autoscaler, so they probably drop to 1 pod and grow again",
     ),
     "The deleted pods may not return if other pods are pending, a node is cordoned or a quota is exceeded.",
   ),

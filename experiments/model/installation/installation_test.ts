@@ -143,6 +143,32 @@ Deno.test("replicas that are handed to a new autoscaler are doubted, since they 
   assert.equal(warnings(await add(both, [unstated, otherUnstated, autoscaler(2)])), 1);
 });
 
+Deno.test("replicas under a present autoscaler are doubted if the dump shows that a manifest stated them", async () => {
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
+  const autoscaler = objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", {
+    spec: { scaleTargetRef, minReplicas: 2, maxReplicas: 9 },
+  });
+  const stated = workload("Deployment", "web", 2, requesting(1));
+  const unstated = workload("Deployment", "web", 0, requesting(1), { replicas: undefined });
+  const answerFor = (record: object) => {
+    const live = { ...stated, metadata: { ...stated.metadata, uid: "1", generation: 2, ...record } };
+    return add([...nodes, live, autoscaler], [unstated, autoscaler]);
+  };
+  const applied = (manifest: KubeObject) => ({
+    annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest) },
+  });
+  const owning = (manager: string, field: string) => (
+    { manager, operation: "Update", fieldsType: "FieldsV1", fieldsV1: { "f:spec": { [field]: {} } } }
+  );
+  const doubted = /^unknown.*grow again: deployment\/web/;
+  assert.match(await answerFor(applied(stated)), doubted);
+  assert.match(await answerFor({ managedFields: [owning("helm", "f:replicas")] }), doubted);
+  assert.match(await answerFor(applied(unstated)), /^fits/);
+  const scaled = [owning("helm", "f:selector"), owning("kube-controller-manager", "f:replicas")];
+  assert.match(await answerFor({ managedFields: scaled }), /^fits/);
+  assert.match(await answerFor({}), /^fits.*drop to 1/);
+});
+
 Deno.test("the summary names a release of the same chart that the application does not upgrade", async () => {
   const release = (name: string, chart: string) => {
     const made = workload("Deployment", name, 1, requesting(1));

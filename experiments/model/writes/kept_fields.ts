@@ -1,4 +1,5 @@
 /** Finds the fields that a manifest leaves out, although the cluster's object has them. */
+import { emptySet, formatPaths } from "../../../api/apply/field_set.ts";
 import type { HorizontalPodAutoscaler, PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
@@ -39,9 +40,14 @@ export function droppedFieldRemarks(updates: readonly ObjectUpdate[]): Remark[] 
 /**
  * A workload without `replicas` is taken to keep its number, but falls to one if the earlier manifest stated any.
  * An autoscaler must then create the deleted pods again, and they may have lost their room or their quota.
- * That is likely if the autoscaler is new, since a chart usually states the number until it has one.
+ * That is likely if the autoscaler is new, since a chart usually states the number until it has one, or if the dump
+ * shows that the present number comes from a manifest.
  */
-export function keptReplicasRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+export function keptReplicasRemarks(
+  given: readonly KubeObject[],
+  cluster: readonly KubeObject[],
+  input: Input,
+): Remark[] {
   const replicas = new Map(cluster.map((each) => [nameOf(each), getPath(each, "spec", "replicas")]));
   const autoscaled = minimumsIn(cluster);
   const minimums = minimumsIn(given);
@@ -51,18 +57,28 @@ export function keptReplicasRemarks(given: readonly KubeObject[], cluster: reado
     names.filter((name) => Number(replicas.get(name)) > (minimums.get(name) ?? 1) && !autoscaled.has(name)),
   );
   const overcount = { workloads: given.filter((each) => larger.has(nameOf(each))), keepsOnePod: true } as const;
-  const mayLosePods = names.filter((name) => Number(replicas.get(name)) > 1);
-  const handedOver = mayLosePods.filter((name) => !autoscaled.has(name) && (minimums.get(name) ?? 1) > 1);
   // An autoscaler with a minimum of 1 accepts the one pod that stays, so it need not create the others again.
-  const stillScaled = mayLosePods.filter((name) =>
-    autoscaled.has(name) && (minimums.get(name) ?? autoscaled.get(name)) !== 1
+  const regrown = new Set(
+    names.filter((name) => Number(replicas.get(name)) > 1 && (minimums.get(name) ?? autoscaled.get(name) ?? 1) > 1),
   );
-  const kept = larger.difference(new Set(handedOver)).union(new Set(stillScaled));
+  const stated = withReplicasOfManifest(input, regrown);
+  const handedOver = new Set([...regrown].filter((name) => !autoscaled.has(name) || stated.has(name)));
+  const kept = larger.union(regrown).difference(handedOver);
   return [
     ...remarkOn("unknown", "replicas-handed-over", handedOver).map((each) => ({ ...each, overcount })),
     ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
     ...remarkOn("fits", "replicas-kept", kept).map((each) => ({ ...each, overcount })),
   ];
+}
+
+/** Returns those of the workloads whose record of edits shows that nothing but their manifest has set `replicas`. */
+function withReplicasOfManifest({ objects, mayHideEdits }: Input, names: ReadonlySet<string>): Set<string> {
+  const recorded = objects.map(({ object }) => object).filter((each) =>
+    names.has(nameOf(each)) && each.metadata?.uid !== undefined && !mayHideEdits?.has(nameOf(each))
+  );
+  const isScaled = (workload: KubeObject) =>
+    formatPaths(editsOf(workload)?.fields ?? emptySet()).includes(".spec.replicas");
+  return new Set(recorded.filter((each) => !isScaled(each)).map(nameOf));
 }
 
 /** Helm 4 refuses to overwrite what another has set, and no tool removes a field that its manifests never had. */
