@@ -19,6 +19,7 @@ import {
   firstUnevaluatedSeed,
   randomAdmission,
 } from "../long/capacity/random_admission.ts";
+import { firstDiskSeed, randomDisks } from "../long/capacity/random_disks.ts";
 import { firstEditSeed, randomEdit } from "../long/capacity/random_edits.ts";
 import { firstFailedUpgradeSeed, randomFailedUpgrade } from "../long/capacity/random_failed_upgrade.ts";
 import {
@@ -31,7 +32,7 @@ import { firstLeftoverSeed, randomLeftovers } from "../long/capacity/random_left
 import { definitionOf, isRelease, randomRelease } from "../long/capacity/random_release.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { RealHelm } from "../long/capacity/real_helm.ts";
-import { hostDrivers } from "../long/capacity/real_storage.ts";
+import { attachesAnnotation, diskDriver, hostDrivers } from "../long/capacity/real_storage.ts";
 import { defaultClassName } from "../long/capacity/upgrade_features.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 
@@ -44,8 +45,8 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
  * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, those from 25,001 on
- * upgrades of patched objects, and those from 30,001 on upgrades after a failed one. Without `INSTALLATION_SEED`, a
- * half, a fifth, a fifth, a tenth, a fifth and a tenth as many of these follow the others.
+ * upgrades of patched objects, those from 30,001 on upgrades after a failed one, and those from 35,001 on pods that
+ * share a disk. Without `INSTALLATION_SEED`, between a tenth and a half as many of each range follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -166,6 +167,7 @@ class Batch {
       metadata?.namespace === namespace && metadata.annotations?.[newVersion] && spec?.nodeName
     );
     for (const pod of running) {
+      if (await this.#cluster.awaitsAttachment(pod)) return "a pod's volume is not attached to its node";
       if (!await this.#cluster.hasConfiguration(pod)) return "a Secret or ConfigMap of the pods is absent";
       const claim = pod.spec?.volumes?.[0]?.persistentVolumeClaim?.claimName;
       const needed = { ServiceAccount: pod.spec?.serviceAccountName, PersistentVolumeClaim: claim };
@@ -216,7 +218,8 @@ class Batch {
       let failure = await failureNow();
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
       const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
-        isRelease(each) && each.mayNeedDeletion && doubtsOnlyDeletions(answer) ||
+        isRelease(each) && each.mayNeedDeletion && doubtsOnly(answer, ["deletion-needed", "pending-may-stay"]) ||
+        hasUnattachedDisks(each) && doubtsOnly(answer, ["disk-may-be-held"]) ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
       // Helm's output may go to kubectl, which does not fail for Helm's reasons.
@@ -255,9 +258,15 @@ class Batch {
   }
 }
 
-function doubtsOnlyDeletions({ remarks }: CapacityAnswer): boolean {
+function doubtsOnly({ remarks }: CapacityAnswer, codes: readonly string[]): boolean {
   const doubts = remarks.filter(({ verdict }) => verdict === "unknown");
-  return doubts.length > 0 && doubts.every(({ code }) => code === "deletion-needed" || code === "pending-may-stay");
+  return doubts.length > 0 && doubts.every(({ code }) => codes.includes(code));
+}
+
+/** Without the attach-detach controller, a disk serves pods on several nodes, which no real cluster would allow. */
+function hasUnattachedDisks({ nodes, present, application }: Installation): boolean {
+  return [...present, ...application].some((each) => getPath(each, "provisioner") === diskDriver) &&
+    nodes.every(({ metadata }) => metadata?.annotations?.[attachesAnnotation] === undefined);
 }
 
 /** Helm creates a pod only once, perhaps before a quota has given back what an old pod or an earlier hook has used. */
@@ -315,6 +324,7 @@ function isAdmissionCase({ namespace }: Installation): boolean {
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstDiskSeed) return randomDisks(seed);
   if (seed >= firstFailedUpgradeSeed) return randomFailedUpgrade(seed);
   if (seed >= firstEditSeed) return randomEdit(seed);
   if (seed >= firstLeftoverSeed) return randomLeftovers(seed);
@@ -342,6 +352,7 @@ testWith(
       seedRange(firstLeftoverSeed, Math.floor(seeds / 10)),
       seedRange(firstEditSeed, Math.floor(seeds / 5)),
       seedRange(firstFailedUpgradeSeed, Math.floor(seeds / 10)),
+      seedRange(firstDiskSeed, Math.floor(seeds / 10)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;
@@ -349,7 +360,8 @@ testWith(
     for (const batchSeeds of batches) {
       await using stack = new AsyncDisposableStack();
       const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
-      const cluster = stack.use(await RealCluster.start({ admits: true }));
+      const attaches = batchSeeds.some((seed) => seed >= firstDiskSeed);
+      const cluster = stack.use(await RealCluster.start({ admits: true, attaches }));
       const batch = new Batch(cluster, stack.use(await RealHelm.create(cluster, directory)), directory);
       const cases = batchSeeds.map(caseOf);
       await batch.prepare(cases);

@@ -235,12 +235,16 @@ export class RealCluster implements AsyncDisposable {
     return true;
   }
 
+  awaitsAttachment(pod: Pod): Promise<boolean> {
+    return this.#storage.awaitsAttachment(pod, this.#attachments.list());
+  }
+
   async #runPod(pod: Pod, stateOf: SettleOptions["stateOf"]): Promise<void> {
     const { name = "", namespace = "", deletionTimestamp, resourceVersion } = pod.metadata ?? {};
     if (deletionTimestamp !== undefined || !pod.spec?.nodeName || pod.status?.phase !== "Pending") return;
     const state = stateOf?.(pod) ?? "ready";
     if (state === "pending" || !await this.hasConfiguration(pod)) return;
-    if (await this.#storage.awaitsAttachment(pod, this.#attachments.list())) return;
+    if (await this.awaitsAttachment(pod)) return;
     const startTime = new Date().toISOString().replace(/\.\d+/, "");
     const status = pod.metadata?.labels?.[finishesLabel]
       ? { phase: "Succeeded", startTime }
