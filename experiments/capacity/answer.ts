@@ -1,5 +1,5 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
-import type { Node, PersistentVolumeClaim } from "../../api/gen/types.ts";
+import type { Node } from "../../api/gen/types.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { missingPodsOf } from "../input/mod.ts";
@@ -34,6 +34,7 @@ import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
+import { sharedDiskRemarks } from "./shared_disks.ts";
 
 type Result = ScenarioResult & Partial<FewestNodesResult>;
 
@@ -110,6 +111,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
+    sharedDiskRemarks(scenario, simulation),
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -152,7 +154,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ...unread,
     ...orderTextsOf(result),
     ...summaryOf(scenario, pods, details),
-    ...warningsOf(scenario, result, pods),
+    ...warningsOf(result),
     ...unsized.texts,
     ...textsOf("fits"),
   ];
@@ -397,29 +399,13 @@ function preemptedText(count: number): string {
   return count === 0 ? "No pod is preempted." : `${counted(count, "pod")} ${count === 1 ? "is" : "are"} preempted.`;
 }
 
-/** Says what may keep pods from running although the scheduler has given them nodes. */
-function warningsOf(
-  { contents }: CapacityScenario,
-  { waitingForDeletion = [] }: Result,
-  pods: readonly JudgedPod[],
-): string[] {
-  const users = new Map<string, JudgedPod[]>();
-  const running = pods.filter(({ hasFinished }) => !hasFinished);
-  for (const each of running) for (const key of claimKeysOf(each.source.pod)) users.getOrInsert(key, []).push(each);
-  const isOnSeveral = (nodes: readonly (string | null)[]) => new Set(nodes.filter((node) => node !== null)).size > 1;
-  const claims = ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")
-    .filter(({ spec }) => spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")).map(keyOf).filter((key) => {
-      const own = users.get(key) ?? [];
-      return isOnSeveral(own.map(({ node }) => node)) && !isOnSeveral(own.map(({ source }) => source.from));
-    });
+/** Says what may keep evicted pods from the nodes that the scheduler has given them. */
+function warningsOf({ waitingForDeletion = [] }: Result): string[] {
   const workloads = waitingForDeletion.map(({ owner }) => ownerText(owner));
-  return [
-    workloads.length > 0 &&
+  return workloads.length === 0 ? [] : [
     "That holds once the Node objects are deleted. While they are only unreachable, as in an outage, a required " +
-      `spread still counts them, and evicted pods stay Pending: ${workloads.length} (${namesText(workloads)}).`,
-    claims.length > 0 &&
-    `ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow: ${namesText(claims)}.`,
-  ].filter((each) => each !== false);
+    `spread still counts them, and evicted pods stay Pending: ${workloads.length} (${namesText(workloads)}).`,
+  ];
 }
 
 function namesText(names: readonly string[]): string {

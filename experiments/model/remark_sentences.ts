@@ -199,6 +199,13 @@ export const plainSentences = {
   "default-class-kept": listing(
     "Claims that got the default class are taken to keep it, which fails only if an earlier manifest stated that class",
   ),
+  "disk-may-be-held": withAdvice(
+    listing("A new pod may never start, because a pod on another node may hold one of these ReadWriteOnce claims"),
+    "Give each claim one pod, whose Deployment has the strategy Recreate, or use a ReadWriteMany volume.",
+  ),
+  "disk-on-several-nodes": listing(
+    "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",
+  ),
   "replicas-kept": listing(
     "These workloads state no replicas and are taken to keep their number, but drop to 1 if the earlier manifests stated one",
   ),

@@ -1,0 +1,66 @@
+/** `tests/soak/installation_test.ts` compares such cases with Kubernetes's attach-detach controller. */
+import assert from "node:assert/strict";
+import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { hostLabel } from "../objects/shapes.ts";
+
+const storage = { storage: "1Gi" };
+const mounting = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+const disk = { csi: { driver: "example.com", volumeHandle: "a" } };
+
+interface Change {
+  readonly accessModes?: readonly string[];
+  readonly source?: object;
+  readonly others?: readonly object[];
+  readonly pod?: object;
+  readonly spec?: object;
+}
+
+/** Returns the verdict and the codes of the doubts for a manifest, beside one pod that has the claim on `n0`. */
+async function answerFor(manifest: object, { accessModes = ["ReadWriteOnce"], source = disk, others = [] }: Change) {
+  const cluster = [
+    node("n0"),
+    node("n1"),
+    ...others,
+    ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
+    objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, ...source } }),
+    objectOf("v1", "PersistentVolumeClaim", "data", {
+      metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
+      spec: { accessModes, volumeName: "disk", resources: { requests: storage } },
+      status: { phase: "Bound" },
+    }),
+  ];
+  const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [manifest] });
+  const { verdict, remarks } = answerIn(outcome);
+  return [verdict, ...remarks.filter((each) => each.verdict === "unknown").map(({ code }) => code)].join(": ");
+}
+
+function update(change: Change = {}): Promise<string> {
+  const pod = requesting(2, { ...mounting, ...change.pod });
+  return answerFor(workload("Deployment", "web", 1, pod, { ...change.spec }), change);
+}
+
+const doubted = "unknown: disk-may-be-held";
+
+Deno.test("a rollout is doubted if its new pod may need the old pod's disk on another node", async () => {
+  assert.equal(await update(), doubted);
+  assert.equal(await update({ spec: { strategy: { type: "Recreate" } } }), "fits");
+  assert.equal(await update({ spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } }), "fits");
+  assert.equal(await update({ pod: { nodeSelector: { [hostLabel]: "n0" } } }), "fits");
+  assert.equal(await update({ pod: { nodeName: "n0" } }), "fits");
+});
+
+Deno.test("a volume that needs no attachment, or that only one node reaches, holds up no rollout", async () => {
+  assert.equal(await update({ accessModes: ["ReadWriteMany"] }), "fits");
+  assert.equal(await update({ source: { hostPath: { path: "/data" } } }), "fits");
+  const driver = objectOf("storage.k8s.io/v1", "CSIDriver", "example.com", { spec: { attachRequired: false } });
+  assert.equal(await update({ others: [driver] }), "fits");
+  const matchExpressions = [{ key: hostLabel, operator: "In", values: ["n0"] }];
+  const nodeAffinity = { required: { nodeSelectorTerms: [{ matchExpressions }] } };
+  assert.equal(await update({ source: { ...disk, nodeAffinity } }), "fits");
+});
+
+Deno.test("a second replica or another workload that shares a disk is doubted", async () => {
+  assert.equal(await update({ spec: { replicas: 2, strategy: { type: "Recreate" } } }), doubted);
+  assert.equal(await answerFor(workload("Deployment", "backup", 1, requesting(1, mounting)), {}), doubted);
+});
