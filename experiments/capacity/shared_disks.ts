@@ -2,8 +2,10 @@
 import type {
   CSIDriver,
   Deployment,
+  Node,
   PersistentVolume,
   PersistentVolumeClaim,
+  Pod,
   StorageClass,
 } from "../../api/gen/types.ts";
 import { claimKeysOf, isAccessibleFromNode, storageClassNameOf } from "../../api/volume_binding.ts";
@@ -43,26 +45,28 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
   /** A simulation shows only one placement, and not that of a rollout's extra pod, so any allowed node counts. */
   function mayStartElsewhere({ claim, volume }: Disk): boolean {
     const holders = present.get(keyOf(claim)) ?? [];
-    const samples = new Map(created.get(keyOf(claim))?.map(({ owner, pod }) => [ownerText(owner), pod]));
-    return [...samples].some(([workload, pod]) => {
-      const holder = holders.find((each) =>
-        !replaced.has(each) || ownerText(each.owner) !== workload || overlapping.has(workload)
-      );
-      return holder !== undefined &&
-        simulation.nodes.values().some((node) =>
-          keyOf(node) !== holder.from && !isKeptOff(pod, node) && (pod.spec?.nodeName || keyOf(node)) === keyOf(node) &&
-          isAccessibleFromNode(volume ?? {}, node)
-        );
+    const own = created.get(keyOf(claim)) ?? [];
+    const samples = new Map(own.map(({ owner, pod }) => [ownerText(owner), pod]));
+    const holderFor = (workload: string) =>
+      holders.find((each) => !replaced.has(each) || ownerText(each.owner) !== workload || overlapping.has(workload));
+    const held = [...samples.keys()].flatMap((workload) => holderFor(workload)?.from ?? []);
+    // The nodes that a new volume will serve are known only from the simulation's placement.
+    if (held.length === 0 && (own.length < 2 || volume === undefined)) return false;
+    const allowed = [...samples.values()].flatMap((pod) => {
+      const reaching = simulation.nodes.values().filter((node) => mayUse(pod, volume, node));
+      return [...reaching.map(keyOf).take(2)];
     });
+    return areSeveral([...held, ...allowed]);
   }
   function isSpread({ claim }: Disk): boolean {
     return areSeveral(placed.get(keyOf(claim))?.map((each) => nodeOf.get(each) ?? null));
   }
 
   // Pods that already run on several nodes show that the driver does not enforce the access mode.
-  const disks = disksOf(contents).filter(({ claim }) =>
-    !areSeveral(present.get(keyOf(claim))?.map(({ from }) => from))
-  );
+  const disks = disksOf(contents).filter(({ claim }) => {
+    const started = present.get(keyOf(claim))?.filter(({ pod }) => pod.status?.phase !== "Pending");
+    return !areSeveral(started?.map(({ from }) => from));
+  });
   const { doubted = [], others = [] } = Object.groupBy(
     disks,
     (disk) =>
@@ -74,6 +78,11 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
     ...remarkOn("unknown", "disk-may-be-held", doubted.map(({ claim }) => nameOf(claim))),
     ...remarkOn("fits", "disk-on-several-nodes", others.filter(isSpread).map(({ claim }) => nameOf(claim))),
   ];
+}
+
+function mayUse(pod: Readonly<Pod>, volume: PersistentVolume | undefined, node: Readonly<Node>): boolean {
+  if (pod.spec?.nodeName) return pod.spec.nodeName === keyOf(node);
+  return isAccessibleFromNode(volume ?? {}, node) && !isKeptOff(pod, node);
 }
 
 function byClaim(pods: readonly ClusterPod[]): Map<string, ClusterPod[]> {

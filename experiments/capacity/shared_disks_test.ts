@@ -11,18 +11,23 @@ const disk = { csi: { driver: "example.com", volumeHandle: "a" } };
 interface Change {
   readonly accessModes?: readonly string[];
   readonly source?: object;
+  /** The nodes and phases of the pods that have the claim. */
+  readonly present?: readonly (readonly [string, string])[];
   readonly others?: readonly object[];
   readonly pod?: object;
   readonly spec?: object;
 }
 
-/** Returns the verdict and the codes of the doubts for a manifest, beside one pod that has the claim on `n0`. */
-async function answerFor(manifest: object, { accessModes = ["ReadWriteOnce"], source = disk, others = [] }: Change) {
+/** Returns the verdict and the codes of the doubts for a manifest. By default, one pod has the claim on `n0`. */
+async function answerFor(manifest: object, change: Change): Promise<string> {
+  const { accessModes = ["ReadWriteOnce"], source = disk, others = [], present = [["n0", "Running"]] } = change;
+  const pods = podsOf("Deployment", "web", present.map(([node]) => node), requesting(1, mounting))
+    .map((pod, i) => ({ ...pod, status: { phase: present[i]?.[1] } }));
   const cluster = [
     node("n0"),
     node("n1"),
     ...others,
-    ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
+    ...pods,
     objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, ...source } }),
     objectOf("v1", "PersistentVolumeClaim", "data", {
       metadata: { name: "data", annotations: { "pv.kubernetes.io/bind-completed": "yes" } },
@@ -63,4 +68,18 @@ Deno.test("a volume that needs no attachment, or that only one node reaches, hol
 Deno.test("a second replica or another workload that shares a disk is doubted", async () => {
   assert.equal(await update({ spec: { replicas: 2, strategy: { type: "Recreate" } } }), doubted);
   assert.equal(await answerFor(workload("Deployment", "backup", 1, requesting(1, mounting)), {}), doubted);
+});
+
+Deno.test("pods on two nodes show that a volume can be shared only if both run", async () => {
+  assert.equal(await update({ present: [["n0", "Running"], ["n1", "Running"]] }), "fits");
+  assert.equal(await update({ present: [["n0", "Running"], ["n1", "Pending"]] }), doubted);
+});
+
+Deno.test("replicas that share a disk on one node are doubted when they are all created again", async () => {
+  const web = (pod: object) =>
+    workload("Deployment", "web", 2, requesting(1, { ...mounting, ...pod }), { strategy: { type: "Recreate" } });
+  const live = { ...web({}), status: { replicas: 2, updatedReplicas: 2 } };
+  const cluster = { present: [["n0", "Running"], ["n0", "Running"]], others: [live] } as const;
+  assert.equal(await answerFor(web({ terminationGracePeriodSeconds: 5 }), cluster), doubted);
+  assert.equal(await answerFor(web({}), cluster), "fits");
 });
