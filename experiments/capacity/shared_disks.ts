@@ -47,9 +47,11 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
     const holders = present.get(keyOf(claim)) ?? [];
     const own = created.get(keyOf(claim)) ?? [];
     const samples = new Map(own.map(({ owner, pod }) => [ownerText(owner), pod]));
-    const holderFor = (workload: string) =>
-      holders.find((each) => !replaced.has(each) || ownerText(each.owner) !== workload || overlapping.has(workload));
-    const held = [...samples.keys()].flatMap((workload) => holderFor(workload)?.from ?? []);
+    // Only a workload's own replacements can wait for its old pod to end.
+    const outlasts = (holder: ClusterPod) =>
+      !replaced.has(holder) || samples.size > 1 || !samples.has(ownerText(holder.owner)) ||
+      overlapping.has(ownerText(holder.owner));
+    const held = holders.filter(outlasts).map(({ from }) => from);
     // The nodes that a new volume will serve are known only from the simulation's placement.
     if (held.length === 0 && (own.length < 2 || volume === undefined)) return false;
     const allowed = [...samples.values()].flatMap((pod) => {

@@ -73,6 +73,8 @@ Deno.test("a second replica or another workload that shares a disk is doubted", 
 Deno.test("pods on two nodes show that a volume can be shared only if both run", async () => {
   assert.equal(await update({ present: [["n0", "Running"], ["n1", "Running"]] }), "fits");
   assert.equal(await update({ present: [["n0", "Running"], ["n1", "Pending"]] }), doubted);
+  const pod = { nodeSelector: { [hostLabel]: "n1" } };
+  assert.equal(await update({ present: [["n1", "Pending"], ["n0", "Running"]], pod }), doubted);
 });
 
 Deno.test("replicas that share a disk on one node are doubted when they are all created again", async () => {
