@@ -199,13 +199,14 @@ export function runTable(answers: readonly (CapacityAnswer & { scheduler: string
   return [["scheduler", "seed", "verdict", "nodes", "pods without a node", "preempted", "of"], ...rows];
 }
 
-/** Returns the run of each scheduler that a report shows in full: the one that leaves the most pods without a node. */
+/** Returns each scheduler's run that a report shows in full: one with the worst verdict, and most pods without a node. */
 export function worstRuns<T extends CapacityAnswer & { scheduler: string }>(answers: readonly T[]): T[] {
+  const severity = ({ verdict }: T) => ["fits", "unknown", "does not fit"].indexOf(verdict);
   const without = ({ pods }: T) => pods.unfit + pods.lost + pods.unchecked;
+  const compare = (a: T, b: T) =>
+    severity(a) - severity(b) || without(a) - without(b) || a.nodes.length - b.nodes.length;
   return [...Map.groupBy(answers, ({ scheduler }) => scheduler).values()].map((own) =>
-    own.reduce((worst, each) =>
-      (without(each) - without(worst) || each.nodes.length - worst.nodes.length) > 0 ? each : worst
-    )
+    own.reduce((worst, each) => compare(each, worst) > 0 ? each : worst)
   );
 }
 

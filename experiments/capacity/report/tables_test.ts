@@ -106,7 +106,7 @@ Deno.test("each caveat of an answer stands only where it applies", () => {
   for (const [fields, text] of cases) match(tables.caveatsOf(answerWith(fields)).join("\n"), text);
 });
 
-Deno.test("a scheduler's worst run is the first that leaves most pods without a node, and then needs most nodes", () => {
+Deno.test("a scheduler's worst run has the worst verdict, then most pods without a node, and then most nodes", () => {
   const runOf = (seed: number, pods: Partial<OutcomeCounts>, nodes = 1) => ({
     ...answerWith({ pods: { ...none, ...pods }, nodes: Array.from({ length: nodes }, () => nodeOf("n", 0)) }),
     scheduler: "a",
@@ -115,6 +115,8 @@ Deno.test("a scheduler's worst run is the first that leaves most pods without a 
   const three = { unfit: 1, lost: 1, unchecked: 1 };
   const runs = [runOf(1, { unfit: 2 }, 9), runOf(2, three), runOf(3, three, 2), runOf(4, three, 2), runOf(5, three)];
   equal(tables.worstRuns(runs).map(({ seed }) => seed), [3]);
+  const doubted = { ...runOf(9, three), verdict: "unknown" as const };
+  equal(tables.worstRuns([...runs, doubted]).map(({ seed }) => seed), [9]);
   const rowWith = (count: number) =>
     tables.runTable([{
       ...runOf(1, three),
