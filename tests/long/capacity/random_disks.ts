@@ -1,25 +1,32 @@
 /** Generates a Deployment whose pods may need one ReadWriteOnce volume on two nodes at once. */
+import { ofKind } from "../../../experiments/objects/objects.ts";
 import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
-import { attachesAnnotation, diskDriver, hostDrivers } from "./real_storage.ts";
+import { attachesAnnotation, diskDriver, driversChoiceAnnotation, hostDrivers } from "./real_storage.ts";
 
 export const firstDiskSeed = 35_001;
 
 export function randomDisks(seed: number): Installation {
-  const draft = new Draft(seed, ["zone-a", "zone-a", "zone-a"], "Deployment");
+  // In three of four cases one node has a zone to itself, so that the outcome depends on where a new disk is made.
+  const zones = [0, 1, 2].map((i) => i === seed % 4 ? "zone-b" : "zone-a");
+  const draft = new Draft(seed, zones, "Deployment");
   const { random, namespace, nodes } = draft;
   const provisioner = pick(random, [diskDriver, diskDriver, diskDriver, hostDrivers.unlimited]);
   const metadata = { name: namespace };
-  const fields = { provisioner, volumeBindingMode: "WaitForFirstConsumer" };
+  // The scheduler gives one node to the pods that wait for a volume together, so only a volume made at once parts them.
+  const isImmediate = provisioner === diskDriver && random.int(3) === 0;
+  const fields = { provisioner, volumeBindingMode: isImmediate ? "Immediate" : "WaitForFirstConsumer" };
   draft.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, ...fields });
   if (provisioner === diskDriver) {
     for (const { metadata = {} } of nodes) metadata.annotations = { [attachesAnnotation]: "true" };
   }
   draft.claim = "own";
-  const replicas = pick(random, [1, 1, 2]);
+  const replicas = isImmediate ? 2 : pick(random, [1, 1, 2]);
   draft.shape = { ...draft.shape, cpu: "500m", replicas };
-  if (random.int(4) > 0) draft.earlierShape = { ...draft.shape, replicas: 1, cpu: pick(random, ["250m", "500m"]) };
+  if (!isImmediate && random.int(4) > 0) {
+    draft.earlierShape = { ...draft.shape, replicas: 1, cpu: pick(random, ["250m", "500m"]) };
+  }
   draft.keepsAnnotation = random.int(4) === 0;
   draft.surges = random.int(3) > 0;
   const isPinned = random.int(5) === 0;
@@ -27,5 +34,10 @@ export function randomDisks(seed: number): Installation {
   const isChanged = !draft.keepsAnnotation || draft.earlierShape?.cpu !== draft.shape.cpu;
   const overlaps = replicas > 1 || draft.surges && draft.earlierShape !== undefined && isChanged;
   draft.mayBeUnknown = overlaps && provisioner === diskDriver && !isPinned;
-  return installationOf(draft);
+  const installation = installationOf(draft);
+  const claims = ofKind(installation.application, "PersistentVolumeClaim");
+  for (const { metadata = {} } of isImmediate ? claims : []) {
+    metadata.annotations = { [driversChoiceAnnotation]: `${namespace}-${zones.indexOf("zone-a")}` };
+  }
+  return installation;
 }

@@ -88,12 +88,23 @@ function withHandedOverReplicas(draft: ReleaseDraft): Release {
   return releaseOf(draft);
 }
 
+/** No revision states the replicas, so they stay with their autoscaler and nothing is in doubt. */
+function withAutoscaledReplicas(draft: ReleaseDraft): Release {
+  draft.keepsAnnotation = true;
+  draft.earlierShape = draft.shape = { ...draft.shape, cpu: "500m", replicas: undefined };
+  const scaleTargetRef = { apiVersion: "apps/v1", kind: draft.kind, name: draft.name };
+  const spec = { scaleTargetRef, minReplicas: 3, maxReplicas: 9 };
+  draft.others.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", draft.name, { spec }));
+  return releaseOf(draft);
+}
+
 const specialCases = [
   withPendingLeftover,
   withFailedInstallation,
   withFailedField,
   withDroppedAutoscaler,
   withHandedOverReplicas,
+  withAutoscaledReplicas,
 ];
 
 export function randomFailedUpgrade(seed: number): Release {
@@ -102,7 +113,7 @@ export function randomFailedUpgrade(seed: number): Release {
   draft.earlierShape = { ...draft.shape, cpu: "250m", replicas: 1 };
   draft.shape = { ...draft.earlierShape, replicas: 2 };
   draft.isNeverPiped = true;
-  const special = specialCases[seed % 7];
+  const special = specialCases[seed % 9];
   if (special !== undefined) return special(draft);
   const isNeeded = draft.mayNeedDeletion = random.int(3) > 0;
   const holder = pick(random, holders)(draft, isNeeded);

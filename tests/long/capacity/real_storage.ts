@@ -21,6 +21,9 @@ export const hostDrivers = { unlimited: "rancher.io/local-path", limited: "volum
 /** Kubernetes's attach-detach controller manages only the nodes with this annotation. */
 export const attachesAnnotation = "volumes.kubernetes.io/controller-managed-attach-detach";
 
+/** A claim of a class that binds at once gets its volume in the zone of the node that this annotation names. */
+export const driversChoiceAnnotation = "example.com/drivers-choice";
+
 const topologyKeys: Readonly<Record<string, string>> = {
   [diskDriver]: zoneLabel,
   [hostDrivers.unlimited]: "kubernetes.io/hostname",
@@ -65,7 +68,7 @@ export class RealStorage {
 
   async #provision(claim: PersistentVolumeClaim): Promise<void> {
     const { metadata: { name = "", namespace = "", uid = "", annotations } = {}, spec } = claim;
-    const selected = annotations?.[bindingAnnotations.selectedNode];
+    const selected = annotations?.[bindingAnnotations.selectedNode] ?? annotations?.[driversChoiceAnnotation];
     if (selected === undefined || spec?.volumeName || this.#provisioned.has(uid)) return;
     const node = await this.#client.get<Node>(resources.nodes, selected).catch(nullIfNotFound);
     const storageClassName = spec?.storageClassName ?? "";
