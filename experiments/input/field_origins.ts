@@ -21,6 +21,7 @@ import { compareKeys, withEnclosingMaps } from "./atomic_maps.ts";
 import { markPodEdits } from "./pod_edits.ts";
 
 const classAnnotation = "sauropod.dev/class-origin";
+const replicasAnnotation = "sauropod.dev/replicas-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
 /** No field of a pod lies deeper, whereas the JSON in an annotation may be deep enough to overflow the stack. */
 const maxSpecDepth = 32;
@@ -44,6 +45,11 @@ export function classOriginOf({ metadata }: KubeObject): "manifest" | "default" 
   return origin === "manifest" || origin === "default" ? origin : undefined;
 }
 
+/** Returns whether the dump shows that the last manifest of a workload with several replicas stated their number. */
+export function hasStatedReplicas({ metadata }: KubeObject): boolean {
+  return metadata?.annotations?.[replicasAnnotation] === "manifest";
+}
+
 /** Returns the fields that others than the manager of its manifest have set, and whether that uses server-side apply. */
 export function editsOf({ metadata }: KubeObject): { readonly fields: FieldSet; readonly isApplied: boolean } | null {
   const edits = tryParseJson(metadata?.annotations?.[editsAnnotation] ?? "");
@@ -65,6 +71,7 @@ export function dropsStatedField(manifest: KubeObject, pod: KubeObject): boolean
 /** Annotates an object of a cluster for the functions above, in place. */
 export function markFieldOrigins(object: KubeObject): void {
   if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
+  if (object.kind === "Deployment" || object.kind === "StatefulSet") markReplicasOrigin(object);
   if (object.kind === "Pod") markPodEdits(object);
   if (object.kind === "Pod" && !object.metadata?.ownerReferences?.length) markStatedFields(object);
   const { metadata = {} } = object;
@@ -207,4 +214,15 @@ function markClassOrigin({ metadata = {} }: KubeObject): void {
     ? /"storageClassName":\s*"/.test(applied)
     : manifests.some((spec) => getPath(spec, "f:storageClassName") !== undefined);
   metadata.annotations = { ...metadata.annotations, [classAnnotation]: isStated ? "manifest" : "default" };
+}
+
+function markReplicasOrigin(workload: KubeObject): void {
+  if (!(Number(getPath(workload, "spec", "replicas")) > 1)) return;
+  const { metadata = {} } = workload;
+  // Every manifest of a workload has a selector, whereas a manager that has only scaled it does not own that.
+  const ownsBoth = (entry: unknown) =>
+    ["f:selector", "f:replicas"].every((name) => getPath(entry, "fieldsV1", "f:spec", name) !== undefined);
+  if (items(metadata.managedFields).some(ownsBoth) || getPath(lastAppliedSpecOf(workload), "replicas") !== undefined) {
+    metadata.annotations = { ...metadata.annotations, [replicasAnnotation]: "manifest" };
+  }
 }

@@ -219,7 +219,7 @@ export async function installApplication(
       : undefined,
     remarks: [
       ...reusesValues ? reusedValuesRemarks(release, present, contents) : [],
-      ...keptReplicasRemarks(given, existing, cluster),
+      ...keptReplicasRemarks(given, existing),
       ...ownershipRemarks(release, present, contents.listedKinds, lacksDefinitions),
       ...refusalRemarks({
         conflicts: conflicts.refusals,

@@ -157,15 +157,18 @@ Deno.test("replicas under a present autoscaler are doubted if the dump shows tha
   const applied = (manifest: KubeObject) => ({
     annotations: { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(manifest) },
   });
-  const owning = (manager: string, field: string) => (
-    { manager, operation: "Update", fieldsType: "FieldsV1", fieldsV1: { "f:spec": { [field]: {} } } }
-  );
+  const owning = (manager: string, ...fields: string[]) => {
+    const fieldsV1 = { "f:spec": Object.fromEntries(fields.map((field) => [field, {}])) };
+    return { manager, operation: "Update", fieldsType: "FieldsV1", fieldsV1 };
+  };
   const doubted = /^unknown.*grow again: deployment\/web/;
   assert.match(await answerFor(applied(stated)), doubted);
-  assert.match(await answerFor({ managedFields: [owning("helm", "f:replicas")] }), doubted);
+  assert.match(await answerFor({ managedFields: [owning("helm", "f:selector", "f:replicas")] }), doubted);
   assert.match(await answerFor(applied(unstated)), /^fits/);
   const scaled = [owning("helm", "f:selector"), owning("kube-controller-manager", "f:replicas")];
   assert.match(await answerFor({ managedFields: scaled }), /^fits/);
+  // The API records no manager for an autoscaler that changes a number which nobody has stated.
+  assert.match(await answerFor({ managedFields: [owning("helm", "f:selector")] }), /^fits/);
   assert.match(await answerFor({}), /^fits.*drop to 1/);
 });
 

@@ -1,10 +1,9 @@
 /** Finds the fields that a manifest leaves out, although the cluster's object has them. */
-import { emptySet, formatPaths } from "../../../api/apply/field_set.ts";
 import type { HorizontalPodAutoscaler, PersistentVolumeClaim, Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
-import { classOriginOf, editsOf } from "../../input/field_origins.ts";
+import { classOriginOf, editsOf, hasStatedReplicas } from "../../input/field_origins.ts";
 import type { Input } from "../../input/types.ts";
 import { isBuiltIn, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import type { Release } from "../helm/releases.ts";
@@ -41,13 +40,9 @@ export function droppedFieldRemarks(updates: readonly ObjectUpdate[]): Remark[] 
  * A workload without `replicas` is taken to keep its number, but falls to one if the earlier manifest stated any.
  * An autoscaler must then create the deleted pods again, and they may have lost their room or their quota.
  * That is likely if the autoscaler is new, since a chart usually states the number until it has one, or if the dump
- * shows that the present number comes from a manifest.
+ * shows that the last manifest stated it.
  */
-export function keptReplicasRemarks(
-  given: readonly KubeObject[],
-  cluster: readonly KubeObject[],
-  input: Input,
-): Remark[] {
+export function keptReplicasRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const replicas = new Map(cluster.map((each) => [nameOf(each), getPath(each, "spec", "replicas")]));
   const autoscaled = minimumsIn(cluster);
   const minimums = minimumsIn(given);
@@ -61,7 +56,7 @@ export function keptReplicasRemarks(
   const regrown = new Set(
     names.filter((name) => Number(replicas.get(name)) > 1 && (minimums.get(name) ?? autoscaled.get(name) ?? 1) > 1),
   );
-  const stated = withReplicasOfManifest(input, regrown);
+  const stated = new Set(cluster.filter(hasStatedReplicas).map(nameOf));
   const handedOver = new Set([...regrown].filter((name) => !autoscaled.has(name) || stated.has(name)));
   const kept = larger.union(regrown).difference(handedOver);
   return [
@@ -69,16 +64,6 @@ export function keptReplicasRemarks(
     ...remarkOn("unknown", "replicas-kept", names.filter((name) => replicas.get(name) === 0)),
     ...remarkOn("fits", "replicas-kept", kept).map((each) => ({ ...each, overcount })),
   ];
-}
-
-/** Returns those of the workloads whose record of edits shows that nothing but their manifest has set `replicas`. */
-function withReplicasOfManifest({ objects, mayHideEdits }: Input, names: ReadonlySet<string>): Set<string> {
-  const recorded = objects.map(({ object }) => object).filter((each) =>
-    names.has(nameOf(each)) && each.metadata?.uid !== undefined && !mayHideEdits?.has(nameOf(each))
-  );
-  const isScaled = (workload: KubeObject) =>
-    formatPaths(editsOf(workload)?.fields ?? emptySet()).includes(".spec.replicas");
-  return new Set(recorded.filter((each) => !isScaled(each)).map(nameOf));
 }
 
 /** Helm 4 refuses to overwrite what another has set, and no tool removes a field that its manifests never had. */
