@@ -52,13 +52,13 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
       !replaced.has(holder) || samples.size > 1 || !samples.has(ownerText(holder.owner)) ||
       overlapping.has(ownerText(holder.owner));
     const held = holders.filter(outlasts).map(({ from }) => from);
-    // The nodes that a new volume will serve are known only from the simulation's placement.
-    if (held.length === 0 && (own.length < 2 || volume === undefined)) return false;
-    const allowed = [...samples.values()].flatMap((pod) => {
-      const reaching = simulation.nodes.values().filter((node) => mayUse(pod, volume, node));
-      return [...reaching.map(keyOf).take(2)];
-    });
-    return areSeveral([...held, ...allowed]);
+    // A hook that runs first has ended before the other pods start.
+    if (held.length === 0 && own.filter(({ hook }) => hook !== "pre").length < 2) return false;
+    const pods = [...samples.values()];
+    const allowed = simulation.nodes.values().filter((node) => pods.some((pod) => mayUse(pod, volume, node)));
+    return volume === undefined
+      ? simulation.provisioner.mayServeSeveral(claim, [...allowed])
+      : areSeveral([...held, ...allowed.map(keyOf).take(2)]);
   }
   function isSpread({ claim }: Disk): boolean {
     return areSeveral(placed.get(keyOf(claim))?.map((each) => nodeOf.get(each) ?? null));

@@ -85,3 +85,21 @@ Deno.test("replicas that share a disk on one node are doubted when they are all 
   assert.equal(await answerFor(web({ terminationGracePeriodSeconds: 5 }), cluster), doubted);
   assert.equal(await answerFor(web({}), cluster), "fits");
 });
+
+Deno.test("replicas that share a new disk are doubted if it may be made in any zone that has two nodes", async () => {
+  async function verdictFor(provisioner: string, zones: readonly string[]): Promise<string> {
+    // The first node has the most room, so the simulation puts the disk there.
+    const nodes = zones.map((zone, i) => node(`n${i}`, { cpu: i === 0 ? 64 : 2, zone }));
+    const fields = { provisioner, volumeBindingMode: "WaitForFirstConsumer" };
+    const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "disks", resources: { requests: storage } };
+    const manifests = [
+      objectOf("v1", "PersistentVolumeClaim", "data", { spec }),
+      workload("Deployment", "web", 2, requesting(1, mounting)),
+    ];
+    const cluster = [...nodes, objectOf("storage.k8s.io/v1", "StorageClass", "disks", fields)];
+    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })).verdict;
+  }
+  assert.equal(await verdictFor("example.com", ["a", "b", "b"]), "unknown");
+  assert.equal(await verdictFor("example.com", ["a", "b", "c"]), "fits");
+  assert.equal(await verdictFor("rancher.io/local-path", ["a", "b", "b"]), "fits");
+});

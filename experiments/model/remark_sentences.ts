@@ -201,7 +201,7 @@ export const plainSentences = {
   ),
   "disk-may-be-held": withAdvice(
     listing("A new pod may never start, because a pod on another node may hold one of these ReadWriteOnce claims"),
-    "Give each claim one pod, whose Deployment has the strategy Recreate, or use a ReadWriteMany volume.",
+    "Use a ReadWriteMany volume, or only one pod for each claim. A Deployment then also needs the strategy Recreate.",
   ),
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",

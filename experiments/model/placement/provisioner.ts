@@ -102,6 +102,15 @@ export class Provisioner {
     }
   }
 
+  /** Returns whether two of the nodes could both use a volume that is made for the claim on one of them. */
+  mayServeSeveral(claim: Claim, nodes: readonly Node[]): boolean {
+    const storageClass = this.#store.listers.storage.classes.get(storageClassNameOf(claim) ?? "");
+    if (storageClass === undefined) return false;
+    const [sibling] = this.#volumesByClass.get(originalClassName(storageClass)) ?? [];
+    const keys = this.#topologyKeysOf(claim, storageClass, sibling);
+    return new Set(nodes.map(({ metadata }) => keys.map((key) => metadata?.labels?.[key]).join())).size < nodes.length;
+  }
+
   #provision(claim: Claim, storageClass: Readonly<StorageClass>, node: Readonly<Node>) {
     const { provisioner } = storageClass;
     const siblings = this.#volumesByClass.get(originalClassName(storageClass)) ?? [];
