@@ -327,7 +327,7 @@ Deno.test("--add says if it has put the pods of a ReadWriteOnce claim on several
     const web = workload("Deployment", "web", replicas, requesting(5, mounting("data")));
     return answerIn(await add([node("n0"), node("n1"), storageClass], [web, claim])).summary;
   };
-  assert.match(await summaryOf(2), /ReadWriteOnce claims .* several nodes.*: default\/data/);
+  assert.match(await summaryOf(2), /^A new pod may never start.* claims: persistentvolumeclaim\/data\./);
   assert.doesNotMatch(await summaryOf(1), /ReadWriteOnce/);
 });
 
