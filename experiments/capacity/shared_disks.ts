@@ -1,6 +1,5 @@
 /** The scheduler ignores that only one node can attach a disk, so a pod that has a node may wait there for good. */
 import type {
-  CSIDriver,
   Deployment,
   Node,
   PersistentVolume,
@@ -11,26 +10,27 @@ import type {
 import { claimKeysOf, isAccessibleFromNode, storageClassNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
-import { sharedProvisioners } from "../input/completion/storage.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../model/contents.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { isKeptOff } from "../model/same_place.ts";
-import { byKey } from "../model/volumes.ts";
+import { byKey, originalClassName } from "../model/volumes.ts";
+import { type Attachment, Attachments } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 
 interface Disk {
   readonly claim: PersistentVolumeClaim;
   readonly volume: PersistentVolume | undefined;
-  /** Whether a node must attach the volume, which is when Kubernetes enforces its access mode. */
-  readonly isAttached: boolean;
+  readonly attachment: Attachment;
 }
 
 /** Doubts the ReadWriteOnce claims that an added pod may need on a second node, and names others that need one. */
 export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simulation): Remark[] {
   const { contents, added, rollouts: { successors } } = scenario;
+  const candidates = disksOf(contents);
+  if (candidates.length === 0) return [];
   const created = byClaim([...added, ...[...successors].map(([old, pod]) => ({ ...old, pod }))]);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),
@@ -53,32 +53,35 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
       overlapping.has(ownerText(holder.owner));
     const held = holders.filter(outlasts).map(({ from }) => from);
     // A hook that runs first has ended before the other pods start.
-    if (held.length === 0 && own.filter(({ hook }) => hook !== "pre").length < 2) return false;
+    const starting = own.filter(({ hook }) => hook !== "pre");
+    // A pod may be both an added one and the successor of an old one.
+    if (held.length === 0 && new Set(starting.map(({ pod }) => keyOf(pod))).size < 2) return false;
     const pods = [...samples.values()];
     const allowed = simulation.nodes.values().filter((node) => pods.some((pod) => mayUse(pod, volume, node)));
-    return volume === undefined
-      ? simulation.provisioner.mayServeSeveral(claim, [...allowed])
-      : areSeveral([...held, ...allowed.map(keyOf).take(2)]);
+    // No input shows which nodes a new disk will serve: it may span zones.
+    return areSeveral([...volume === undefined ? [] : held, ...allowed.map(keyOf).take(2)]);
   }
   function isSpread({ claim }: Disk): boolean {
     return areSeveral(placed.get(keyOf(claim))?.map((each) => nodeOf.get(each) ?? null));
   }
 
   // Pods that already run on several nodes show that the driver does not enforce the access mode.
-  const disks = disksOf(contents).filter(({ claim }) => {
+  const disks = candidates.filter(({ claim }) => {
     const started = present.get(keyOf(claim))?.filter(({ pod }) => pod.status?.phase !== "Pending");
     return !areSeveral(started?.map(({ from }) => from));
   });
-  const { doubted = [], others = [] } = Object.groupBy(
-    disks,
-    (disk) =>
-      disk.isAttached && created.has(keyOf(disk.claim)) && (isSpread(disk) || mayStartElsewhere(disk))
-        ? "doubted"
-        : "others",
-  );
+  const { doubted = [], assumed = [], others = [] } = Object.groupBy(disks, (disk) => {
+    const { attachment, claim } = disk;
+    if (attachment === "none" || !created.has(keyOf(claim)) || !isSpread(disk) && !mayStartElsewhere(disk)) {
+      return "others";
+    }
+    return attachment === "required" ? "doubted" : "assumed";
+  });
+  const spread = others.filter((disk) => disk.claim.spec?.accessModes !== undefined && isSpread(disk));
   return [
     ...remarkOn("unknown", "disk-may-be-held", doubted.map(({ claim }) => nameOf(claim))),
-    ...remarkOn("fits", "disk-on-several-nodes", others.filter(isSpread).map(({ claim }) => nameOf(claim))),
+    ...remarkOn("fits", "disk-assumed-free", assumed.map(({ claim }) => nameOf(claim))),
+    ...remarkOn("fits", "disk-on-several-nodes", spread.map(({ claim }) => nameOf(claim))),
   ];
 }
 
@@ -103,17 +106,25 @@ function keepsOldPods(deployment: Deployment): boolean {
   return strategy?.type !== "Recreate" && rolloutLimitsOf(deployment).unavailable < replicas;
 }
 
+/** Returns the ReadWriteOnce claims, and the stand-ins for claims whose access modes are unknown. */
 function disksOf({ objects }: ClusterContents): Disk[] {
   const volumes = byKey(ofKind<PersistentVolume>(objects, "PersistentVolume"));
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
-  const drivers = byKey(ofKind<CSIDriver>(objects, "CSIDriver"));
+  const attachments = new Attachments(objects);
   const claims = [...byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")).values()];
-  return claims.filter(({ spec }) => spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")).map((claim) => {
-    const volume = volumes.get(claim.spec?.volumeName ?? "");
-    const { csi, hostPath, local, nfs } = volume?.spec ?? {};
-    const driver = csi?.driver ?? classes.get(storageClassNameOf(claim) ?? "")?.provisioner ?? "";
-    const isAttached = (hostPath ?? local ?? nfs) === undefined &&
-      (drivers.get(driver)?.spec.attachRequired ?? !sharedProvisioners.test(driver));
-    return { claim, volume, isAttached };
+  return claims.flatMap((claim): Disk[] => {
+    const { accessModes, volumeName = "" } = claim.spec ?? {};
+    const volume = volumes.get(volumeName);
+    if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
+    if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
+    if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];
+    const storageClass = classes.get(storageClassNameOf(claim) ?? "");
+    // A claim with neither a volume nor a class keeps its pods from being scheduled at all.
+    if (storageClass === undefined) return [];
+    return [{
+      claim,
+      volume,
+      attachment: attachments.ofClass(originalClassName(storageClass), storageClass.provisioner),
+    }];
   });
 }

@@ -18,7 +18,12 @@ interface Change {
   readonly spec?: object;
 }
 
-/** Returns the verdict and the codes of the doubts for a manifest. By default, one pod has the claim on `n0`. */
+function textOf({ verdict, remarks }: ReturnType<typeof answerIn>): string {
+  const shown = remarks.filter((each) => each.verdict === "unknown" || each.code === "disk-assumed-free");
+  return [verdict, ...shown.map(({ code }) => code)].join(": ");
+}
+
+/** Returns the verdict, with its doubts and assumptions, for a manifest. By default, one pod has the claim on `n0`. */
 async function answerFor(manifest: object, change: Change): Promise<string> {
   const { accessModes = ["ReadWriteOnce"], source = disk, others = [], present = [["n0", "Running"]] } = change;
   const pods = podsOf("Deployment", "web", present.map(([node]) => node), requesting(1, mounting))
@@ -36,8 +41,7 @@ async function answerFor(manifest: object, change: Change): Promise<string> {
     }),
   ];
   const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [manifest] });
-  const { verdict, remarks } = answerIn(outcome);
-  return [verdict, ...remarks.filter((each) => each.verdict === "unknown").map(({ code }) => code)].join(": ");
+  return textOf(answerIn(outcome));
 }
 
 function update(change: Change = {}): Promise<string> {
@@ -46,6 +50,7 @@ function update(change: Change = {}): Promise<string> {
 }
 
 const doubted = "unknown: disk-may-be-held";
+const assumed = "fits: disk-assumed-free";
 
 Deno.test("a rollout is doubted if its new pod may need the old pod's disk on another node", async () => {
   assert.equal(await update(), doubted);
@@ -86,20 +91,43 @@ Deno.test("replicas that share a disk on one node are doubted when they are all 
   assert.equal(await answerFor(web({}), cluster), "fits");
 });
 
-Deno.test("replicas that share a new disk are doubted if it may be made in any zone that has two nodes", async () => {
-  async function verdictFor(provisioner: string, zones: readonly string[]): Promise<string> {
-    // The first node has the most room, so the simulation puts the disk there.
-    const nodes = zones.map((zone, i) => node(`n${i}`, { cpu: i === 0 ? 64 : 2, zone }));
+Deno.test("a driver's name exempts its volumes only as a stated assumption, and its CSIDriver overrules it", async () => {
+  const source = { csi: { driver: "file.example.com", volumeHandle: "a" } };
+  const driver = (spec: object) => objectOf("storage.k8s.io/v1", "CSIDriver", source.csi.driver, { spec });
+  assert.equal(await update({ source }), assumed);
+  assert.equal(await update({ source, spec: { strategy: { type: "Recreate" } } }), "fits");
+  assert.equal(await update({ source, others: [driver({ attachRequired: false })] }), "fits");
+  assert.equal(await update({ source, others: [driver({ attachRequired: true })] }), doubted);
+  assert.equal(await update({ source, others: [driver({})] }), doubted);
+});
+
+Deno.test("a claim that the input lacks is named if pods on two nodes may need it", async () => {
+  const manifests = { "app.yaml": [workload("Deployment", "web", 2, requesting(2, mounting))] };
+  const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
+  assert.equal(textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), assumed);
+});
+
+Deno.test("replicas that share a new disk are doubted on any two nodes, since the disk may span zones", async () => {
+  async function verdictFor(provisioner: string, zones: readonly string[], ...others: object[]): Promise<string> {
+    const nodes = zones.map((zone, i) => node(`n${i}`, { zone }));
     const fields = { provisioner, volumeBindingMode: "WaitForFirstConsumer" };
     const spec = { accessModes: ["ReadWriteOnce"], storageClassName: "disks", resources: { requests: storage } };
     const manifests = [
       objectOf("v1", "PersistentVolumeClaim", "data", { spec }),
       workload("Deployment", "web", 2, requesting(1, mounting)),
     ];
-    const cluster = [...nodes, objectOf("storage.k8s.io/v1", "StorageClass", "disks", fields)];
-    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })).verdict;
+    const cluster = [...nodes, objectOf("storage.k8s.io/v1", "StorageClass", "disks", fields), ...others];
+    return textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })));
   }
-  assert.equal(await verdictFor("example.com", ["a", "b", "b"]), "unknown");
-  assert.equal(await verdictFor("example.com", ["a", "b", "c"]), "fits");
-  assert.equal(await verdictFor("rancher.io/local-path", ["a", "b", "b"]), "fits");
+  const volume = (name: string, source: object) =>
+    objectOf("v1", "PersistentVolume", name, {
+      spec: { accessModes: ["ReadWriteOnce"], capacity: storage, storageClassName: "disks", ...source },
+    });
+  assert.equal(await verdictFor("example.com", ["a", "b", "b"]), doubted);
+  assert.equal(await verdictFor("example.com", ["a", "b", "c"]), doubted);
+  assert.equal(await verdictFor("example.com", ["a"]), "fits");
+  assert.equal(await verdictFor("rancher.io/local-path", ["a", "b", "b"]), assumed);
+  const directory = volume("directory", { hostPath: { path: "/data" } });
+  assert.equal(await verdictFor("example.com", ["a", "b"], directory), "fits");
+  assert.equal(await verdictFor("example.com", ["a", "b"], directory, volume("disk", disk)), doubted);
 });

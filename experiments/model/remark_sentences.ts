@@ -203,6 +203,12 @@ export const plainSentences = {
     listing("A new pod may never start, because a pod on another node may hold one of these ReadWriteOnce claims"),
     "Use a ReadWriteMany volume, or only one pod for each claim. A Deployment then also needs the strategy Recreate.",
   ),
+  "disk-assumed-free": withAdvice(
+    listing(
+      "Pods on two nodes may need one of these claims, which is taken to be no ReadWriteOnce disk, as the input lacks the claim or its CSIDriver",
+    ),
+    "To check that, add persistentvolumeclaims, persistentvolumes and csidrivers to the dump.",
+  ),
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",
   ),

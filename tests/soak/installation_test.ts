@@ -105,7 +105,7 @@ class Batch {
 
   async prepare(cases: readonly Installation[]): Promise<void> {
     const cluster = this.#cluster;
-    const driver = { metadata: { name: hostDrivers.limited }, spec: { storageCapacity: true } };
+    const driver = { metadata: { name: hostDrivers.limited }, spec: { storageCapacity: true, attachRequired: false } };
     const present = [
       definitionOf("example.com", false),
       { apiVersion: "storage.k8s.io/v1", kind: "CSIDriver", ...driver },

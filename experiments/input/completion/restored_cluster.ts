@@ -10,12 +10,12 @@ import { omitUndefined } from "../../../base/objects.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import type { NodeSettings, Taint } from "../../../cluster/model/mod.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
+import { Attachments } from "../../objects/attachment.ts";
 import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { ApiRules } from "../api_rules.ts";
 import type { Input } from "../types.ts";
 import { complete } from "./complete.ts";
 import { clearAdmittedFields, placeholderPod, restorePods } from "./restored_pods.ts";
-import { sharedProvisioners } from "./storage.ts";
 
 export interface RestoredCluster extends Input {
   readonly workerNames: readonly string[];
@@ -73,7 +73,7 @@ export function restoredCluster(dump: Input): RestoredCluster {
   const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
   const objects = restorePods(withoutEphemeralClaims(kept, assumptions), nodes, assumptions);
   selectNodesOfClaims(objects);
-  markDisks(objects);
+  markDisks(objects, new Attachments(all));
   for (const object of objects) clearServerFields(object);
   const completed = complete({ objects: objects.map(withPlace), assumptions }, [], {
     keepsPodFields: true,
@@ -178,8 +178,8 @@ function selectNodesOfClaims(objects: readonly KubeObject[]): void {
   }
 }
 
-/** A CSI volume is used on one node at a time, unless its driver's name or its pods show that nodes can share it. */
-function markDisks(objects: readonly KubeObject[]): void {
+/** A volume that a node must attach is used on one node at a time, unless its pods show that nodes can share it. */
+function markDisks(objects: readonly KubeObject[], attachments: Attachments): void {
   const nodesOfClaims = new Map<string, Set<string>>();
   for (const pod of ofKind<Pod>(objects, "Pod")) {
     if (!pod.spec?.nodeName) continue;
@@ -190,8 +190,9 @@ function markDisks(objects: readonly KubeObject[]): void {
       .filter(({ metadata = {} }) => (nodesOfClaims.get(`${metadata.namespace}/${metadata.name}`)?.size ?? 0) > 1)
       .map(({ spec }) => spec?.volumeName),
   );
-  for (const { metadata = {}, spec: { csi } = {} } of ofKind<PersistentVolume>(objects, "PersistentVolume")) {
-    if (csi === undefined || sharedProvisioners.test(csi.driver) || shared.has(metadata.name)) continue;
+  for (const volume of ofKind<PersistentVolume>(objects, "PersistentVolume")) {
+    const { metadata = {} } = volume;
+    if (attachments.ofVolume(volume) !== "required" || shared.has(metadata.name)) continue;
     metadata.annotations = { ...metadata.annotations, [diskAnnotation]: "true" };
   }
 }

@@ -8,6 +8,7 @@ import {
   storageClassNameOf,
   zonalParameter,
 } from "../../../api/volume_binding.ts";
+import { sharedProvisioners } from "../../objects/attachment.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { Draft } from "./draft.ts";
 
@@ -15,9 +16,6 @@ type Claim = ReturnType<typeof claimsOf>[number];
 
 /** A class with this provisioner only binds claims to volumes that exist. */
 const noProvisioner = "kubernetes.io/no-provisioner";
-
-/** The file systems that clouds and clusters mount on many nodes, in any zone. */
-export const sharedProvisioners = /efs|nfs|file|cephfs|smb|gluster|lustre/i;
 
 export function completeStorage(draft: Draft): void {
   const adaptsStorage = !draft.target.runsContainers && !draft.target.keepsStorage;

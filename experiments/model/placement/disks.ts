@@ -1,7 +1,7 @@
 /** The scheduler ignores that only one node can attach a disk, so a pod that has a node may still not start. */
 import type { PersistentVolume } from "../../../api/gen/types.ts";
-import { claimKeysOf, diskAnnotation } from "../../../api/volume_binding.ts";
-import { sharedProvisioners } from "../../input/completion/storage.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { Attachments } from "../../objects/attachment.ts";
 import { ofKind } from "../../objects/objects.ts";
 import { isShared, type KnownObjects } from "../volumes.ts";
 import type { PodState, Simulation } from "./simulation.ts";
@@ -18,6 +18,9 @@ export class Disks {
     for (const each of simulation.pods.filter((pod) => simulation.isReady(pod))) {
       for (const key of claimKeysOf(each.pod)) byClaim.getOrInsert(key, []).push(each);
     }
+    const attachments = new Attachments(objects);
+    const isDisk = (volume: PersistentVolume) =>
+      volume.spec?.accessModes !== undefined && !isShared(volume) && attachments.ofVolume(volume) === "required";
     for (const { spec } of ofKind<PersistentVolume>(objects, "PersistentVolume").filter(isDisk)) {
       const pods = byClaim.get(`${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`) ?? [];
       // Pods that run on several nodes show that the driver does not enforce the access mode.
@@ -36,11 +39,4 @@ export class Disks {
     const holder = users.find(({ isEvicted }) => !isEvicted) ?? users.find(({ node }) => node !== null) ?? pod;
     return this.#simulation.isReady(pod) && holder.node === pod.node;
   }
-}
-
-function isDisk(volume: PersistentVolume): boolean {
-  const { csi, accessModes } = volume.spec ?? {};
-  const isMarked = volume.metadata?.annotations?.[diskAnnotation] !== undefined;
-  return accessModes !== undefined && !isShared(volume) &&
-    (isMarked || csi !== undefined && !sharedProvisioners.test(csi.driver));
 }

@@ -12,7 +12,7 @@ import { localProvisioner, requestedSize, storageClassNameOf, zonalParameter } f
 import { keyOf } from "../../../client/cache.ts";
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import { matchVolumes } from "../../../scheduler/core/volumes.ts";
-import { sharedProvisioners } from "../../input/completion/storage.ts";
+import { hostProvisioners, sharedProvisioners } from "../../objects/attachment.ts";
 import { objectText } from "../../objects/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -31,8 +31,6 @@ const migratedProvisioners: Readonly<Record<string, string>> = {
   "kubernetes.io/portworx-volume": "pxd.portworx.com",
   "kubernetes.io/vsphere-volume": "csi.vsphere.vmware.com",
 };
-/** The provisioners whose volumes are on the disks of one node. Many are no CSI drivers, so no CSINode shows that. */
-const hostProvisioners = /local-path|hostpath|lvm|openebs\.io\/local|zfs\.csi/i;
 /** The drivers of clouds' disks, whose file systems only one node mounts. */
 const diskProvisioners = /^(ebs|disk|pd|cinder)\.csi\./;
 
@@ -100,15 +98,6 @@ export class Provisioner {
     for (const [{ claim, storageClass }, free] of matchVolumes(volumes, node)) {
       bound(claim, free ?? this.#provision(claim, storageClass, node)).forEach(this.#store.set);
     }
-  }
-
-  /** Returns whether two of the nodes could both use a volume that is made for the claim on one of them. */
-  mayServeSeveral(claim: Claim, nodes: readonly Node[]): boolean {
-    const storageClass = this.#store.listers.storage.classes.get(storageClassNameOf(claim) ?? "");
-    if (storageClass === undefined) return false;
-    const [sibling] = this.#volumesByClass.get(originalClassName(storageClass)) ?? [];
-    const keys = this.#topologyKeysOf(claim, storageClass, sibling);
-    return new Set(nodes.map(({ metadata }) => keys.map((key) => metadata?.labels?.[key]).join())).size < nodes.length;
   }
 
   #provision(claim: Claim, storageClass: Readonly<StorageClass>, node: Readonly<Node>) {

@@ -3,22 +3,35 @@ import { ofKind } from "../../../experiments/objects/objects.ts";
 import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
-import { attachesAnnotation, diskDriver, driversChoiceAnnotation, hostDrivers } from "./real_storage.ts";
+import {
+  attachesAnnotation,
+  diskDriver,
+  driversChoiceAnnotation,
+  hostDrivers,
+  regionalDriver,
+} from "./real_storage.ts";
 
 export const firstDiskSeed = 35_001;
 
 export function randomDisks(seed: number): Installation {
-  // In three of four cases one node has a zone to itself, so that the outcome depends on where a new disk is made.
-  const zones = [0, 1, 2].map((i) => i === seed % 4 ? "zone-b" : "zone-a");
+  // A regional disk gets one node in each zone, where a zonal disk could never part its pods.
+  const isRegional = seed % 5 === 0;
+  // In three of four other cases one node has a zone to itself, so that it matters where a new disk is made.
+  const zones = isRegional
+    ? ["zone-a", "zone-b", "zone-c"]
+    : [0, 1, 2].map((i) => i === seed % 4 ? "zone-b" : "zone-a");
   const draft = new Draft(seed, zones, "Deployment");
   const { random, namespace, nodes } = draft;
-  const provisioner = pick(random, [diskDriver, diskDriver, diskDriver, hostDrivers.unlimited]);
+  const provisioner = isRegional
+    ? regionalDriver
+    : pick(random, [diskDriver, diskDriver, diskDriver, hostDrivers.unlimited]);
+  const isDisk = provisioner !== hostDrivers.unlimited;
   const metadata = { name: namespace };
   // The scheduler gives one node to the pods that wait for a volume together, so only a volume made at once parts them.
-  const isImmediate = provisioner === diskDriver && random.int(3) === 0;
+  const isImmediate = isDisk && random.int(3) === 0;
   const fields = { provisioner, volumeBindingMode: isImmediate ? "Immediate" : "WaitForFirstConsumer" };
   draft.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, ...fields });
-  if (provisioner === diskDriver) {
+  if (isDisk) {
     for (const { metadata = {} } of nodes) metadata.annotations = { [attachesAnnotation]: "true" };
   }
   draft.claim = "own";
@@ -33,7 +46,7 @@ export function randomDisks(seed: number): Installation {
   if (isPinned) draft.pod.nodeSelector = { [hostLabel]: `${namespace}-0` };
   const isChanged = !draft.keepsAnnotation || draft.earlierShape?.cpu !== draft.shape.cpu;
   const overlaps = replicas > 1 || draft.surges && draft.earlierShape !== undefined && isChanged;
-  draft.mayBeUnknown = overlaps && provisioner === diskDriver && !isPinned;
+  draft.mayBeUnknown = overlaps && isDisk && !isPinned;
   const installation = installationOf(draft);
   const claims = ofKind(installation.application, "PersistentVolumeClaim");
   for (const { metadata = {} } of isImmediate ? claims : []) {

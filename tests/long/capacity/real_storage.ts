@@ -1,4 +1,4 @@
-/** Plays the storage drivers of a real control plane: zonal disks, and directories on a node with and without a limit. */
+/** Plays the storage drivers of a real control plane: zonal disks, disks for every zone, and directories on a node with and without a limit. */
 import type {
   CSIStorageCapacity,
   Node,
@@ -15,6 +15,8 @@ import { nullIfNotFound, type RestClient } from "../../../client/mod.ts";
 import { zoneLabel } from "../../kit/objects.ts";
 
 export const diskDriver = "disks.example.com";
+/** Any node can attach a disk of this driver, but only one at a time. */
+export const regionalDriver = "regional.example.com";
 /** The limited driver has a CSIStorageCapacity for each node, with that node's name, in the namespace of its claims. */
 export const hostDrivers = { unlimited: "rancher.io/local-path", limited: "volumes.example.com" } as const;
 
@@ -24,7 +26,8 @@ export const attachesAnnotation = "volumes.kubernetes.io/controller-managed-atta
 /** A claim of a class that binds at once gets its volume in the zone of the node that this annotation names. */
 export const driversChoiceAnnotation = "example.com/drivers-choice";
 
-const topologyKeys: Readonly<Record<string, string>> = {
+const topologyKeys: Readonly<Record<string, string | null>> = {
+  [regionalDriver]: null,
   [diskDriver]: zoneLabel,
   [hostDrivers.unlimited]: "kubernetes.io/hostname",
   [hostDrivers.limited]: "kubernetes.io/hostname",
@@ -83,7 +86,9 @@ export class RealStorage {
       return;
     }
     this.#provisioned.add(uid);
-    const matchExpressions = [{ key, operator: "In", values: [node.metadata?.labels?.[key] ?? ""] }];
+    const matchExpressions = key === null
+      ? []
+      : [{ key, operator: "In", values: [node.metadata?.labels?.[key] ?? ""] }];
     await this.#client.create<PersistentVolume>(resources.persistentVolumes, {
       metadata: { name: `pvc-${uid}` },
       spec: {
@@ -94,7 +99,7 @@ export class RealStorage {
         ...provisioner === hostDrivers.unlimited
           ? { hostPath: { path: `/volumes/${uid}` } }
           : { csi: { driver: provisioner, volumeHandle: uid } },
-        nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } },
+        ...key !== null && { nodeAffinity: { required: { nodeSelectorTerms: [{ matchExpressions }] } } },
       },
     });
   }
