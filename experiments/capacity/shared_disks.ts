@@ -15,13 +15,14 @@ import type { CapacityScenario } from "../model/placement/scenario.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { isKeptOff } from "../model/same_place.ts";
-import { byKey, originalClassName } from "../model/volumes.ts";
+import { byKey, originalClassName, standInClass } from "../model/volumes.ts";
 import { type Attachment, Attachments } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 
 interface Disk {
   readonly claim: PersistentVolumeClaim;
+  /** A volume that is new, or that the dump lacks, is undefined. It may span zones, so any node may reach it. */
   readonly volume: PersistentVolume | undefined;
   readonly attachment: Attachment;
 }
@@ -58,8 +59,7 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
     if (held.length === 0 && new Set(starting.map(({ pod }) => keyOf(pod))).size < 2) return false;
     const pods = [...samples.values()];
     const allowed = simulation.nodes.values().filter((node) => pods.some((pod) => mayUse(pod, volume, node)));
-    // No input shows which nodes a new disk will serve: it may span zones.
-    return areSeveral([...volume === undefined ? [] : held, ...allowed.map(keyOf).take(2)]);
+    return areSeveral([...held, ...allowed.map(keyOf).take(2)]);
   }
   function isSpread({ claim }: Disk): boolean {
     return areSeveral(placed.get(keyOf(claim))?.map((each) => nodeOf.get(each) ?? null));
@@ -114,17 +114,15 @@ function disksOf({ objects }: ClusterContents): Disk[] {
   const claims = [...byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")).values()];
   return claims.flatMap((claim): Disk[] => {
     const { accessModes, volumeName = "" } = claim.spec ?? {};
-    const volume = volumes.get(volumeName);
+    const found = volumes.get(volumeName);
+    const volume = found?.spec?.csi?.driver === standInClass.provisioner ? undefined : found;
     if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
     if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
     if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];
     const storageClass = classes.get(storageClassNameOf(claim) ?? "");
     // A claim with neither a volume nor a class keeps its pods from being scheduled at all.
-    if (storageClass === undefined) return [];
-    return [{
-      claim,
-      volume,
-      attachment: attachments.ofClass(originalClassName(storageClass), storageClass.provisioner),
-    }];
+    if (storageClass === undefined) return found === undefined ? [] : [{ claim, volume, attachment: "required" }];
+    const attachment = attachments.ofClass(originalClassName(storageClass), storageClass.provisioner);
+    return [{ claim, volume, attachment }];
   });
 }

@@ -101,10 +101,32 @@ Deno.test("a driver's name exempts its volumes only as a stated assumption, and 
   assert.equal(await update({ source, others: [driver({})] }), doubted);
 });
 
-Deno.test("a claim that the input lacks is named if pods on two nodes may need it", async () => {
-  const manifests = { "app.yaml": [workload("Deployment", "web", 2, requesting(2, mounting))] };
+Deno.test("a claim that the dump lacks has the access mode of the manifests, or else is named as unchecked", async () => {
   const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
-  assert.equal(textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), assumed);
+  async function answerWith(...modes: string[]): Promise<string> {
+    const claims = modes.map((mode) =>
+      objectOf("v1", "PersistentVolumeClaim", "data", {
+        spec: { accessModes: [mode], resources: { requests: storage } },
+      })
+    );
+    const manifests = { "app.yaml": [...claims, workload("Deployment", "web", 1, requesting(2, mounting))] };
+    return textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests)));
+  }
+  assert.equal(await answerWith(), assumed);
+  assert.equal(await answerWith("ReadWriteOnce"), doubted);
+  assert.equal(await answerWith("ReadWriteMany"), "fits");
+});
+
+Deno.test("a disk whose volume the dump lacks may span zones", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], volumeName: "disk", resources: { requests: storage } };
+  const cluster = [
+    node("n0", { zone: "a" }),
+    node("n1", { zone: "b" }),
+    objectOf("v1", "PersistentVolumeClaim", "data", { spec }),
+    ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
+  ];
+  const manifests = { "app.yaml": [workload("Deployment", "web", 1, requesting(2, mounting))] };
+  assert.equal(textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), doubted);
 });
 
 Deno.test("replicas that share a new disk are doubted on any two nodes, since the disk may span zones", async () => {
@@ -119,9 +141,11 @@ Deno.test("replicas that share a new disk are doubted on any two nodes, since th
     const cluster = [...nodes, objectOf("storage.k8s.io/v1", "StorageClass", "disks", fields), ...others];
     return textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })));
   }
-  const volume = (name: string, source: object) =>
+  const volume = (name: string, source: object, provisioner = "example.com") =>
     objectOf("v1", "PersistentVolume", name, {
+      metadata: { name, annotations: { "pv.kubernetes.io/provisioned-by": provisioner } },
       spec: { accessModes: ["ReadWriteOnce"], capacity: storage, storageClassName: "disks", ...source },
+      status: { phase: provisioner === "" ? "Available" : "Released" },
     });
   assert.equal(await verdictFor("example.com", ["a", "b", "b"]), doubted);
   assert.equal(await verdictFor("example.com", ["a", "b", "c"]), doubted);
@@ -130,4 +154,7 @@ Deno.test("replicas that share a new disk are doubted on any two nodes, since th
   const directory = volume("directory", { hostPath: { path: "/data" } });
   assert.equal(await verdictFor("example.com", ["a", "b"], directory), "fits");
   assert.equal(await verdictFor("example.com", ["a", "b"], directory, volume("disk", disk)), doubted);
+  const handMade = volume("directory", { hostPath: { path: "/data" } }, "");
+  assert.equal(await verdictFor("example.com", ["a", "b"], handMade), doubted);
+  assert.equal(await verdictFor("kubernetes.io/no-provisioner", ["a", "b"], handMade), "fits");
 });

@@ -204,10 +204,8 @@ export const plainSentences = {
     "Use a ReadWriteMany volume, or only one pod for each claim. A Deployment then also needs the strategy Recreate.",
   ),
   "disk-assumed-free": withAdvice(
-    listing(
-      "Pods on two nodes may need one of these claims, which is taken to be no ReadWriteOnce disk, as the input lacks the claim or its CSIDriver",
-    ),
-    "To check that, add persistentvolumeclaims, persistentvolumes and csidrivers to the dump.",
+    listing("Pods on two nodes may need these claims, and the input does not show whether their volumes allow that"),
+    "They are taken to allow it. If one is a ReadWriteOnce disk, a pod may never start.",
   ),
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",

@@ -9,6 +9,7 @@ import {
   storageClassNameOf,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
+import { omitUndefined } from "../../base/objects.ts";
 import { keyOf, splitKey } from "../../client/cache.ts";
 import { nodeAffinityFor } from "../../controllers/core/storage/topology.ts";
 import { labelOf } from "../../scheduler/core/node_info.ts";
@@ -124,6 +125,13 @@ export function standInsForStorage(
     assumptions.push(assumption(claim, "", `${lacks}, so the volume is taken to be ${place}.`));
   }
   return { objects, assumptions };
+}
+
+/** The stand-in for a claim that the dump lacks has no access modes and may have no class, but its manifest has. */
+export function withStatedAccess(present: Claim, stated: Claim): Claim {
+  if (present.spec?.accessModes !== undefined) return present;
+  const known = omitUndefined({ accessModes: stated.spec?.accessModes, storageClassName: storageClassNameOf(stated) });
+  return { ...present, spec: { ...known, ...present.spec } };
 }
 
 /** Returns a function that gives a claim without a class the one that it has in the cluster, or else the default one. */

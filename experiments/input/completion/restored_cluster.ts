@@ -192,8 +192,9 @@ function markDisks(objects: readonly KubeObject[], attachments: Attachments): vo
   );
   for (const volume of ofKind<PersistentVolume>(objects, "PersistentVolume")) {
     const { metadata = {} } = volume;
-    if (attachments.ofVolume(volume) !== "required" || shared.has(metadata.name)) continue;
-    metadata.annotations = { ...metadata.annotations, [diskAnnotation]: "true" };
+    const isDisk = attachments.ofVolume(volume) === "required" && !shared.has(metadata.name);
+    // The other volumes are marked too, because the CSIDrivers that decide it are not restored.
+    metadata.annotations = { ...metadata.annotations, [diskAnnotation]: `${isDisk}` };
   }
 }
 

@@ -1,7 +1,10 @@
 import assert from "node:assert/strict";
+import type { PersistentVolume } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { diskAnnotation } from "../../../api/volume_binding.ts";
 import { deployment, objectOf } from "../../../tests/kit/objects.ts";
+import { Attachments } from "../../objects/attachment.ts";
+import { ofKind } from "../../objects/objects.ts";
 import { assumedIn, fieldOf, namesIn, uncheckedInput } from "../testing.ts";
 import { restoredCluster } from "./restored_cluster.ts";
 
@@ -56,25 +59,38 @@ Deno.test("what has ended or is in every cluster is left out silently, and any o
   assert.deepEqual(assumedIn(result), ["Job", "policy/v1beta1 PodDisruptionBudget", "pod/elsewhere", "pod/invalid"]);
 });
 
-Deno.test("a restored CSI volume is a disk, unless its driver or its pods show that nodes share it", () => {
+Deno.test("a restored volume is a disk if a node must attach it, unless its pods show that nodes share it", () => {
   const size = { storage: "1Gi" };
   const accessModes = ["ReadWriteOnce"];
-  function isDisk(driver: string, ...hosts: string[]): boolean {
+  function isDisk(source: object, hosts = ["n"], ...others: KubeObject[]): boolean {
     const volumes = [{ name: "a", persistentVolumeClaim: { claimName: "a" } }];
-    const result = restored(
+    const objects = restored(
       node("m"),
-      objectOf("v1", "PersistentVolume", "a", {
-        spec: { accessModes, capacity: size, csi: { driver, volumeHandle: "1" } },
-      }),
+      objectOf("v1", "PersistentVolume", "a", { spec: { accessModes, capacity: size, ...source } }),
       objectOf("v1", "PersistentVolumeClaim", "a", {
         metadata: { namespace: "default" },
         spec: { accessModes, volumeName: "a", resources: { requests: size } },
       }),
       ...hosts.map((nodeName) => pod(nodeName, { nodeName, volumes })),
-    );
-    return JSON.stringify(fieldOf(result, "persistentvolume/a", "metadata")).includes(diskAnnotation);
+      ...others,
+    ).objects.map(({ object }) => object);
+    const [volume] = ofKind<PersistentVolume>(objects, "PersistentVolume");
+    assert.ok(volume !== undefined);
+    const isMarked = volume.metadata?.annotations?.[diskAnnotation] === "true";
+    // The survey's model sees only the restored objects, and must agree with the cluster that runs them.
+    assert.equal(new Attachments(objects).ofVolume(volume) === "required", isMarked);
+    return isMarked;
   }
-  assert.deepEqual([isDisk("disk", "n"), isDisk("nfs", "n"), isDisk("disk", "n", "m")], [true, false, false]);
+  const csi = (driver: string) => ({ csi: { driver, volumeHandle: "1" } });
+  const driver = (name: string, attachRequired: boolean) =>
+    objectOf("storage.k8s.io/v1", "CSIDriver", name, { spec: { attachRequired } });
+  assert.equal(isDisk(csi("disk")), true);
+  assert.equal(isDisk(csi("disk"), ["n", "m"]), false);
+  assert.equal(isDisk(csi("disk"), ["n"], driver("disk", false)), false);
+  assert.equal(isDisk(csi("nfs")), false);
+  assert.equal(isDisk(csi("nfs"), ["n"], driver("nfs", true)), true);
+  assert.equal(isDisk({ gcePersistentDisk: { pdName: "a" } }), true);
+  assert.equal(isDisk({ cephfs: { monitors: ["a"] } }), false);
 });
 
 Deno.test("a restored Service loses its address, and a headless one stays headless", () => {

@@ -8,14 +8,11 @@ import {
   storageClassNameOf,
   zonalParameter,
 } from "../../../api/volume_binding.ts";
-import { sharedProvisioners } from "../../objects/attachment.ts";
+import { noProvisioner, sharedProvisioners } from "../../objects/attachment.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { Draft } from "./draft.ts";
 
 type Claim = ReturnType<typeof claimsOf>[number];
-
-/** A class with this provisioner only binds claims to volumes that exist. */
-const noProvisioner = "kubernetes.io/no-provisioner";
 
 export function completeStorage(draft: Draft): void {
   const adaptsStorage = !draft.target.runsContainers && !draft.target.keepsStorage;

@@ -22,7 +22,7 @@ import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
-import { byKey, createClaims } from "../volumes.ts";
+import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import { daemonNodesOf } from "./namespace_selectors.ts";
@@ -109,6 +109,9 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
   for (const object of [...ofKind(given, "Namespace"), ...given.filter(({ kind }) => kind !== "Namespace")]) {
     const before = byName.get(nameOf(object));
     if (podPartOf(object) === undefined) {
+      if (object.kind === "PersistentVolumeClaim" && before !== undefined) {
+        byName.set(nameOf(object), withStatedAccess(before, object));
+      }
       const isKept = object.kind === "PersistentVolumeClaim" ||
         object.kind === "PersistentVolume" && before !== undefined;
       if (isKept) continue;
