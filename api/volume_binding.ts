@@ -31,7 +31,7 @@ export const crashTestParameter = "sauropod.dev/crash-test";
 /** A crash-test volume whose class sets this to "true" loses every unsynced write, however old. It has it as an annotation. */
 export const strictSyncParameter = "sauropod.dev/strict-sync";
 
-/** Marks the volumes that pods use on one node at a time: those of zonal and crash-test classes, and a dump's disks. */
+/** Is "true" on the volumes that one node at a time uses: those of zonal and crash-test classes, and a dump's disks. */
 export const diskAnnotation = "sauropod.dev/one-node-at-a-time";
 
 /** Names the node that may use such a volume. A kubelet may not list the pods of other nodes, so a controller decides. */

@@ -16,7 +16,7 @@ import type { Simulation } from "../model/placement/simulation.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { isKeptOff } from "../model/same_place.ts";
 import { byKey, originalClassName, standInClass } from "../model/volumes.ts";
-import { type Attachment, Attachments } from "../objects/attachment.ts";
+import { type Attachment, Attachments, noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 
@@ -120,8 +120,12 @@ function disksOf({ objects }: ClusterContents): Disk[] {
     if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
     if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];
     const storageClass = classes.get(storageClassNameOf(claim) ?? "");
+    // Without a provisioner, nothing shows what kind of volume a claim is already bound to.
+    if (found !== undefined && (storageClass?.provisioner ?? noProvisioner) === noProvisioner) {
+      return [{ claim, volume, attachment: "required" }];
+    }
     // A claim with neither a volume nor a class keeps its pods from being scheduled at all.
-    if (storageClass === undefined) return found === undefined ? [] : [{ claim, volume, attachment: "required" }];
+    if (storageClass === undefined) return [];
     const attachment = attachments.ofClass(originalClassName(storageClass), storageClass.provisioner);
     return [{ claim, volume, attachment }];
   });

@@ -117,16 +117,23 @@ Deno.test("a claim that the dump lacks has the access mode of the manifests, or 
   assert.equal(await answerWith("ReadWriteMany"), "fits");
 });
 
-Deno.test("a disk whose volume the dump lacks may span zones", async () => {
-  const spec = { accessModes: ["ReadWriteOnce"], volumeName: "disk", resources: { requests: storage } };
+Deno.test("a volume that the dump lacks may be a disk that spans zones, whatever the other static volumes are", async () => {
+  const fields = { accessModes: ["ReadWriteOnce"], storageClassName: "static" };
+  const spec = { ...fields, volumeName: "disk", resources: { requests: storage } };
   const cluster = [
     node("n0", { zone: "a" }),
     node("n1", { zone: "b" }),
     objectOf("v1", "PersistentVolumeClaim", "data", { spec }),
     ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
   ];
+  const unrelated = [
+    objectOf("storage.k8s.io/v1", "StorageClass", "static", { provisioner: "kubernetes.io/no-provisioner" }),
+    objectOf("v1", "PersistentVolume", "other", { spec: { ...fields, capacity: storage, hostPath: { path: "/a" } } }),
+  ];
   const manifests = { "app.yaml": [workload("Deployment", "web", 1, requesting(2, mounting))] };
-  assert.equal(textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), doubted);
+  for (const objects of [cluster, [...cluster, ...unrelated]]) {
+    assert.equal(textOf(answerIn(await benchOn(objects, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), doubted);
+  }
 });
 
 Deno.test("replicas that share a new disk are doubted on any two nodes, since the disk may span zones", async () => {
