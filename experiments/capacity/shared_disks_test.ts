@@ -102,7 +102,7 @@ Deno.test("a driver's name exempts its volumes only as a stated assumption, and 
 });
 
 Deno.test("a claim that the dump lacks has the access mode of the manifests, or else is named as unchecked", async () => {
-  const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
+  const cluster: object[] = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
   async function answerWith(...modes: string[]): Promise<string> {
     const claims = modes.map((mode) =>
       objectOf("v1", "PersistentVolumeClaim", "data", {
@@ -115,6 +115,11 @@ Deno.test("a claim that the dump lacks has the access mode of the manifests, or 
   assert.equal(await answerWith(), assumed);
   assert.equal(await answerWith("ReadWriteOnce"), doubted);
   assert.equal(await answerWith("ReadWriteMany"), "fits");
+  cluster.push({
+    ...workload("Deployment", "web", 1, requesting(1, mounting)),
+    status: { replicas: 1, updatedReplicas: 1 },
+  });
+  assert.equal(await answerWith("ReadWriteOncePod"), "unknown: rollout-may-stick");
 });
 
 Deno.test("a volume that the dump lacks may be a disk that spans zones, whatever the other static volumes are", async () => {

@@ -149,10 +149,15 @@ export const plainSentences = {
     return `Not every reason to refuse an update is checked${uncompared}; ` +
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
+  "expansion-assumed": withAdvice(
+    listing("These claims grow, which their StorageClass is taken to allow"),
+    "To check that, add storageclasses to the dump.",
+  ),
   "rollout-may-stick": withAdvice(
     listing("These workloads may get stuck during the rollouts, because a new pod may find no free node or quota"),
     "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
-      "If a quota on ReplicaSets or ControllerRevisions is full, raise it.",
+      "If a quota on ReplicaSets or ControllerRevisions is full, raise it. " +
+      "Room does not help if the old pod holds a ReadWriteOncePod claim that the new one needs.",
   ),
   "neighbour-may-start": withAdvice(
     listing(

@@ -151,6 +151,9 @@ Deno.test("a claim may grow if the class in its old annotation allows that", asy
     objectOf("storage.k8s.io/v1 StorageClass", "old", { provisioner: "a", allowVolumeExpansion });
   assert.match(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /^fits/);
   assert.match(await add([claimOf("1Gi"), classOf(false)], [claimOf("2Gi"), webWith()]), /^does not fit.*resize/);
+  assert.match(await add([claimOf("1Gi")], [claimOf("2Gi"), webWith()]), /^fits.*claims grow.*data/);
+  assert.doesNotMatch(await add([claimOf("1Gi")], [claimOf("1Gi"), webWith()]), /claims grow/);
+  assert.doesNotMatch(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /claims grow/);
 });
 
 Deno.test("policies judge the ReplicaSet of a Deployment and the Job of a CronJob, and pods by names of real length", async () => {

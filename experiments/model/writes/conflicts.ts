@@ -1,9 +1,10 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Job, Pod } from "../../../api/gen/types.ts";
+import type { Job, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { tryParseQuantity } from "../../../api/quantity.ts";
+import { requestedSize } from "../../../api/volume_binding.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
@@ -153,10 +154,18 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
   const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
+  const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
   return [
     { code: "omitted-fields-removed", verdict: "fits", about: [] },
     { code: "update-partly-checked", verdict: "fits", about: others.map((object) => ({ object })) },
+    ...remarkOn("fits", "expansion-assumed", hasClasses ? [] : growingClaimsOf(given, cluster)),
   ];
+}
+
+function growingClaimsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+  const claimsIn = (objects: readonly KubeObject[]) => ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
+  const sizes = new Map(claimsIn(cluster).map((each) => [nameOf(each), requestedSize(each)]));
+  return claimsIn(given).filter((each) => requestedSize(each) > (sizes.get(nameOf(each)) ?? Infinity)).map(nameOf);
 }
 
 /** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */
