@@ -35,6 +35,7 @@ import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
+import { volumeDriverRemarks } from "./volume_drivers.ts";
 
 type Result = ScenarioResult & Partial<FewestNodesResult>;
 
@@ -95,6 +96,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const created = pods.filter(({ isEvicted, source, state }) =>
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
+  const added = [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))];
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
   const allRemarks = [
@@ -106,12 +108,13 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     defaultsRemarks(contents, {
       replacements: replacements.map(({ source }) => source),
       created: created.map(({ source }) => source),
-      added: [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))],
+      added,
     }),
     replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation),
+    volumeDriverRemarks(contents, simulation, added.map(({ pod }) => pod), replaced.map(({ pod }) => pod)),
     remarkOn(
       "unknown",
       "rollout-may-stick",

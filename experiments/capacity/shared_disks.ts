@@ -1,21 +1,14 @@
 /** The scheduler ignores that only one node can attach a disk, so a pod that has a node may wait there for good. */
-import type {
-  Deployment,
-  Node,
-  PersistentVolume,
-  PersistentVolumeClaim,
-  Pod,
-  StorageClass,
-} from "../../api/gen/types.ts";
-import { claimKeysOf, isAccessibleFromNode, storageClassNameOf } from "../../api/volume_binding.ts";
+import type { Deployment, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
+import { claimKeysOf, storageClassNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../model/contents.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
-import { isKeptOff } from "../model/same_place.ts";
-import { byKey, originalClassName, standInClass } from "../model/volumes.ts";
+import { mayUse } from "../model/same_place.ts";
+import { byKey, isStandIn, originalClassName } from "../model/volumes.ts";
 import { type Attachment, Attachments, noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
@@ -85,11 +78,6 @@ export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simula
   ];
 }
 
-function mayUse(pod: Readonly<Pod>, volume: PersistentVolume | undefined, node: Readonly<Node>): boolean {
-  if (pod.spec?.nodeName) return pod.spec.nodeName === keyOf(node);
-  return isAccessibleFromNode(volume ?? {}, node) && !isKeptOff(pod, node);
-}
-
 function byClaim(pods: readonly ClusterPod[]): Map<string, ClusterPod[]> {
   const users = new Map<string, ClusterPod[]>();
   for (const each of pods) for (const key of claimKeysOf(each.pod)) users.getOrInsert(key, []).push(each);
@@ -115,7 +103,7 @@ function disksOf({ objects }: ClusterContents): Disk[] {
   return claims.flatMap((claim): Disk[] => {
     const { accessModes, volumeName = "" } = claim.spec ?? {};
     const found = volumes.get(volumeName);
-    const volume = found?.spec?.csi?.driver === standInClass.provisioner ? undefined : found;
+    const volume = found !== undefined && isStandIn(found) ? undefined : found;
     if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
     if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
     if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];

@@ -1,10 +1,12 @@
 /** Tells whether the successor of a pod can take that pod's place without asking the scheduler. */
-import type { Node, Pod } from "../../api/gen/types.ts";
+import type { Node, PersistentVolume, Pod } from "../../api/gen/types.ts";
 import { clone, equalJson } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { compileAffinity, matchesRequiredAffinity } from "../../api/node_selector.ts";
 import { findUntoleratedTaint } from "../../api/pods.ts";
 import { setPodDefaults } from "../../api/rules/pod_defaults.ts";
+import { isAccessibleFromNode } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/cache.ts";
 import { hostPortsOf } from "../../scheduler/core/host_ports.ts";
 import { inlineDisksOf } from "../../scheduler/core/volumes.ts";
 import { podPartOf } from "../objects/objects.ts";
@@ -56,4 +58,10 @@ export function isKeptOff(pod: Readonly<Pod>, node: Readonly<Node> | undefined):
     "NoExecute",
   ]);
   return taint !== undefined || !matchesRequiredAffinity(compileAffinity(pod), node);
+}
+
+/** Returns whether a pod may get a node from which it reaches a volume. Every node reaches one that is not known. */
+export function mayUse(pod: Readonly<Pod>, volume: PersistentVolume | undefined, node: Readonly<Node>): boolean {
+  if (pod.spec?.nodeName) return pod.spec.nodeName === keyOf(node);
+  return isAccessibleFromNode(volume ?? {}, node) && !isKeptOff(pod, node);
 }

@@ -73,6 +73,11 @@ export function newVolume(claim: Claim, topology: Labels, driver: string): Persi
   return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name }, spec };
 }
 
+/** Returns whether a volume takes the place of one that the dump lacks. */
+export function isStandIn({ spec }: Readonly<PersistentVolume>): boolean {
+  return spec?.csi?.driver === standInClass.provisioner;
+}
+
 function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
   const metadata = { ...splitKey(keyOf(claim)) };
@@ -101,10 +106,11 @@ export function standInsForStorage(
     // If the dump has claims, one that a pending pod lacks is the reason why it is pending.
     if (known === undefined && node === undefined && listedKinds.has("PersistentVolumeClaim")) continue;
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
+    if (claim.status?.phase === "Lost") continue;
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     if (volume !== undefined) {
       // Files that are written by hand have no status.
-      if (claim.status?.phase !== "Lost") objects.push(...bound(claim, volume));
+      objects.push(...bound(claim, volume));
       continue;
     }
     if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {

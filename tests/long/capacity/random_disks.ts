@@ -35,9 +35,11 @@ export function randomDisks(seed: number): Installation {
     for (const { metadata = {} } of nodes) metadata.annotations = { [attachesAnnotation]: "true" };
   }
   draft.claim = "own";
-  const replicas = isImmediate ? 2 : pick(random, [1, 1, 2]);
+  // Some regional cases install one replica, and only the last node has its driver.
+  const lacksDriver = seed % 15 === 0;
+  const replicas = lacksDriver ? 1 : isImmediate ? 2 : pick(random, [1, 1, 2]);
   draft.shape = { ...draft.shape, cpu: "500m", replicas };
-  if (!isImmediate && random.int(4) > 0) {
+  if (!isImmediate && !lacksDriver && random.int(4) > 0) {
     draft.earlierShape = { ...draft.shape, replicas: 1, cpu: pick(random, ["250m", "500m"]) };
   }
   draft.keepsAnnotation = random.int(4) === 0;
@@ -47,6 +49,15 @@ export function randomDisks(seed: number): Installation {
   const isChanged = !draft.keepsAnnotation || draft.earlierShape?.cpu !== draft.shape.cpu;
   const overlaps = replicas > 1 || draft.surges && draft.earlierShape !== undefined && isChanged;
   draft.mayBeUnknown = overlaps && isDisk && !isPinned;
+  if (lacksDriver) {
+    for (const [i, { metadata: { name = "" } = {} }] of nodes.entries()) {
+      const spec = { drivers: i === nodes.length - 1 ? [{ name: provisioner, nodeID: name }] : [] };
+      draft.present.push(
+        Object.assign({ apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name } }, { spec }),
+      );
+    }
+    draft.mayBeUnknown = true;
+  }
   const installation = installationOf(draft);
   const claims = ofKind(installation.application, "PersistentVolumeClaim");
   for (const { metadata = {} } of isImmediate ? claims : []) {

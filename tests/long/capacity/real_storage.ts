@@ -1,5 +1,6 @@
 /** Plays the storage drivers of a real control plane: zonal disks, disks for every zone, and directories on a node with and without a limit. */
 import type {
+  CSINode,
   CSIStorageCapacity,
   Node,
   PersistentVolume,
@@ -47,9 +48,14 @@ export class RealStorage {
     for (const claim of claims) await this.#provision(claim);
   }
 
-  /** Grants every request, so that only Kubernetes's controller keeps a volume from a second node. */
+  /**
+   * Grants every request, so that only Kubernetes's controller keeps a volume from a second node. The exception is a
+   * node whose CSINode lacks the driver, which the external-attacher refuses. @see its pkg/controller/csi_handler.go
+   */
   async attach(attachments: readonly VolumeAttachment[]): Promise<void> {
-    for (const { metadata: { name = "" } = {} } of attachments.filter(({ status }) => !status?.attached)) {
+    for (const { metadata: { name = "" } = {}, spec } of attachments.filter(({ status }) => !status?.attached)) {
+      const csiNode = await this.#client.get<CSINode>(resources.csiNodes, spec.nodeName).catch(nullIfNotFound);
+      if (csiNode !== null && !csiNode.spec.drivers?.some((each) => each.name === spec.attacher)) continue;
       const patch = { status: { attached: true } };
       await this.#client.patch(resources.volumeAttachments, { name, subresource: "status" }, "merge", patch)
         .catch(nullIfNotFound);

@@ -1,0 +1,79 @@
+/** `tests/soak/installation_test.ts` compares the cases with a missing driver with Kubernetes. */
+import assert from "node:assert/strict";
+import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { hostLabel } from "../objects/shapes.ts";
+
+const driver = "example.com";
+const accessModes = ["ReadWriteMany"];
+const storage = { storage: "1Gi" };
+const mounting = { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] };
+const claim = (spec: object) =>
+  objectOf("v1", "PersistentVolumeClaim", "data", { spec: { accessModes, resources: { requests: storage }, ...spec } });
+const volume = objectOf("v1", "PersistentVolume", "disk", {
+  spec: { accessModes, capacity: storage, csi: { driver, volumeHandle: "a" } },
+});
+const bound = [claim({ volumeName: "disk" }), volume];
+const csiNode = (name: string, ...drivers: string[]) =>
+  objectOf("storage.k8s.io/v1", "CSINode", name, {
+    spec: { drivers: drivers.map((each) => ({ name: each, nodeID: name })) },
+  });
+
+const codes: readonly string[] = ["driver-may-be-missing", "provisioning-assumed", "volumes-partly-known"];
+
+/** Returns the verdict, and those codes among its remarks. */
+async function answerFor(cluster: readonly object[], pod: object = mounting, ...others: object[]): Promise<string> {
+  const nodes = ["n0", "n1"].map((name) => node(name))
+    .map((each) => ({ ...each, metadata: { ...each.metadata, uid: each.metadata?.name } }));
+  const files = { "app.yaml": [...others, workload("Deployment", "web", 1, requesting(1, pod))] };
+  const { verdict, remarks } = answerIn(
+    await benchOn([...nodes, ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), files),
+  );
+  const own = remarks.filter(({ code }) => codes.includes(code));
+  return [verdict, ...own.map(({ code }) => code)].join(": ");
+}
+
+Deno.test("a pod is doubted if it may get a node that lacks the driver of its volume", async () => {
+  const partly = [csiNode("n0", driver), csiNode("n1")];
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: driver });
+  assert.equal(await answerFor([...bound, ...partly]), "unknown: driver-may-be-missing");
+  assert.equal(
+    await answerFor([storageClass, ...partly], mounting, claim({ storageClassName: "files" })),
+    "unknown: driver-may-be-missing: provisioning-assumed: volumes-partly-known",
+  );
+  assert.equal(await answerFor([...bound, ...partly], { ...mounting, nodeSelector: { [hostLabel]: "n0" } }), "fits");
+  assert.equal(await answerFor([...bound, csiNode("n0", driver), csiNode("n1", driver)]), "fits");
+});
+
+Deno.test("the replacement of a removed node's pod is doubted if the other node lacks its driver", async () => {
+  const cluster = [node("n0"), node("n1"), ...bound, ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
+  const verdictWith = async (...drivers: string[]) =>
+    answerIn(
+      await benchOn([...cluster, csiNode("n0", driver), csiNode("n1", ...drivers)], () => ({ withoutNodes: ["n0"] })),
+    ).verdict;
+  assert.deepEqual([await verdictWith(), await verdictWith(driver)], ["unknown", "fits"]);
+});
+
+Deno.test("the answer says if the dump lacks a kind that volumes need", async () => {
+  const csiNodes = [csiNode("n0", driver), csiNode("n1", driver)];
+  const running = podsOf("Deployment", "other", ["n0"], requesting(1, mounting));
+  assert.equal(await answerFor(bound), "fits: volumes-partly-known");
+  assert.equal(
+    await answerFor([claim({ volumeName: "disk" }), ...csiNodes, ...running]),
+    "fits: volumes-partly-known",
+  );
+  assert.equal(await answerFor([...bound, ...csiNodes, ...running]), "fits");
+  assert.equal(await answerFor(bound, {}), "fits");
+});
+
+Deno.test("the answer names a new claim, whose provisioner may not run or may refuse it", async () => {
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/files" });
+  const cluster = [volume, csiNode("n0"), csiNode("n1")];
+  const manifests = [storageClass, claim({ storageClassName: "files" })];
+  assert.equal(await answerFor(cluster, mounting, ...manifests), "fits: provisioning-assumed");
+});
+
+Deno.test("a claim that has lost its volume gets no stand-in, even if the dump has no volume at all", async () => {
+  const lost = { ...claim({ volumeName: "disk" }), status: { phase: "Lost" } };
+  assert.match(await answerFor([lost]), /^does not fit/);
+});
