@@ -97,6 +97,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
   const added = [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))];
+  const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
   const allRemarks = [
@@ -114,7 +115,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation),
-    volumeDriverRemarks(contents, simulation, added.map(({ pod }) => pod), replaced.map(({ pod }) => pod)),
+    volumeDriverRemarks(contents, simulation, added.map(({ pod }) => pod), [...moved].map(({ pod }) => pod)),
     remarkOn(
       "unknown",
       "rollout-may-stick",

@@ -18,14 +18,14 @@ interface Mount {
   readonly driver: string | undefined;
 }
 
-/** @param replaced the pods of removed nodes, which still name those nodes */
+/** @param moved the pods that get another node, and still name their old one */
 export function volumeDriverRemarks(
   contents: ClusterContents,
   simulation: Simulation,
   added: readonly Pod[],
-  replaced: readonly Pod[],
+  moved: readonly Pod[],
 ): Remark[] {
-  const replacements = replaced.map((pod) => ({ ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } }));
+  const replacements = moved.map((pod) => ({ ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } }));
   const pods = [...added, ...replacements].filter((pod) => claimKeysOf(pod).length > 0);
   if (pods.length === 0) return [];
   const mounts = mountsOf(contents, pods);

@@ -77,3 +77,17 @@ Deno.test("a claim that has lost its volume gets no stand-in, even if the dump h
   const lost = { ...claim({ volumeName: "disk" }), status: { phase: "Lost" } };
   assert.match(await answerFor([lost]), /^does not fit/);
 });
+
+Deno.test("--fewest-nodes doubts a pod that it moves to a node without its driver", async () => {
+  const cluster = [
+    node("n0"),
+    node("n1", { cpu: 64 }),
+    ...bound,
+    csiNode("n0", driver),
+    csiNode("n1"),
+    ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
+    ...podsOf("Deployment", "large", ["n1"], requesting(32)),
+  ];
+  const { verdict, remarks } = answerIn(await benchOn(cluster, () => ({ fewestNodes: true })));
+  assert.deepEqual([verdict, remarks.map(({ code }) => code)], ["unknown", ["driver-may-be-missing"]]);
+});
