@@ -140,6 +140,21 @@ export function volumeMismatchReason(
     : "incompatible accessMode";
 }
 
+/** Returns upstream's message for why an unbound claim does not get the volume that it names, or null if it does. */
+export function bindingRefusalOf(
+  volume: Readonly<PersistentVolume>,
+  claim: Readonly<PersistentVolumeClaim>,
+): string | null {
+  const { name, deletionTimestamp } = volume.metadata ?? {};
+  if (volume.spec?.claimRef !== undefined) {
+    return isReservedFor(volume, claim) ? null : `volume "${name}" already bound to a different claim.`;
+  }
+  const reason = deletionTimestamp === undefined
+    ? volumeMismatchReason(volume, claim)
+    : `the volume is marked for deletion "${name}"`;
+  return reason === null ? null : `Cannot bind to requested volume "${name}": ${reason}`;
+}
+
 /**
  * Picks a volume for the claim: a pre-bound one on any node, or else the smallest available one that satisfies it.
  * @param node the first pod's node; null ignores node affinity; `later` accepts only a pre-bound volume

@@ -5,10 +5,10 @@ import { persistentVolumeClaims, persistentVolumes } from "../../api/resources.t
 import {
   bestVolume,
   bindingAnnotations,
+  bindingRefusalOf,
   isReservedFor,
   requestedSize,
   storageClassNameOf,
-  volumeMismatchReason,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
 import { type Action, type Decision, eventsFor, makeDecision } from "./action.ts";
@@ -94,18 +94,11 @@ function provision({ claim, storageClass, canProvision }: ClaimView, className: 
 
 function reconcileNamed({ claim, named }: ClaimView): Decision {
   if (named === undefined) return makeDecision([]);
+  const message = bindingRefusalOf(named, claim);
+  if (message === null) return makeDecision(bind(named, claim));
+  const reason = named.spec?.claimRef === undefined ? "VolumeMismatch" : "FailedBinding";
   const announce = eventsFor(persistentVolumeClaims, claim);
-  if (named.spec?.claimRef === undefined) {
-    const reason = named.metadata?.deletionTimestamp === undefined
-      ? volumeMismatchReason(named, claim)
-      : `the volume is marked for deletion "${named.metadata.name}"`;
-    if (reason === null) return makeDecision(bind(named, claim));
-    const message = `Cannot bind to requested volume "${named.metadata?.name}": ${reason}`;
-    return makeDecision([{ kind: "announce", event: announce("Warning", "VolumeMismatch", message) }]);
-  }
-  if (isReservedFor(named, claim)) return makeDecision(bind(named, claim));
-  const message = `volume "${named.metadata?.name}" already bound to a different claim.`;
-  return makeDecision([{ kind: "announce", event: announce("Warning", "FailedBinding", message) }]);
+  return makeDecision([{ kind: "announce", event: announce("Warning", reason, message) }]);
 }
 
 function reconcileBound(view: ClaimView): Decision {

@@ -1,10 +1,10 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
 import type { CSINode, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
-import { claimKeysOf, storageClassNameOf } from "../../api/volume_binding.ts";
+import { bindingRefusalOf, claimKeysOf, storageClassNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
-import { type Remark, remarkOn } from "../model/remark.ts";
+import { type Mention, type Remark, remarkOn } from "../model/remark.ts";
 import { mayUse } from "../model/same_place.ts";
 import { byKey, isStandIn } from "../model/volumes.ts";
 import { noProvisioner } from "../objects/attachment.ts";
@@ -29,12 +29,16 @@ export function volumeDriverRemarks(
   const pods = [...added, ...replacements].filter((pod) => claimKeysOf(pod).length > 0);
   if (pods.length === 0) return [];
   const mounts = mountsOf(contents, pods);
-  const doubts = remarkOn("unknown", "driver-may-be-missing", claimsIn(withoutDriver(contents, simulation, mounts)));
+  const found = [
+    ...remarkOn("unknown", "driver-may-be-missing", claimsIn(withoutDriver(contents, simulation, mounts))),
+    // The pods of such a claim get no node, which decides the verdict.
+    ...remarkOn("fits", "volume-not-bound", refusedBindingsIn(mounts)),
+  ];
   // Nodes without a UID are not from a real cluster, so they have neither drivers nor limits.
-  if (contents.nodes.every(({ metadata }) => metadata?.uid === undefined)) return doubts;
+  if (contents.nodes.every(({ metadata }) => metadata?.uid === undefined)) return found;
   const provisioned = mounts.filter(({ volume, driver = noProvisioner }) => !volume && driver !== noProvisioner);
   return [
-    ...doubts,
+    ...found,
     ...remarkOn("fits", "provisioning-assumed", claimsIn(provisioned)),
     ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents)),
   ];
@@ -42,6 +46,16 @@ export function volumeDriverRemarks(
 
 function claimsIn(mounts: readonly Mount[]): Set<string> {
   return new Set(mounts.map(({ claim }) => nameOf(claim)));
+}
+
+/** The scheduler says only that such a claim is unbound. */
+function refusedBindingsIn(mounts: readonly Mount[]): Iterable<Mention> {
+  const refused = new Map<string, Mention>();
+  for (const { claim, volume } of mounts) {
+    const reason = volume === undefined || claim.status?.phase === "Bound" ? null : bindingRefusalOf(volume, claim);
+    if (reason !== null) refused.set(nameOf(claim), { object: nameOf(claim), reason });
+  }
+  return refused.values();
 }
 
 function mountsOf({ objects }: ClusterContents, pods: readonly Pod[]): Mount[] {

@@ -91,3 +91,43 @@ Deno.test("--fewest-nodes doubts a pod that it moves to a node without its drive
   const { verdict, remarks } = answerIn(await benchOn(cluster, () => ({ fewestNodes: true })));
   assert.deepEqual([verdict, remarks.map(({ code }) => code)], ["unknown", ["driver-may-be-missing"]]);
 });
+
+Deno.test("a new claim without a class gets the default one, and then no volume without a class", async () => {
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const fields = { metadata: { name: "usual", annotations }, provisioner: "kubernetes.io/no-provisioner" };
+  const available = { ...volume, status: { phase: "Available" } };
+  for (const spec of [{ volumeName: "disk" }, {}]) {
+    assert.match(await answerFor([available], mounting, claim(spec)), /^fits/);
+    const cluster = [available, objectOf("storage.k8s.io/v1", "StorageClass", "usual", fields)];
+    assert.match(await answerFor(cluster, mounting, claim(spec)), /^does not fit/);
+  }
+});
+
+Deno.test("a claim gets the volume that it names only if Kubernetes would bind them, and the answer says why not", async () => {
+  async function summaryFor(volumeSpec: object, claimSpec: object, isPresent = false): Promise<string> {
+    const spec = { accessModes, capacity: storage, hostPath: { path: "/a" }, ...volumeSpec };
+    const named = {
+      ...claim({ volumeName: "disk", storageClassName: "", ...claimSpec }),
+      status: { phase: "Pending" },
+    };
+    const cluster = [node("n0"), objectOf("v1", "PersistentVolume", "disk", { spec }), ...isPresent ? [named] : []];
+    const files = {
+      "app.yaml": [...isPresent ? [] : [named], workload("Deployment", "web", 1, requesting(1, mounting))],
+    };
+    const { verdict, summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files));
+    return `${verdict}: ${summary}`;
+  }
+  const claimRef = { namespace: "default", name: "data" };
+  const small = { capacity: { storage: "1Mi" } };
+  for (const isPresent of [false, true]) {
+    assert.match(await summaryFor({}, {}, isPresent), /^fits/);
+    assert.match(await summaryFor({ ...small, claimRef }, {}, isPresent), /^fits/);
+    assert.match(await summaryFor(small, {}, isPresent), /^does not fit.*too small/);
+    assert.match(await summaryFor({ storageClassName: "a" }, {}, isPresent), /^does not fit.*storageClassName/);
+    assert.match(await summaryFor({}, { volumeMode: "Block" }, isPresent), /^does not fit.*volumeMode/);
+    assert.match(
+      await summaryFor({ claimRef: { ...claimRef, uid: "old" } }, {}, isPresent),
+      /^does not fit.*different/,
+    );
+  }
+});

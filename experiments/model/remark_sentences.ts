@@ -216,6 +216,7 @@ export const plainSentences = {
     listing("A new pod may never start, because it may get a node that lacks the CSI driver of one of these claims"),
     "Run the driver on those nodes, or keep the pods off them.",
   ),
+  "volume-not-bound": unchecked("These claims do not get the volumes that they name"),
   "provisioning-assumed": listing("No storage driver runs, so these claims are taken to get their new volumes"),
   "volumes-partly-known": listing(
     "Which nodes reach a volume, and how many a node may attach, is partly assumed, since the input has none of these",

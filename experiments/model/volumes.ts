@@ -4,6 +4,7 @@ import type { Labels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import {
   bestVolume,
+  bindingRefusalOf,
   claimKeysOf,
   defaultClassAnnotations,
   storageClassNameOf,
@@ -110,7 +111,8 @@ export function standInsForStorage(
     const volume = volumes.get(claim.spec?.volumeName ?? "");
     if (volume !== undefined) {
       // Files that are written by hand have no status.
-      objects.push(...bound(claim, volume));
+      const isRefused = claim.status?.phase === "Pending" && bindingRefusalOf(volume, claim) !== null;
+      if (!isRefused) objects.push(...bound(claim, volume));
       continue;
     }
     if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
@@ -165,17 +167,19 @@ export function createClaims(
     )
       .map((volume) => ({ ...volume, status: { phase: "Available", ...volume.status } })),
   );
+  const present = byKey(ofKind(objects, "PersistentVolumeClaim"));
   const created: KubeObject[] = [];
   const assumptions: Assumption[] = [];
   for (const given of claims) {
     // The controller offers the volumes without a class to a waiting claim before it gives it a new default class.
-    const isServed = given.status?.phase === "Pending" && bestVolume(given, free, null) !== undefined;
+    const isServed = present.has(keyOf(given)) && given.status?.phase === "Pending" &&
+      bestVolume(given, free, null) !== undefined;
     const claim = isServed && storageClassNameOf(given) === undefined ? given : withClass(given);
     const name = storageClassNameOf(claim);
     const storageClass = classes.find(({ metadata }) => metadata?.name === name);
     const volumeName = claim.spec?.volumeName;
     const volume = volumeName
-      ? free.values().find((each) => keyOf(each) === volumeName)
+      ? free.values().find((each) => keyOf(each) === volumeName && bindingRefusalOf(each, claim) === null)
       : bestVolume(claim, free, waitsForConsumer(storageClass) ? "later" : null);
     const isProvisioned = storageClass?.provisioner.startsWith("kubernetes.io/no-provisioner") === false;
     if (volume !== undefined) {

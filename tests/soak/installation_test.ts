@@ -29,6 +29,7 @@ import {
   unusualPort,
 } from "../long/capacity/random_installation.ts";
 import { firstLeftoverSeed, randomLeftovers } from "../long/capacity/random_leftovers.ts";
+import { firstNamedVolumeSeed, randomNamedVolume } from "../long/capacity/random_named_volumes.ts";
 import { definitionOf, isRelease, randomRelease } from "../long/capacity/random_release.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { RealHelm } from "../long/capacity/real_helm.ts";
@@ -45,8 +46,9 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * `INSTALLATION_HELM=3` takes Helm 3 instead of 4. The seeds from 10,001 on try the apiserver's admission plug-ins and
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
  * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, those from 25,001 on
- * upgrades of patched objects, those from 30,001 on upgrades after a failed one, and those from 35,001 on pods that
- * share a disk. Without `INSTALLATION_SEED`, between a tenth and a half as many of each range follow the others.
+ * upgrades of patched objects, those from 30,001 on upgrades after a failed one, those from 35,001 on pods that
+ * share a disk, and those from 37,001 on claims that name their volume.
+ * Without `INSTALLATION_SEED`, between a tenth and a half as many of each range follow the others.
  */
 
 const seeds = numberVariable("INSTALLATION_SEEDS", 20);
@@ -324,6 +326,7 @@ function isAdmissionCase({ namespace }: Installation): boolean {
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstNamedVolumeSeed) return randomNamedVolume(seed);
   if (seed >= firstDiskSeed) return randomDisks(seed);
   if (seed >= firstFailedUpgradeSeed) return randomFailedUpgrade(seed);
   if (seed >= firstEditSeed) return randomEdit(seed);
@@ -353,6 +356,7 @@ testWith(
       seedRange(firstEditSeed, Math.floor(seeds / 5)),
       seedRange(firstFailedUpgradeSeed, Math.floor(seeds / 10)),
       seedRange(firstDiskSeed, Math.floor(seeds / 10)),
+      seedRange(firstNamedVolumeSeed, Math.floor(seeds / 10)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;

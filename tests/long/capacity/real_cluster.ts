@@ -103,6 +103,8 @@ export class RealCluster implements AsyncDisposable {
     upstream.startControllerManager([
       `--controllers=${controllers}`,
       "--horizontal-pod-autoscaler-sync-period=500ms",
+      // A binding that fails on a conflict is tried again only after this period, which is 15 s by default.
+      "--pvclaimbinder-sync-period=2s",
       // The attach-detach controller creates this directory, by default under /usr.
       `--flex-volume-plugin-dir=${upstream.kubeconfig}.plugins`,
     ]);

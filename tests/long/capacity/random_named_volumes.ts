@@ -1,0 +1,50 @@
+/** Generates a claim that names its volume, which Kubernetes's volume controller may refuse to bind. */
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import { ofKind } from "../../../experiments/objects/objects.ts";
+import { pick } from "../../kit/random.ts";
+import { Draft, type Installation, installationOf } from "./random_installation.ts";
+
+export const firstNamedVolumeSeed = 37_001;
+
+export function randomNamedVolume(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  const { random, namespace } = draft;
+  const rarely = <T>(usual: T, ...others: T[]): T => random.int(5) === 0 ? pick(random, others) : usual;
+  const storageClassName = pick(random, ["", "manual"]);
+  const own = { namespace, name: "data" };
+  // A reference with another UID is that of a deleted claim, whose volume was retained.
+  const claimRef = pick(random, [undefined, undefined, undefined, own, { ...own, uid: "old" }, {
+    ...own,
+    name: "other",
+  }]);
+  const volume: PersistentVolume = {
+    apiVersion: "v1",
+    kind: "PersistentVolume",
+    metadata: { name: namespace },
+    spec: {
+      accessModes: [rarely("ReadWriteMany", "ReadWriteOnce")],
+      capacity: { storage: rarely("4Gi", "1Gi") },
+      storageClassName,
+      hostPath: { path: "/data" },
+      ...claimRef && { claimRef },
+    },
+  };
+  const claimSpec = {
+    accessModes: ["ReadWriteMany"],
+    resources: { requests: { storage: "2Gi" } },
+    volumeName: namespace,
+    // A claim without a class gets the default one.
+    ...rarely<object>({ storageClassName }, {}, { storageClassName: "other" }),
+  };
+  // Either object may be in the cluster already.
+  const present = pick(random, ["none", "volume", "both"]);
+  (present === "none" ? draft.others : draft.present).push(volume);
+  if (present === "both") draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: claimSpec }));
+  draft.claim = present === "both" ? "named" : "own";
+  draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  const installation = installationOf(draft);
+  for (const claim of ofKind<PersistentVolumeClaim>(installation.application, "PersistentVolumeClaim")) {
+    claim.spec = claimSpec;
+  }
+  return installation;
+}
