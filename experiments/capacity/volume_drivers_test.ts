@@ -131,3 +131,25 @@ Deno.test("a claim gets the volume that it names only if Kubernetes would bind t
     );
   }
 });
+
+Deno.test("a named volume is not refused for what the input leaves out", async () => {
+  const spec = { accessModes, capacity: storage, storageClassName: "gp", hostPath: { path: "/a" } };
+  const classed = objectOf("v1", "PersistentVolume", "disk", { spec });
+  const named = claim({ volumeName: "disk" });
+  // Without any StorageClass, the default one is unknown.
+  assert.match(await answerFor([classed], mounting, named), /^fits/);
+  // A hand-written claim has no status, but its running pod shows that it is bound.
+  const running = podsOf("Deployment", "other", ["n0"], requesting(1, mounting));
+  assert.match(await answerFor([classed, named, ...running]), /^fits/);
+});
+
+Deno.test("a pending claim gets the absent volume that it names only from manifests that bring a fitting one", async () => {
+  const volumeOf = (name: string, size: string) =>
+    objectOf("v1", "PersistentVolume", name, {
+      spec: { accessModes, capacity: { storage: size }, hostPath: { path: "/a" } },
+    });
+  const cluster = [volumeOf("other", "1Gi"), { ...claim({ volumeName: "disk" }), status: { phase: "Pending" } }];
+  assert.match(await answerFor(cluster), /^does not fit/);
+  assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Mi")), /^does not fit/);
+  assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Gi")), /^fits/);
+});

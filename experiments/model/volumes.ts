@@ -109,12 +109,13 @@ export function standInsForStorage(
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
     if (claim.status?.phase === "Lost") continue;
     const volume = volumes.get(claim.spec?.volumeName ?? "");
+    // A hand-written claim is Pending by default, so a pod that runs with it shows better that it is bound.
+    const isWaiting = claim.status?.phase === "Pending" && node === undefined;
     if (volume !== undefined) {
-      // Files that are written by hand have no status.
-      const isRefused = claim.status?.phase === "Pending" && bindingRefusalOf(volume, claim) !== null;
-      if (!isRefused) objects.push(...bound(claim, volume));
+      if (!isWaiting || bindingRefusalOf(volume, claim) === null) objects.push(...bound(claim, volume));
       continue;
     }
+    if (isWaiting && claim.spec?.volumeName && listedKinds.has("PersistentVolume")) continue;
     if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
       continue;
     }
@@ -170,11 +171,24 @@ export function createClaims(
   const present = byKey(ofKind(objects, "PersistentVolumeClaim"));
   const created: KubeObject[] = [];
   const assumptions: Assumption[] = [];
-  for (const given of claims) {
+  const knowsClasses = classes.length > 0 || listedKinds.has("StorageClass");
+
+  /** Returns a claim with the class that it has when the volume controller looks for its volume. */
+  function withEffectiveClass(given: Claim): Claim {
+    if (storageClassNameOf(given) !== undefined) return withClass(given);
+    const { volumeName } = given.spec ?? {};
     // The controller offers the volumes without a class to a waiting claim before it gives it a new default class.
-    const isServed = present.has(keyOf(given)) && given.status?.phase === "Pending" &&
-      bestVolume(given, free, null) !== undefined;
-    const claim = isServed && storageClassNameOf(given) === undefined ? given : withClass(given);
+    const isWaiting = present.has(keyOf(given)) && given.status?.phase === "Pending";
+    if (isWaiting && (volumeName || bestVolume(given, free, null) !== undefined)) return given;
+    const named = knowsClasses ? undefined : free.values().find((each) => keyOf(each) === volumeName);
+    if (named === undefined) return withClass(given);
+    const assumed = "The input has no StorageClass, so the default class is taken to be that of the claim's volume.";
+    assumptions.push(assumption(given, "spec.storageClassName", assumed));
+    return withClass(given, storageClassNameOf(named));
+  }
+
+  for (const given of claims) {
+    const claim = withEffectiveClass(given);
     const name = storageClassNameOf(claim);
     const storageClass = classes.find(({ metadata }) => metadata?.name === name);
     const volumeName = claim.spec?.volumeName;
@@ -196,7 +210,7 @@ export function createClaims(
       created.push(waiting, ofClass(claim, waiting));
       const assumed = `The driver of ${name} chooses a zone before the pod is scheduled. It is taken to suit the pod.`;
       assumptions.push(assumption(claim, "spec.storageClassName", assumed));
-    } else if (storageClass === undefined && classes.length === 0 && !listedKinds.has("StorageClass")) {
+    } else if (storageClass === undefined && !knowsClasses) {
       created.push(ofClass(claim, standInClass));
       assumptions.push(
         assumption(claim, "", "The input has no StorageClass, so a volume is made in the zone of its pod."),

@@ -106,7 +106,9 @@ Deno.test("createClaims() binds a claim to a free volume, or leaves it to its cl
     [[claim({ volumeName: "w" })], [volume()], ["waits "]],
     // Admission gives a new claim the default class, whereas a pending one first gets a volume without a class.
     [[claim()], [defaultClass("disk"), volume()], ["waits disk.stand-in"]],
-    [[claim({}, "Pending")], [defaultClass("disk"), volume()], ["bound v"]],
+    [[claim({}, "Pending")], [claim({}, "Pending"), defaultClass("disk"), volume()], ["bound v"]],
+    // Defaulting makes a new claim Pending too, but the cluster does not have it yet.
+    [[claim({}, "Pending")], [defaultClass("disk"), volume()], ["waits disk.stand-in"]],
     [[claim({}, "Pending")], [defaultClass("disk")], ["waits disk.stand-in"]],
   ];
   for (const [i, [claims, objects, fates, listed]] of cases.entries()) {

@@ -226,7 +226,7 @@ function carryOut(
   }
   const staying = contents.pods.filter((each) => !replaced.has(each));
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
-  const storage = createClaims([...writes.claims, ...claimsWithoutClass(contents.objects)], { objects, listedKinds });
+  const storage = createClaims([...writes.claims, ...waitingClaimsOf(contents.objects)], { objects, listedKinds });
   return {
     refusals,
     unsure,
@@ -269,12 +269,13 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
   return workloads.length === 0 ? listed : withObjects(listed, workloads, features).contents;
 }
 
-/** Returns the cluster's claims that wait because their class is absent. A new class or volume may serve them. */
-function claimsWithoutClass(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
+/** Returns the cluster's claims that wait because their class or named volume is absent. A new class or volume may serve them. */
+function waitingClaimsOf(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
   const classes = new Set<string | undefined>(ofKind(objects, "StorageClass").map(keyOf));
   const claims = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   return [...claims.values()].filter((each) =>
-    !each.spec?.volumeName && each.metadata?.deletionTimestamp === undefined && !classes.has(storageClassNameOf(each))
+    each.metadata?.deletionTimestamp === undefined &&
+    (each.spec?.volumeName ? each.status?.phase === "Pending" : !classes.has(storageClassNameOf(each)))
   );
 }
 
