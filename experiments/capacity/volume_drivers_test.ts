@@ -138,6 +138,12 @@ Deno.test("a named volume is not refused for what the input leaves out", async (
   const named = claim({ volumeName: "disk" });
   // Without any StorageClass, the default one is unknown.
   assert.match(await answerFor([classed], mounting, named), /^fits/);
+  const alwaysPresent = [
+    objectOf("v1", "ServiceAccount", "default"),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
+  ];
+  assert.match(await answerFor([classed, ...alwaysPresent], mounting, named), /^unknown/);
+  assert.match(await answerFor([volume, ...alwaysPresent], mounting, named), /^fits/);
   // A hand-written claim has no status, but its running pod shows that it is bound.
   const running = podsOf("Deployment", "other", ["n0"], requesting(1, mounting));
   assert.match(await answerFor([classed, named, ...running]), /^fits/);

@@ -1,6 +1,7 @@
 /** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
 import type { PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { storageClassNameOf } from "../../../api/volume_binding.ts";
 import { claimsOf, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
@@ -47,8 +48,12 @@ export function storageRemarks(
 ): Remark[] {
   const present = new Set([...objects, ...standIns].map(nameOf));
   const hasClasses = listedKinds.has("StorageClass") || ofKind(given, "StorageClass").length > 0;
+  const classless = new Set(given.filter((each) => storageClassNameOf(each) === undefined).map(nameOf));
+  // A claim that states no class gets a named volume with a class only if that is the default class.
+  const needsDefault = (claim: PersistentVolumeClaim) => classless.has(nameOf(claim)) && storageClassNameOf(claim);
   const bound = new Set(
-    ofKind<PersistentVolumeClaim>(after, "PersistentVolumeClaim").filter(({ spec }) => spec?.volumeName).map(nameOf),
+    ofKind<PersistentVolumeClaim>(after, "PersistentVolumeClaim")
+      .filter((each) => each.spec?.volumeName && !needsDefault(each)).map(nameOf),
   );
   const withoutClass = hasClasses ? [] : ofKind(after, "PersistentVolumeClaim").map(nameOf)
     .filter((name) => !present.has(name) && !bound.has(name));
