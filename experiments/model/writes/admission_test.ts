@@ -231,3 +231,18 @@ Deno.test("a first installation is not called an update because the cluster has 
   assert.match(answer, /^fits/);
   assert.doesNotMatch(answer, /update|taken to be removed/);
 });
+
+Deno.test("an update names the objects whose free text, which may be immutable, cannot be compared", async () => {
+  const classOf = (parameters: object) =>
+    objectOf("storage.k8s.io/v1 StorageClass", "files", { provisioner: "a", parameters });
+  const volumeOf = (path: string) =>
+    objectOf("v1 PersistentVolume", "share", {
+      spec: { accessModes: ["ReadWriteMany"], capacity: { storage: "1Gi" }, nfs: { server: "files", path } },
+    });
+  const present = [classOf({ keep: "yes" }), volumeOf("/a"), priorityClass("low", { value: 1 })];
+  const answer = await add(present, [classOf({ keep: "no" }), volumeOf("/b"), ...present.slice(2), webWith()]);
+  const [, named = ""] = /not compared([^;]*)/.exec(answer) ?? [];
+  assert.match(named, /storageclass\/files/);
+  assert.match(named, /persistentvolume\/share/);
+  assert.doesNotMatch(named, /priorityclass/);
+});

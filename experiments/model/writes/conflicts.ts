@@ -9,7 +9,7 @@ import { ValueError } from "../../../base/values/mod.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
-import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
+import { isBuiltIn, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -18,6 +18,7 @@ import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import {
   changedValueOf,
   changesClaimAnnotations,
+  hasPlaceholders,
   hasRedactableValues,
   keepsBarePod,
   keepsValues,
@@ -153,7 +154,10 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
   if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
-  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
+  // The values of a workload's template are compared by their hashes.
+  const hasFreeText = (each: KubeObject) =>
+    names.has(nameOf(each)) && podPartOf(each) === undefined && hasPlaceholders(each);
+  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind) || hasFreeText(each)).map(nameOf);
   const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
   return [
     { code: "omitted-fields-removed", verdict: "fits", about: [] },

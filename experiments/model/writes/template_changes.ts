@@ -24,6 +24,11 @@ export function comparable(object: KubeObject): KubeObject {
   return withEqualPlaceholders(new Redactor().published(object));
 }
 
+/** Returns whether an object has free text, in which its {@linkcode comparable} form cannot differ from another's. */
+export function hasPlaceholders(object: KubeObject): boolean {
+  return JSON.stringify({ ...comparable(object), metadata: undefined }).includes("redacted");
+}
+
 function withEqualPlaceholders(object: KubeObject): KubeObject {
   const text = JSON.stringify(object, (key, value) => key === "annotations" ? undefined : value);
   // The length that a redacted hook keeps depends on the release that wrote the dump.
