@@ -232,17 +232,26 @@ Deno.test("a first installation is not called an update because the cluster has 
   assert.doesNotMatch(answer, /update|taken to be removed/);
 });
 
-Deno.test("an update names the objects whose free text, which may be immutable, cannot be compared", async () => {
-  const classOf = (parameters: object) =>
-    objectOf("storage.k8s.io/v1 StorageClass", "files", { provisioner: "a", parameters });
-  const volumeOf = (path: string) =>
-    objectOf("v1 PersistentVolume", "share", {
-      spec: { accessModes: ["ReadWriteMany"], capacity: { storage: "1Gi" }, nfs: { server: "files", path } },
+Deno.test("a change of immutable free text does not fit, and is named as not compared if the dump is redacted", async () => {
+  const nfs = (path: string) => ({ nfs: { server: "files", path } });
+  const csi = (share: string) => ({ csi: { driver: "a", volumeAttributes: { share } } });
+  const volumeOf = (source: object) =>
+    objectOf("v1 PersistentVolume", "x", {
+      spec: { accessModes: ["ReadWriteMany"], capacity: { storage: "1Gi" }, ...source },
     });
-  const present = [classOf({ keep: "yes" }), volumeOf("/a"), priorityClass("low", { value: 1 })];
-  const answer = await add(present, [classOf({ keep: "no" }), volumeOf("/b"), ...present.slice(2), webWith()]);
-  const [, named = ""] = /not compared([^;]*)/.exec(answer) ?? [];
-  assert.match(named, /storageclass\/files/);
-  assert.match(named, /persistentvolume\/share/);
-  assert.doesNotMatch(named, /priorityclass/);
+  const podOf = (source: object) => requesting(1, { restartPolicy: "Never", volumes: [{ name: "a", ...source }] });
+  const builders: ((text: string) => KubeObject)[] = [
+    (text) => objectOf("storage.k8s.io/v1 StorageClass", "x", { provisioner: "a", parameters: { path: text } }),
+    (text) => volumeOf(nfs(text)),
+    (text) => volumeOf({ csi: { ...csi(text).csi, volumeHandle: "a" } }),
+    (text) => objectOf("batch/v1 Job", "x", { spec: { template: { spec: podOf(nfs(text)) } } }),
+    (text) => objectOf("v1 Pod", "x", { spec: { ...podOf(csi(text)), nodeName: "n0" } }),
+  ];
+  for (const build of builders) {
+    assert.match(await add([build("/a")], [build("/b"), webWith()]), /^does not fit.*\/x is invalid/);
+    const same = await add([build("/a")], [build("/a"), webWith()]);
+    assert.match(same, /^fits/);
+    assert.doesNotMatch(same, /not compared[^;]*\/x/);
+    assert.match(await add([build("/redacted-1")], [build("/b"), webWith()]), /not compared[^;]*\/x/);
+  }
 });

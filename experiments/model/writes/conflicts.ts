@@ -9,7 +9,8 @@ import { ValueError } from "../../../base/values/mod.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
-import { isBuiltIn, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { storageKinds } from "../../input/value_hashes.ts";
+import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -18,8 +19,8 @@ import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import {
   changedValueOf,
   changesClaimAnnotations,
-  hasPlaceholders,
   hasRedactableValues,
+  hasUncomparedText,
   keepsBarePod,
   keepsValues,
   mayChangeField,
@@ -82,7 +83,8 @@ export function conflictsOf(
     const hashes = input.valueHashes?.get(nameOf(object));
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
-    const changed = isFixed ? changedValueOf(object, before, hashes) : undefined;
+    const hasFixedValues = isFixed || storageKinds.includes(object.kind ?? "");
+    const changed = hasFixedValues ? changedValueOf(object, before, hashes) : undefined;
     // The client sends no field that both manifests have alike or leave out, whatever value the pod has got since.
     const reason = object.kind === "Pod" && (mayMutatePods || omitsCommand(object as Pod, before as Pod))
       ? undefined
@@ -147,16 +149,16 @@ export function conflictsOf(
 }
 
 /** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
-export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluster: readonly KubeObject[]): Remark[] {
+export function updateRemarks({ objects }: Input, { isUpgrade }: Release, dump: Input): Remark[] {
+  const cluster = dump.objects.map(({ object }) => object);
   const given = objects.map(({ object }) => object).filter((each) => !isHook(each));
   // CRDs outlive a release and are shared between releases, so a first installation often meets them.
   const names = new Set(cluster.filter(({ kind }) => kind !== "CustomResourceDefinition").map(nameOf));
   if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
-  // The values of a workload's template are compared by their hashes.
   const hasFreeText = (each: KubeObject) =>
-    names.has(nameOf(each)) && podPartOf(each) === undefined && hasPlaceholders(each);
+    names.has(nameOf(each)) && !dump.valueHashes?.has(nameOf(each)) && hasUncomparedText(each);
   const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind) || hasFreeText(each)).map(nameOf);
   const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
   return [

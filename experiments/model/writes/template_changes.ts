@@ -24,9 +24,13 @@ export function comparable(object: KubeObject): KubeObject {
   return withEqualPlaceholders(new Redactor().published(object));
 }
 
-/** Returns whether an object has free text, in which its {@linkcode comparable} form cannot differ from another's. */
-export function hasPlaceholders(object: KubeObject): boolean {
-  return JSON.stringify({ ...comparable(object), metadata: undefined }).includes("redacted");
+/** Returns whether an object has free text that may be immutable, and that {@linkcode comparable} hides. */
+export function hasUncomparedText(object: KubeObject): boolean {
+  const compared = comparable(object);
+  const spec = podPartOf(compared)?.pod.spec;
+  // Only these two kinds have immutable pods. Their hidden variables and commands have doubts of their own.
+  const volumes = object.kind === "Job" || object.kind === "Pod" ? spec?.volumes : [];
+  return JSON.stringify(spec === undefined ? { ...compared, metadata: undefined } : volumes ?? []).includes("redacted");
 }
 
 function withEqualPlaceholders(object: KubeObject): KubeObject {
@@ -36,12 +40,12 @@ function withEqualPlaceholders(object: KubeObject): KubeObject {
 }
 
 /**
- * Names a variable, command or annotation of the manifest's template that the cluster's lacks or has otherwise. A
- * webhook may have added others. @param hashes those of `before`, if the input has its values
+ * Names a value of the manifest, such as a variable or its template's annotation, that the cluster's object lacks or has
+ * otherwise. A webhook may have added others. @param hashes those of `before`, if the input has its values
  */
 export function changedValueOf(object: KubeObject, before: KubeObject, hashes?: ValueHashes): string | undefined {
   const changed = hashes && Object.entries(valueHashesOf(object) ?? {}).find(([key, hash]) => hashes[key] !== hash);
-  if (changed !== undefined || object.kind === "Pod") return changed?.[0];
+  if (changed !== undefined || object.kind === "Pod" || podPartOf(object) === undefined) return changed?.[0];
   const present = annotationsOf(before);
   if ("sauropod.dev/redacted" in present) return undefined;
   const [name] = Object.entries(annotationsOf(object)).find(([key, value]) => present[key] !== value) ?? [];

@@ -40,6 +40,13 @@ export function randomNamedVolume(seed: number): Installation {
   const present = pick(random, ["none", "volume", "both"]);
   (present === "none" ? draft.others : draft.present).push(volume);
   if (present === "both") draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: claimSpec }));
+  // The manifests may repeat a volume of the cluster, whose path is immutable.
+  if (present !== "none" && claimRef === undefined && random.int(2) === 0) {
+    draft.others.push({
+      ...volume,
+      ...{ spec: { ...volume.spec, hostPath: { path: pick(random, ["/data", "/other"]) } } },
+    });
+  }
   draft.claim = present === "both" ? "named" : "own";
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
   const installation = installationOf(draft);
