@@ -159,3 +159,10 @@ Deno.test("a pending claim gets the absent volume that it names only from manife
   assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Mi")), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Gi")), /^fits/);
 });
+
+Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/files" });
+  const cluster = [storageClass, { ...claim({}), status: { phase: "Pending" } }];
+  assert.match(await answerFor(cluster, mounting, claim({})), /^does not fit/);
+  assert.match(await answerFor(cluster, mounting, claim({ storageClassName: "files" })), /^fits/);
+});

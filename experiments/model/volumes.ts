@@ -136,9 +136,8 @@ export function standInsForStorage(
   return { objects, assumptions };
 }
 
-/** The stand-in for a claim that the dump lacks has no access modes and may have no class, but its manifest has. */
+/** A manifest gives its class to a claim that has none, and its access modes to the stand-in for a missing claim. */
 export function withStatedAccess(present: Claim, stated: Claim): Claim {
-  if (present.spec?.accessModes !== undefined) return present;
   const known = omitUndefined({ accessModes: stated.spec?.accessModes, storageClassName: storageClassNameOf(stated) });
   return { ...present, spec: { ...known, ...present.spec } };
 }

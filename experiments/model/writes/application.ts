@@ -226,7 +226,9 @@ function carryOut(
   }
   const staying = contents.pods.filter((each) => !replaced.has(each));
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
-  const storage = createClaims([...writes.claims, ...waitingClaimsOf(contents.objects)], { objects, listedKinds });
+  const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
+  const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
+  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
   return {
     refusals,
     unsure,
