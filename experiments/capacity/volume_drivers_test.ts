@@ -164,5 +164,7 @@ Deno.test("a pending claim without a class gets the one that the manifests give 
   const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/files" });
   const cluster = [storageClass, { ...claim({}), status: { phase: "Pending" } }];
   assert.match(await answerFor(cluster, mounting, claim({})), /^does not fit/);
+  const metadata = { name: "data", annotations: { "volume.beta.kubernetes.io/storage-class": "files" } };
+  assert.match(await answerFor(cluster, mounting, { ...claim({}), metadata }), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, claim({ storageClassName: "files" })), /^fits/);
 });

@@ -149,6 +149,10 @@ export const plainSentences = {
     return `Not every reason to refuse an update is checked${uncompared}; ` +
       "`kubectl apply --server-side --force-conflicts --dry-run=server` asks the API itself.";
   },
+  "storage-may-change": withAdvice(
+    listing("The API refuses a change to the path, handle or parameters of these, which the dump hides"),
+    "Give a dump that is not redacted, or use --kubeconfig.",
+  ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
     "To check that, add storageclasses to the dump.",
@@ -183,7 +187,7 @@ export const plainSentences = {
     "If they do change, give the Jobs new names.",
   ),
   "pod-may-change": withAdvice(
-    listing("Pods whose variables or arguments may change, which the API refuses"),
+    listing("Pods whose variables, arguments or volumes may change, which the API refuses"),
     "If they do change, delete the pods first.",
   ),
   "pod-has-other-fields": withAdvice(

@@ -138,7 +138,11 @@ export function standInsForStorage(
 
 /** A manifest gives its class to a claim that has none, and its access modes to the stand-in for a missing claim. */
 export function withStatedAccess(present: Claim, stated: Claim): Claim {
-  const known = omitUndefined({ accessModes: stated.spec?.accessModes, storageClassName: storageClassNameOf(stated) });
+  // An update cannot add the old annotation for a class, so only the field counts.
+  const known = omitUndefined({
+    accessModes: stated.spec?.accessModes,
+    storageClassName: stated.spec?.storageClassName,
+  });
   return { ...present, spec: { ...known, ...present.spec } };
 }
 

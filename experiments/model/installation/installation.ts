@@ -174,7 +174,7 @@ export async function installApplication(
   const lackedNamespaces = ofKind(knowsNamespaces ? standIns : [], "Namespace")
     .filter(({ metadata }) => metadata?.name !== release.namespace);
   const reusesValues = release.isInstalled && application.hasDefaultValues && !options.resetValues;
-  const onUpdates = updateRemarks(application, release, cluster);
+  const onUpdates = updateRemarks(application, release, present);
   const mayExist = namesThatMayExist(given, release, present, contents);
   const presentNames = new Set([...present.map(nameOf), ...contents.pods.map(({ owner }) => ownerText(owner))]);
   const isUpdate = release.isUpgrade ||

@@ -232,7 +232,7 @@ Deno.test("a first installation is not called an update because the cluster has 
   assert.doesNotMatch(answer, /update|taken to be removed/);
 });
 
-Deno.test("a change of immutable free text does not fit, and is named as not compared if the dump is redacted", async () => {
+Deno.test("a change of immutable free text does not fit, and is unknown if the dump is redacted", async () => {
   const nfs = (path: string) => ({ nfs: { server: "files", path } });
   const csi = (share: string) => ({ csi: { driver: "a", volumeAttributes: { share } } });
   const volumeOf = (source: object) =>
@@ -249,9 +249,7 @@ Deno.test("a change of immutable free text does not fit, and is named as not com
   ];
   for (const build of builders) {
     assert.match(await add([build("/a")], [build("/b"), webWith()]), /^does not fit.*\/x is invalid/);
-    const same = await add([build("/a")], [build("/a"), webWith()]);
-    assert.match(same, /^fits/);
-    assert.doesNotMatch(same, /not compared[^;]*\/x/);
-    assert.match(await add([build("/redacted-1")], [build("/b"), webWith()]), /not compared[^;]*\/x/);
+    assert.match(await add([build("/a")], [build("/a"), webWith()]), /^fits/);
+    assert.match(await add([build("/redacted-1")], [build("/b"), webWith()]), /^unknown.*\/x/);
   }
 });

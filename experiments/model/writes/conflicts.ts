@@ -20,7 +20,6 @@ import {
   changedValueOf,
   changesClaimAnnotations,
   hasRedactableValues,
-  hasUncomparedText,
   keepsBarePod,
   keepsValues,
   mayChangeField,
@@ -70,6 +69,7 @@ export function conflictsOf(
   const finishedJobs: KubeObject[] = [];
   const staying: string[] = [];
   const hidden: string[] = [];
+  const hiddenStorage: string[] = [];
   const differing: string[] = [];
   const unproven: string[] = [];
   const sketched: string[] = [];
@@ -83,8 +83,8 @@ export function conflictsOf(
     const hashes = input.valueHashes?.get(nameOf(object));
     if (keepsRollingUpdate(object, before)) switched.push(object);
     const isFixed = object.kind === "Pod" || object.kind === "Job";
-    const hasFixedValues = isFixed || storageKinds.includes(object.kind ?? "");
-    const changed = hasFixedValues ? changedValueOf(object, before, hashes) : undefined;
+    const isStorage = storageKinds.includes(object.kind ?? "");
+    const changed = isFixed || isStorage ? changedValueOf(object, before, hashes) : undefined;
     // The client sends no field that both manifests have alike or leave out, whatever value the pod has got since.
     const reason = object.kind === "Pod" && (mayMutatePods || omitsCommand(object as Pod, before as Pod))
       ? undefined
@@ -96,7 +96,8 @@ export function conflictsOf(
     if (reason !== undefined && isSketch(before, rules)) sketched.push(nameOf(object));
     else if (reason !== undefined) {
       refusals.push({ object: nameOf(object), reason: `${nameOf(object)} is invalid: ${reason}` });
-    } else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
+    } else if (isStorage && hashes === undefined) hiddenStorage.push(nameOf(object));
+    else if (object.kind === "Job" && !keepsValues(object, before, hashes)) unproven.push(nameOf(object));
     else if (object.kind === "Pod" && keepsBarePod(object, before, hashes)) {
       if (hashes === undefined && hasRedactableValues(object)) hidden.push(nameOf(object));
       else (mayChangeField(object, before, written) ? differing : staying).push(nameOf(object));
@@ -132,6 +133,7 @@ export function conflictsOf(
       unproven,
     ),
     ...remarkOn("unknown", "pod-may-change", hidden),
+    ...remarkOn("unknown", "storage-may-change", hiddenStorage),
     ...remarkOn("unknown", "pod-has-other-fields", differing),
     // Neither Helm nor kubectl creates such an object again, so its pods may need no room.
     ...remarkOn("fits", "recreated", jobs.map(nameOf)).map((each) => ({
@@ -149,17 +151,14 @@ export function conflictsOf(
 }
 
 /** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
-export function updateRemarks({ objects }: Input, { isUpgrade }: Release, dump: Input): Remark[] {
-  const cluster = dump.objects.map(({ object }) => object);
+export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluster: readonly KubeObject[]): Remark[] {
   const given = objects.map(({ object }) => object).filter((each) => !isHook(each));
   // CRDs outlive a release and are shared between releases, so a first installation often meets them.
   const names = new Set(cluster.filter(({ kind }) => kind !== "CustomResourceDefinition").map(nameOf));
   if (!isUpgrade && !given.some((each) => names.has(nameOf(each)))) return [];
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
-  const hasFreeText = (each: KubeObject) =>
-    names.has(nameOf(each)) && !dump.valueHashes?.has(nameOf(each)) && hasUncomparedText(each);
-  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind) || hasFreeText(each)).map(nameOf);
+  const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
   const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
   return [
     { code: "omitted-fields-removed", verdict: "fits", about: [] },

@@ -24,15 +24,6 @@ export function comparable(object: KubeObject): KubeObject {
   return withEqualPlaceholders(new Redactor().published(object));
 }
 
-/** Returns whether an object has free text that may be immutable, and that {@linkcode comparable} hides. */
-export function hasUncomparedText(object: KubeObject): boolean {
-  const compared = comparable(object);
-  const spec = podPartOf(compared)?.pod.spec;
-  // Only these two kinds have immutable pods. Their hidden variables and commands have doubts of their own.
-  const volumes = object.kind === "Job" || object.kind === "Pod" ? spec?.volumes : [];
-  return JSON.stringify(spec === undefined ? { ...compared, metadata: undefined } : volumes ?? []).includes("redacted");
-}
-
 function withEqualPlaceholders(object: KubeObject): KubeObject {
   const text = JSON.stringify(object, (key, value) => key === "annotations" ? undefined : value);
   // The length that a redacted hook keeps depends on the release that wrote the dump.
@@ -131,9 +122,11 @@ function specOf(pod: KubeObject): unknown {
   return withoutEmpty(getPath(withEqualPlaceholders(asRead(pod)), "spec"));
 }
 
-/** Returns whether a template has variables or commands that a redacted dump hides. */
+/** Returns whether a template has variables, commands or volume paths that a redacted dump hides. */
 export function hasRedactableValues(object: KubeObject): boolean {
-  return valueHashesOf(asRead(object)) === undefined;
+  // The reader keeps the paths of volumes, and only a published dump replaces them.
+  const volumes = podPartOf(comparable(object))?.pod.spec.volumes ?? [];
+  return valueHashesOf(asRead(object)) === undefined || JSON.stringify(volumes).includes("redacted");
 }
 
 /** Admission adds fields to a pod, and items to its lists, whose order it keeps. */

@@ -42,10 +42,9 @@ export function randomNamedVolume(seed: number): Installation {
   if (present === "both") draft.present.push(draft.object("v1 PersistentVolumeClaim", "data", { spec: claimSpec }));
   // The manifests may repeat a volume of the cluster, whose path is immutable.
   if (present !== "none" && claimRef === undefined && random.int(2) === 0) {
-    draft.others.push({
-      ...volume,
-      ...{ spec: { ...volume.spec, hostPath: { path: pick(random, ["/data", "/other"]) } } },
-    });
+    const spec = { ...volume.spec, hostPath: { path: pick(random, ["/data", "/other"]) } };
+    const repeated: PersistentVolume = { ...volume, spec };
+    draft.others.push(repeated);
   }
   draft.claim = present === "both" ? "named" : "own";
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
