@@ -18,7 +18,7 @@ import { problemText, refuseProblems } from "./manifests.ts";
 import { withNamespaces } from "./namespaces.ts";
 import { Redactor } from "./redact.ts";
 import type { Input, ManifestOptions, SourceObject, SourceObjects, ValueHashes } from "./types.ts";
-import { valueHashesOf } from "./value_hashes.ts";
+import { storageKinds, valueHashesOf } from "./value_hashes.ts";
 
 export type ClusterSource =
   | DumpSource
@@ -47,7 +47,8 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       const decoded = rules.decode(given.object);
       const { object } = decoded;
       if (typeof object.metadata?.name !== "string") throw new ValueError("metadata.name: Required value");
-      const isDerived = object.kind !== "Job" && object.metadata.ownerReferences?.length;
+      const isDerived = object.metadata.ownerReferences?.length && object.kind !== "Job" &&
+        !storageKinds.includes(object.kind ?? "");
       const hashes = isDerived ? undefined : valueHashesOf(object);
       if (hashes !== undefined) valueHashes.set(nameOf(object), hashes);
       if (mayHideEdits(object)) unrecorded.add(nameOf(object));

@@ -23,7 +23,7 @@ export interface Input {
   readonly isListed?: boolean;
   /** Whether the API has listed the admission policies and their bindings, which `isListed` does not imply. */
   readonly arePoliciesListed?: boolean;
-  /** Only a cluster has these, for each Job, and each other workload, pod, volume or storage class without an owner. */
+  /** Only a cluster has these, for each Job, volume and storage class, and each workload or pod without an owner. */
   readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
   /** Only a cluster has these names, of the objects that may have been edited although the dump has no record of that. */
   readonly mayHideEdits?: ReadonlySet<string>;

@@ -253,3 +253,11 @@ Deno.test("a change of immutable free text does not fit, and is unknown if the d
     assert.match(await add([build("/redacted-1")], [build("/b"), webWith()]), /^unknown.*\/x/);
   }
 });
+
+Deno.test("the parameters of a StorageClass that has an owner are compared too", async () => {
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Pool", name: "a", uid: "1" }];
+  const classOf = (type: string, metadata = {}) =>
+    objectOf("storage.k8s.io/v1 StorageClass", "x", { provisioner: "a", parameters: { type } }, metadata);
+  assert.match(await add([classOf("a", { ownerReferences })], [classOf("a"), webWith()]), /^fits/);
+  assert.match(await add([classOf("a", { ownerReferences })], [classOf("b"), webWith()]), /^does not fit/);
+});

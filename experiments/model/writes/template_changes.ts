@@ -122,11 +122,9 @@ function specOf(pod: KubeObject): unknown {
   return withoutEmpty(getPath(withEqualPlaceholders(asRead(pod)), "spec"));
 }
 
-/** Returns whether a template has variables, commands or volume paths that a redacted dump hides. */
+/** Returns whether a template has variables, commands or volume attributes that a redacted dump hides. */
 export function hasRedactableValues(object: KubeObject): boolean {
-  // The reader keeps the paths of volumes, and only a published dump replaces them.
-  const volumes = podPartOf(comparable(object))?.pod.spec.volumes ?? [];
-  return valueHashesOf(asRead(object)) === undefined || JSON.stringify(volumes).includes("redacted");
+  return valueHashesOf(asRead(object)) === undefined;
 }
 
 /** Admission adds fields to a pod, and items to its lists, whose order it keeps. */
