@@ -17,11 +17,11 @@ const repeatsObject = /last-applied|change-cause|original|objectset\.rio\.cattle
 /** The lists of a container or a volume whose strings are the user's own. */
 const argumentFields: readonly string[] = ["command", "args", "mountOptions"];
 /** The fields that hold a map of the user's own strings. */
-const mapFields: readonly string[] = ["volumeAttributes", "options"];
+export const mapFields: readonly string[] = ["volumeAttributes", "options"];
 /** The fields of a Secret or a ConfigMap that stay. A value may stand under a field whose name is misspelt. */
 const dataFields = /^(apiVersion|kind|metadata|data|stringData|binaryData|immutable)$/;
 /** The fields that may hold a path, a host or a credential, each with its parent and the form of its placeholder. */
-const locationFields = [
+export const locationFields = [
   ["hostPath", "path", "/%"],
   ["local", "path", "/%"],
   ["nfs", "path", "/%"],

@@ -4,6 +4,7 @@ import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { allContainers, nameHash } from "../../api/pods.ts";
 import { podPartOf } from "../objects/objects.ts";
+import { locationFields, mapFields } from "./redact.ts";
 import type { ValueHashes } from "./types.ts";
 
 /** Sauropod's dumps and troubleshoot.sh's support bundles have these in place of values. */
@@ -11,18 +12,6 @@ const placeholder = /redacted-\d|\*\*\*HIDDEN\*\*\*/;
 
 /** The kinds without a pod whose free text is immutable. */
 export const storageKinds: readonly string[] = ["PersistentVolume", "StorageClass", "VolumeAttributesClass"];
-
-/** The fields of a volume's source that redaction replaces. */
-const sourceFields = [
-  "csi.volumeAttributes",
-  "csi.volumeHandle",
-  "flexVolume.options",
-  "gitRepo.repository",
-  "hostPath.path",
-  "local.path",
-  "nfs.path",
-  "nfs.server",
-];
 
 type Value = readonly [name: string, value: string];
 
@@ -33,12 +22,16 @@ function handlerValuesOf(
     .map((each) => [each?.exec?.command, each?.httpGet?.httpHeaders?.map(({ value }) => value) ?? []]);
 }
 
-/** Returns the free text in the source of a volume, each value with its field. */
+/** Returns the values in the source of a volume that redaction replaces, each with its field. */
 function sourceValuesOf(volume: unknown): Value[] {
-  return sourceFields.flatMap((path): Value[] => {
-    const value = getPath(volume, ...path.split("."));
-    return typeof value === "string" ? [[path, value]] : mapValuesOf(value, path);
+  const maps = Object.keys(asRecord(volume)).flatMap((source) =>
+    mapFields.flatMap((name) => mapValuesOf(getPath(volume, source, name), `${source}.${name}`))
+  );
+  const locations = locationFields.flatMap(([source, name]): Value[] => {
+    const value = getPath(volume, source, name);
+    return typeof value === "string" ? [[`${source}.${name}`, value]] : [];
   });
+  return [...maps, ...locations];
 }
 
 function mapValuesOf(map: unknown, path: string): Value[] {
