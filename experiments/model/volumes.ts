@@ -16,6 +16,7 @@ import { nodeAffinityFor } from "../../controllers/core/storage/topology.ts";
 import { labelOf } from "../../scheduler/core/node_info.ts";
 import type { Assumption } from "../input/mod.ts";
 import { assumption } from "../objects/assumption.ts";
+import { noProvisioner } from "../objects/attachment.ts";
 import { ofKind } from "../objects/objects.ts";
 import { zoneLabel } from "../objects/shapes.ts";
 
@@ -198,7 +199,7 @@ export function createClaims(
     const volume = volumeName
       ? free.values().find((each) => keyOf(each) === volumeName && bindingRefusalOf(each, claim) === null)
       : bestVolume(claim, free, waitsForConsumer(storageClass) ? "later" : null);
-    const isProvisioned = storageClass?.provisioner.startsWith("kubernetes.io/no-provisioner") === false;
+    const isProvisioned = (storageClass?.provisioner ?? noProvisioner) !== noProvisioner;
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));

@@ -15,6 +15,7 @@ import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
+import { assumesExpansion } from "./manifest_refusals.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import {
   changedValueOf,
@@ -159,11 +160,11 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
   // The reader removes the contents of these kinds, and of custom resources.
   const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
   const others = given.filter((each) => !isBuiltIn(each) || !kinds.has(each.kind)).map(nameOf);
-  const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
+  const growing = assumesExpansion([...cluster, ...given]) ? growingClaimsOf(given, cluster) : [];
   return [
     { code: "omitted-fields-removed", verdict: "fits", about: [] },
     { code: "update-partly-checked", verdict: "fits", about: others.map((object) => ({ object })) },
-    ...remarkOn("fits", "expansion-assumed", hasClasses ? [] : growingClaimsOf(given, cluster)),
+    ...remarkOn("fits", "expansion-assumed", growing),
   ];
 }
 

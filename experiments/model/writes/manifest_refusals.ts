@@ -111,8 +111,12 @@ function addressRangesFor(given: readonly KubeObject[]): KubeObject[] {
 }
 
 /** A dump without any StorageClass was probably made without that kind, so its claims are taken to be able to grow. */
+export function assumesExpansion(objects: readonly KubeObject[]): boolean {
+  return ofKind(objects, "StorageClass").length === 0;
+}
+
 function expandingClassesFor(given: readonly KubeObject[], present: ReadonlyMap<string, KubeObject>): KubeObject[] {
-  if (ofKind([...present.values(), ...given], "StorageClass").length > 0) return [];
+  if (!assumesExpansion([...present.values(), ...given])) return [];
   return ofKind(given, "PersistentVolumeClaim").flatMap((each) =>
     storageClassNameOf(present.get(nameOf(each)) ?? {}) || []
   )
