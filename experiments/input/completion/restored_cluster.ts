@@ -73,7 +73,7 @@ export function restoredCluster(dump: Input): RestoredCluster {
   const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
   const objects = restorePods(withoutEphemeralClaims(kept, assumptions), nodes, assumptions);
   selectNodesOfClaims(objects);
-  markDisks(objects, new Attachments(all));
+  markDisks(objects, new Attachments(all), assumptions);
   for (const object of objects) clearServerFields(object);
   const completed = complete({ objects: objects.map(withPlace), assumptions }, [], {
     keepsPodFields: true,
@@ -179,7 +179,7 @@ function selectNodesOfClaims(objects: readonly KubeObject[]): void {
 }
 
 /** A volume that a node must attach is used on one node at a time, unless its pods show that nodes can share it. */
-function markDisks(objects: readonly KubeObject[], attachments: Attachments): void {
+function markDisks(objects: readonly KubeObject[], attachments: Attachments, assumptions: Assumption[]): void {
   const nodesOfClaims = new Map<string, Set<string>>();
   for (const pod of ofKind<Pod>(objects, "Pod")) {
     if (!pod.spec?.nodeName) continue;
@@ -192,7 +192,13 @@ function markDisks(objects: readonly KubeObject[], attachments: Attachments): vo
   );
   for (const volume of ofKind<PersistentVolume>(objects, "PersistentVolume")) {
     const { metadata = {} } = volume;
-    const isDisk = attachments.ofVolume(volume) === "required" && !shared.has(metadata.name);
+    const attachment = shared.has(metadata.name) ? "none" : attachments.ofVolume(volume);
+    const isDisk = attachment === "required";
+    if (attachment === "assumed-none" && !volume.spec?.accessModes?.some((mode) => mode.endsWith("Many"))) {
+      const assumed =
+        "The dump lacks its CSIDriver, which is named like a network file system, so several nodes can use it at once.";
+      assumptions.push(assumption(volume, "spec.csi.driver", assumed));
+    }
     // The other volumes are marked too, because the CSIDrivers that decide it are not restored.
     metadata.annotations = { ...metadata.annotations, [diskAnnotation]: `${isDisk}` };
   }

@@ -93,6 +93,19 @@ Deno.test("a restored volume is a disk if a node must attach it, unless its pods
   assert.equal(isDisk({ cephfs: { monitors: ["a"] } }), false);
 });
 
+Deno.test("it is an assumption that nodes can share a volume whose driver is known only by its name", () => {
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "1Gi" },
+    csi: { driver: "nfs", volumeHandle: "1" },
+  };
+  const volume = objectOf("v1", "PersistentVolume", "a", { spec });
+  const driver = objectOf("storage.k8s.io/v1", "CSIDriver", "nfs", { spec: { attachRequired: false } });
+  const isAssumed = (...objects: KubeObject[]) =>
+    restored(...objects).assumptions.some(({ field }) => field === "spec.csi.driver");
+  assert.deepEqual([isAssumed(volume), isAssumed(volume, driver)], [true, false]);
+});
+
 Deno.test("a restored Service loses its address, and a headless one stays headless", () => {
   for (const [clusterIP, expected] of [["192.0.2.1", undefined], ["None", "None"]]) {
     const service = objectOf("v1", "Service", "a", { spec: { clusterIP, ports: [{ port: 80 }] } });
