@@ -114,8 +114,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
-    sharedDiskRemarks(scenario, simulation),
-    volumeDriverRemarks(contents, simulation, added.map(({ pod }) => pod), [...moved].map(({ pod }) => pod)),
+    sharedDiskRemarks(scenario, simulation, added),
+    volumeDriverRemarks(contents, simulation, added, [...moved].map(({ source, pod }) => ({ ...source, pod }))),
     remarkOn(
       "unknown",
       "rollout-may-stick",

@@ -1,6 +1,6 @@
 /** The scheduler ignores that only one node can attach a disk, so a pod that has a node may wait there for good. */
-import type { Deployment, PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
-import { claimKeysOf, storageClassNameOf } from "../../api/volume_binding.ts";
+import type { Deployment } from "../../api/gen/types.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { rolloutLimitsOf } from "../../controllers/core/rolling.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../model/contents.ts";
@@ -8,24 +8,29 @@ import type { CapacityScenario } from "../model/placement/scenario.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { mayUse } from "../model/same_place.ts";
-import { byKey, isStandIn, originalClassName } from "../model/volumes.ts";
+import { originalClassName } from "../model/volumes.ts";
 import { type Attachment, Attachments, noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
+import { type ClaimStorage, storageOfClaims } from "./claim_storage.ts";
 
-interface Disk {
-  readonly claim: PersistentVolumeClaim;
-  /** A volume that is new, or that the dump lacks, is undefined. It may span zones, so any node may reach it. */
-  readonly volume: PersistentVolume | undefined;
+interface Disk extends Pick<ClaimStorage, "claim" | "volume"> {
   readonly attachment: Attachment;
 }
 
-/** Doubts the ReadWriteOnce claims that an added pod may need on a second node, and names others that need one. */
-export function sharedDiskRemarks(scenario: CapacityScenario, simulation: Simulation): Remark[] {
-  const { contents, added, rollouts: { successors } } = scenario;
+/**
+ * Doubts the ReadWriteOnce claims that an added pod may need on a second node, and names others that need one.
+ * @param added the pods of the manifests, with those that take the place of an old pod
+ */
+export function sharedDiskRemarks(
+  scenario: CapacityScenario,
+  simulation: Simulation,
+  added: readonly ClusterPod[],
+): Remark[] {
+  const { contents, rollouts: { successors } } = scenario;
   const candidates = disksOf(contents);
   if (candidates.length === 0) return [];
-  const created = byClaim([...added, ...[...successors].map(([old, pod]) => ({ ...old, pod }))]);
+  const created = byClaim(added);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),
   );
@@ -96,20 +101,14 @@ function keepsOldPods(deployment: Deployment): boolean {
 
 /** Returns the ReadWriteOnce claims, and the stand-ins for claims whose access modes are unknown. */
 function disksOf({ objects }: ClusterContents): Disk[] {
-  const volumes = byKey(ofKind<PersistentVolume>(objects, "PersistentVolume"));
-  const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
   const attachments = new Attachments(objects);
-  const claims = [...byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")).values()];
-  return claims.flatMap((claim): Disk[] => {
-    const { accessModes, volumeName = "" } = claim.spec ?? {};
-    const found = volumes.get(volumeName);
-    const volume = found !== undefined && isStandIn(found) ? undefined : found;
+  return [...storageOfClaims(objects).values()].flatMap(({ claim, volume, hasStandIn, storageClass }): Disk[] => {
+    const { accessModes } = claim.spec ?? {};
     if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
     if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
     if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];
-    const storageClass = classes.get(storageClassNameOf(claim) ?? "");
     // Without a provisioner, nothing shows what kind of volume a claim is already bound to.
-    if (found !== undefined && (storageClass?.provisioner ?? noProvisioner) === noProvisioner) {
+    if (hasStandIn && (storageClass?.provisioner ?? noProvisioner) === noProvisioner) {
       return [{ claim, volume, attachment: "required" }];
     }
     // A claim with neither a volume nor a class keeps its pods from being scheduled at all.

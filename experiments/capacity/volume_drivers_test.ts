@@ -19,12 +19,16 @@ const csiNode = (name: string, ...drivers: string[]) =>
     spec: { drivers: drivers.map((each) => ({ name: each, nodeID: name })) },
   });
 
-const codes: readonly string[] = ["driver-may-be-missing", "provisioning-assumed", "volumes-partly-known"];
+const codes: readonly string[] = [
+  "driver-may-be-missing",
+  "driver-assumed",
+  "provisioning-assumed",
+  "volumes-partly-known",
+];
 
 /** Returns the verdict, and those codes among its remarks. */
 async function answerFor(cluster: readonly object[], pod: object = mounting, ...others: object[]): Promise<string> {
-  const nodes = ["n0", "n1"].map((name) => node(name))
-    .map((each) => ({ ...each, metadata: { ...each.metadata, uid: each.metadata?.name } }));
+  const nodes = ["n0", "n1"].map((name) => node(name));
   const files = { "app.yaml": [...others, workload("Deployment", "web", 1, requesting(1, pod))] };
   const { verdict, remarks } = answerIn(
     await benchOn([...nodes, ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), files),
@@ -43,6 +47,52 @@ Deno.test("a pod is doubted if it may get a node that lacks the driver of its vo
   );
   assert.equal(await answerFor([...bound, ...partly], { ...mounting, nodeSelector: { [hostLabel]: "n0" } }), "fits");
   assert.equal(await answerFor([...bound, csiNode("n0", driver), csiNode("n1", driver)]), "fits");
+});
+
+Deno.test("a missing driver is found for every form of volume, and also if no node has it", async () => {
+  const ebs = "ebs.csi.aws.com";
+  const classOf = (provisioner: string) =>
+    objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner, volumeBindingMode: "WaitForFirstConsumer" });
+  const volumeOf = (source: object) =>
+    objectOf("v1", "PersistentVolume", "disk", {
+      spec: { accessModes, capacity: storage, storageClassName: "own", ...source },
+      status: { phase: "Available" },
+    });
+  const inline = (source: object) => ({ volumes: [{ name: "data", ...source }] });
+  const csi = { csi: { driver: ebs, volumeHandle: "a" } };
+  const inTree = { awsElasticBlockStore: { volumeID: "a" } };
+  const unbound = claim({ storageClassName: "own" });
+  const named = claim({ storageClassName: "own", volumeName: "disk" });
+  const forms: Record<string, readonly [cluster: object[], pod: object, ...manifests: object[]]> = {
+    "inline CSI": [[], inline({ csi: { driver: ebs } })],
+    "inline in-tree": [[], inline(inTree)],
+    "bound CSI": [[volumeOf(csi), named], mounting],
+    "bound in-tree": [[volumeOf(inTree), named], mounting],
+    "in-tree class": [[classOf("kubernetes.io/aws-ebs")], mounting, unbound],
+    "free volume": [[classOf("kubernetes.io/no-provisioner"), volumeOf(csi)], mounting, unbound],
+  };
+  for (const [form, [cluster, ...rest]] of Object.entries(forms)) {
+    const answerWith = (...csiNodes: object[]) => answerFor([...cluster, ...csiNodes], ...rest);
+    assert.match(await answerWith(csiNode("n0", ebs), csiNode("n1")), /^unknown: driver-may-be-missing/, form);
+    assert.match(await answerWith(csiNode("n0"), csiNode("n1")), /^unknown: driver-may-be-missing/, form);
+    assert.match(await answerWith(csiNode("n0", ebs)), /driver-assumed/, form);
+    assert.match(await answerWith(), /volumes-partly-known/, form);
+    assert.doesNotMatch(await answerWith(csiNode("n0", ebs), csiNode("n1", ebs)), /driver-/, form);
+  }
+});
+
+Deno.test("a volume that the dump lacks may reach a node without its driver in another zone", async () => {
+  const cluster = [
+    ...["a", "b"].map((zone, i) => node(`n${i}`, { zone })),
+    objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner: driver }),
+    claim({ storageClassName: "own", volumeName: "disk", accessModes: ["ReadWriteOnce"] }),
+    ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting)),
+    csiNode("n0", driver),
+    csiNode("n1"),
+  ];
+  const files = { "app.yaml": [workload("Deployment", "web", 1, requesting(1, mounting))] };
+  const { remarks } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files));
+  assert.ok(remarks.some(({ code }) => code === "driver-may-be-missing"));
 });
 
 Deno.test("the replacement of a removed node's pod is doubted if the other node lacks its driver", async () => {

@@ -217,13 +217,14 @@ export const plainSentences = {
     "They are taken to allow it. If one is a ReadWriteOnce disk, a pod may never start.",
   ),
   "driver-may-be-missing": withAdvice(
-    listing("A new pod may never start, because it may get a node that lacks the CSI driver of one of these claims"),
+    listing("A new pod may never start, because it may get a node that lacks the CSI driver for the volumes of these"),
     "Run the driver on those nodes, or keep the pods off them.",
   ),
+  "driver-assumed": listing("Nodes that have no CSINode are taken to run the CSI driver for the volumes of these"),
   "volume-not-bound": unchecked("These claims do not get the volumes that they name"),
   "provisioning-assumed": listing("No storage driver runs, so these claims are taken to get their new volumes"),
   "volumes-partly-known": listing(
-    "Which nodes reach a volume, and how many a node may attach, is partly assumed, since the input has none of these",
+    "Which nodes can use a volume, and how many a node may attach, is partly assumed, since the input has none of these",
   ),
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",

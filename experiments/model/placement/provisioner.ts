@@ -13,6 +13,7 @@ import { keyOf } from "../../../client/cache.ts";
 import type { PodInfo } from "../../../scheduler/core/node_info.ts";
 import { matchVolumes } from "../../../scheduler/core/volumes.ts";
 import { hostProvisioners, sharedProvisioners } from "../../objects/attachment.ts";
+import { migratedDriverOf } from "../../objects/csi_drivers.ts";
 import { objectText } from "../../objects/objects.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -21,16 +22,6 @@ import type { StaticListers } from "./static_listers.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
 
-/** Kubernetes passes the claims of these old provisioners on to CSI drivers. @see kubernetes csi-translation-lib */
-const migratedProvisioners: Readonly<Record<string, string>> = {
-  "kubernetes.io/aws-ebs": "ebs.csi.aws.com",
-  "kubernetes.io/azure-disk": "disk.csi.azure.com",
-  "kubernetes.io/azure-file": "file.csi.azure.com",
-  "kubernetes.io/cinder": "cinder.csi.openstack.org",
-  "kubernetes.io/gce-pd": "pd.csi.storage.gke.io",
-  "kubernetes.io/portworx-volume": "pxd.portworx.com",
-  "kubernetes.io/vsphere-volume": "csi.vsphere.vmware.com",
-};
 /** The drivers of clouds' disks, whose file systems only one node mounts. */
 const diskProvisioners = /^(ebs|disk|pd|cinder)\.csi\./;
 
@@ -65,7 +56,7 @@ export class Provisioner {
     }
     this.#knowsDrivers = csiNodes.list().length > 0;
     for (const each of classes.list()) {
-      const provisioner = migratedProvisioners[each.provisioner] ?? each.provisioner;
+      const provisioner = migratedDriverOf(each.provisioner) ?? each.provisioner;
       const migrated = { ...each, provisioner };
       store.set(migrated);
       const reports = capacities.byIndex("class", originalClassName(each));

@@ -193,9 +193,13 @@ export class Simulation {
     return updated.length > 0 && updated.every(({ source }) => isFailing(source));
   }
 
-  /** @param model the node of which this one is a copy, and whose limits of volumes it gets */
+  csiNodeOf(node: string): Readonly<CSINode> | undefined {
+    return this.#store.listers.storage.csiNodes.get(node);
+  }
+
+  /** @param model the node of which this one is a copy, and whose drivers and limits of volumes it gets */
   addNode(node: Readonly<Node>, model?: string): void {
-    const csiNode = this.#store.listers.storage.csiNodes.get(model ?? "");
+    const csiNode = this.csiNodeOf(model ?? "");
     if (csiNode !== undefined) this.#store.set({ ...csiNode, metadata: { name: keyOf(node) } } satisfies CSINode);
     if (isNodeUnready(node)) this.#unreadyNodes.add(keyOf(node));
     this.#setNode(keyOf(node), node);

@@ -29,14 +29,20 @@ export function randomDisks(seed: number): Installation {
   const metadata = { name: namespace };
   // The scheduler gives one node to the pods that wait for a volume together, so only a volume made at once parts them.
   const isImmediate = isDisk && random.int(3) === 0;
-  const fields = { provisioner, volumeBindingMode: isImmediate ? "Immediate" : "WaitForFirstConsumer" };
+  // Some regional cases install one replica, and at most the last node has its driver.
+  const lacksDriver = seed % 15 === 0;
+  // Two in three of those get a volume that exists, and in one of the two no node has the driver.
+  const isStatic = lacksDriver && seed % 45 !== 0;
+  const hasDriver = (node: number) => node === nodes.length - 1 && seed % 45 !== 30;
+  const fields = {
+    provisioner: isStatic ? "kubernetes.io/no-provisioner" : provisioner,
+    volumeBindingMode: isImmediate ? "Immediate" : "WaitForFirstConsumer",
+  };
   draft.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata, ...fields });
   if (isDisk) {
     for (const { metadata = {} } of nodes) metadata.annotations = { [attachesAnnotation]: "true" };
   }
   draft.claim = "own";
-  // Some regional cases install one replica, and only the last node has its driver.
-  const lacksDriver = seed % 15 === 0;
   const replicas = lacksDriver ? 1 : isImmediate ? 2 : pick(random, [1, 1, 2]);
   draft.shape = { ...draft.shape, cpu: "500m", replicas };
   if (!isImmediate && !lacksDriver && random.int(4) > 0) {
@@ -51,12 +57,21 @@ export function randomDisks(seed: number): Installation {
   draft.mayBeUnknown = overlaps && isDisk && !isPinned;
   if (lacksDriver) {
     for (const [i, { metadata: { name = "" } = {} }] of nodes.entries()) {
-      const spec = { drivers: i === nodes.length - 1 ? [{ name: provisioner, nodeID: name }] : [] };
+      const spec = { drivers: hasDriver(i) ? [{ name: provisioner, nodeID: name }] : [] };
       draft.present.push(
         Object.assign({ apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name } }, { spec }),
       );
     }
     draft.mayBeUnknown = true;
+  }
+  if (isStatic) {
+    const spec = {
+      accessModes: ["ReadWriteOnce"],
+      capacity: { storage: "1Ti" },
+      storageClassName: namespace,
+      csi: { driver: provisioner, volumeHandle: namespace },
+    };
+    draft.present.push(Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata }, { spec }));
   }
   const installation = installationOf(draft);
   const claims = ofKind(installation.application, "PersistentVolumeClaim");
