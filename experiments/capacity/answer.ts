@@ -97,6 +97,9 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
   const added = [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))];
+  const unblocked = pods.filter(({ outcome, source }) => outcome === "placed" && !scenario.added.has(source)).map((
+    { source },
+  ) => source);
   const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
@@ -115,7 +118,12 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation, added),
-    volumeDriverRemarks(contents, simulation, added, [...moved].map(({ source, pod }) => ({ ...source, pod }))),
+    volumeDriverRemarks(
+      contents,
+      simulation,
+      [...added, ...unblocked],
+      [...moved].map(({ source, pod }) => ({ ...source, pod })),
+    ),
     remarkOn(
       "unknown",
       "rollout-may-stick",

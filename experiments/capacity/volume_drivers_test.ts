@@ -81,6 +81,59 @@ Deno.test("a missing driver is found for every form of volume, and also if no no
   }
 });
 
+Deno.test("a provisioner that is on no node is doubted if anything shows that it is a CSI driver", async () => {
+  const answerWith = (provisioner: string, ...others: object[]) =>
+    answerFor(
+      [objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner }), csiNode("n0"), csiNode("n1"), ...others],
+      mounting,
+      claim({ storageClassName: "own" }),
+    );
+  assert.match(await answerWith(driver), /^fits: provisioning-assumed/);
+  assert.match(await answerWith("csi.example.com"), /^unknown: driver-may-be-missing/);
+  assert.match(await answerWith(driver, volume), /^unknown: driver-may-be-missing/);
+  assert.match(
+    await answerWith(driver, objectOf("storage.k8s.io/v1", "CSIDriver", driver, { spec: {} })),
+    /^unknown: driver-may-be-missing/,
+  );
+});
+
+Deno.test("the missing driver of a volume that a claim cannot get is no reason for doubt", async () => {
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "own", {
+    provisioner: driver,
+    volumeBindingMode: "WaitForFirstConsumer",
+  });
+  const answerWith = (phase: string, more: object = {}) => {
+    const spec = {
+      accessModes,
+      capacity: storage,
+      storageClassName: "own",
+      csi: { driver: "old.example.com", volumeHandle: "a" },
+      ...more,
+    };
+    const other = objectOf("v1", "PersistentVolume", "other", { spec, status: { phase } });
+    return answerFor(
+      [storageClass, other, csiNode("n0", driver), csiNode("n1", driver)],
+      mounting,
+      claim({ storageClassName: "own" }),
+    );
+  };
+  assert.match(await answerWith("Available"), /^unknown: driver-may-be-missing/);
+  assert.match(await answerWith("Released"), /^fits/);
+  assert.match(await answerWith("Available", { capacity: { storage: "1Mi" } }), /^fits/);
+});
+
+Deno.test("the answer names a claim whose driver the dump does not show", async () => {
+  const cluster = [volume, csiNode("n0", driver), csiNode("n1"), {
+    ...claim({ volumeName: "absent" }),
+    status: { phase: "Bound" },
+  }];
+  assert.equal(await answerFor(cluster), "fits: driver-assumed");
+  assert.equal(
+    await answerFor([...cluster, ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting))]),
+    "fits: driver-assumed",
+  );
+});
+
 Deno.test("a volume that the dump lacks may reach a node without its driver in another zone", async () => {
   const cluster = [
     ...["a", "b"].map((zone, i) => node(`n${i}`, { zone })),
@@ -110,7 +163,7 @@ Deno.test("the answer says if the dump lacks a kind that volumes need", async ()
   assert.equal(await answerFor(bound), "fits: volumes-partly-known");
   assert.equal(
     await answerFor([claim({ volumeName: "disk" }), ...csiNodes, ...running]),
-    "fits: volumes-partly-known",
+    "fits: driver-assumed: volumes-partly-known",
   );
   assert.equal(await answerFor([...bound, ...csiNodes, ...running]), "fits");
   assert.equal(await answerFor(bound, {}), "fits");

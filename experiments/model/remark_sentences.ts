@@ -217,10 +217,14 @@ export const plainSentences = {
     "They are taken to allow it. If one is a ReadWriteOnce disk, a pod may never start.",
   ),
   "driver-may-be-missing": withAdvice(
-    listing("A new pod may never start, because it may get a node that lacks the CSI driver for the volumes of these"),
-    "Run the driver on those nodes, or keep the pods off them.",
+    listing(
+      "A new pod may never start, because it may get a node that lacks the CSI driver that these claims or workloads need",
+    ),
+    "Start the driver on those nodes first, or keep the pods off them.",
   ),
-  "driver-assumed": listing("Nodes that have no CSINode are taken to run the CSI driver for the volumes of these"),
+  "driver-assumed": listing(
+    "These claims or workloads are taken to find their CSI driver on their nodes, although the input does not show that",
+  ),
   "volume-not-bound": unchecked("These claims do not get the volumes that they name"),
   "provisioning-assumed": listing("No storage driver runs, so these claims are taken to get their new volumes"),
   "volumes-partly-known": listing(
@@ -434,7 +438,6 @@ export const plainSentences = {
   // Storage
   "driver-full": listing("Claims that fit their driver's capacity one by one, but not together", itemAlone),
   "capacity-unreported": listing("Claims whose driver reports its capacity, which the input lacks", itemAlone),
-  "driver-absent": listing("Claims whose CSI driver is on no node", itemAlone),
   "claim-has-selector": listing("Claims with a selector, for which drivers usually make no volume", itemAlone),
   "disk-not-shareable": listing("Claims for several nodes, whose driver usually makes volumes for one", itemAlone),
   "sharing-assumed": listing("Claims for several nodes, whose driver is taken to support that", itemAlone),

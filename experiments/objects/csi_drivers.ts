@@ -1,5 +1,5 @@
 /** Names the CSI driver that a node needs for a volume. @see kubernetes csi-translation-lib */
-import type { PersistentVolumeSpec, Volume } from "../../api/gen/types.ts";
+import type { PersistentVolumeSpec, Pod, Volume } from "../../api/gen/types.ts";
 
 /** Kubernetes passes the volumes and the claims of these in-tree plugins on to CSI drivers. */
 const migratedPlugins = [
@@ -20,4 +20,8 @@ export function migratedDriverOf(provisioner: string): string | undefined {
 /** Returns undefined for a volume that needs no CSI driver. */
 export function driverOf(volume: Readonly<PersistentVolumeSpec | Volume> = {}): string | undefined {
   return volume.csi?.driver ?? migratedPlugins.find(({ source }) => volume[source] !== undefined)?.driver;
+}
+
+export function inlineDriversOf({ spec }: Readonly<Pod>): string[] {
+  return spec?.volumes?.flatMap((volume) => driverOf(volume) ?? []) ?? [];
 }

@@ -194,7 +194,7 @@ function markDisks(objects: readonly KubeObject[], attachments: Attachments, ass
     const { metadata = {} } = volume;
     const attachment = shared.has(metadata.name) ? "none" : attachments.ofVolume(volume);
     const isDisk = attachment === "required";
-    if (attachment === "assumed-none" && !volume.spec?.accessModes?.some((mode) => mode.endsWith("Many"))) {
+    if (attachment === "assumed-none" && volume.spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")) {
       const assumed =
         "The dump lacks its CSIDriver, which is named like a network file system, so several nodes can use it at once.";
       assumptions.push(assumption(volume, "spec.csi.driver", assumed));

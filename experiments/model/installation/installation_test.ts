@@ -372,7 +372,7 @@ Deno.test("a claim is doubted if its driver is on no node, or makes volumes for 
   const cluster = [...zonedNodes(1), classOf("kubernetes.io/aws-ebs")];
   const user = workload("Deployment", "web", 1, requesting(1, mounting));
   assert.match(await add([...cluster, csiNode("ebs.csi.aws.com")], [user, claimOf("1Gi")]), /^fits/);
-  assert.match(await add([...cluster, csiNode()], [user, claimOf("1Gi")]), /^unknown.*on no node: default\/data/);
+  assert.match(await add([...cluster, csiNode()], [user, claimOf("1Gi")]), /^unknown.*lacks the CSI driver.*data/);
   assert.match(await add(cluster, [user, claimOf("1Gi", "ReadWriteMany")]), /^unknown.*volumes for one/);
 });
 

@@ -7,6 +7,7 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { termsOf } from "../../../scheduler/core/terms.ts";
 import { hasSpecOfManifest } from "../../input/field_origins.ts";
+import { inlineDriversOf } from "../../objects/csi_drivers.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
@@ -50,6 +51,7 @@ export function unreadKindsOf(
   }
 
   function* decidingOnVolumes(source: ClusterPod): Generator<string> {
+    if (inlineDriversOf(source.pod).length > 0) yield "csinodes";
     for (const key of claimKeysOf(source.pod)) {
       const volume = volumes.get(claims.get(key)?.spec?.volumeName ?? "");
       yield* ["persistentvolumeclaims", "persistentvolumes"];

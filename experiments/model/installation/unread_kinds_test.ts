@@ -72,6 +72,7 @@ Deno.test("an unread kind is named only if it decides about a pod that gets a no
     [usingClaim, { objects: bound({ csi: {} }) }, [...onClaims, "csinodes"]],
     [usingClaim, { objects: bound({ nfs: {} }) }, onClaims],
     [usingClaim, { isAdded, objects: bound({ nfs: {} }) }, [...onCreation, ...onClaims, "storageclasses"]],
+    [{ volumes: [{ name: "v", csi: { driver: "a" } }] }, {}, ["csinodes"]],
     [required(term), {}, ["namespaces"]],
     [required({ topologyKey: "zone" }), {}, []],
     [{ affinity: { podAntiAffinity: preferred } }, {}, []],

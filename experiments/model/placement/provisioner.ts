@@ -29,7 +29,6 @@ const diskProvisioners = /^(ebs|disk|pd|cinder)\.csi\./;
 const doubts = {
   "driver-full": "unknown",
   "capacity-unreported": "unknown",
-  "driver-absent": "unknown",
   "claim-has-selector": "unknown",
   "disk-not-shareable": "unknown",
   "sharing-assumed": "fits",
@@ -43,7 +42,6 @@ export class Provisioner {
   readonly #topologyKeysByDriver = new Map<string, readonly string[]>();
   /** The input's volumes, which show what the driver of their class makes. */
   readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
-  readonly #knowsDrivers: boolean;
   readonly #doubts: { readonly name: keyof typeof doubts; readonly claim: Mention }[] = [];
 
   /** Adapts the store's classes and drivers to what the input shows. */
@@ -54,7 +52,6 @@ export class Provisioner {
     for (const { name, topologyKeys = [] } of csiNodes.list().flatMap(({ spec }) => spec?.drivers ?? [])) {
       this.#topologyKeysByDriver.set(name, topologyKeys);
     }
-    this.#knowsDrivers = csiNodes.list().length > 0;
     for (const each of classes.list()) {
       const provisioner = migratedDriverOf(each.provisioner) ?? each.provisioner;
       const migrated = { ...each, provisioner };
@@ -101,9 +98,6 @@ export class Provisioner {
     const found: Record<keyof typeof doubts, boolean> = {
       "driver-full": !this.#takeRoom(claim, storageClass, node),
       "capacity-unreported": this.#unreported.has(provisioner),
-      "driver-absent": this.#knowsDrivers && /\bcsi\b/.test(provisioner) &&
-        !this.#topologyKeysByDriver.has(provisioner) &&
-        siblings.length === 0,
       "claim-has-selector": claim.spec?.selector !== undefined && provisioner !== standInClass.provisioner,
       "disk-not-shareable": needsSharing && isForOneNode,
       "sharing-assumed": needsSharing && !isForOneNode,

@@ -87,15 +87,11 @@ Deno.test("a new volume reaches as far as its driver reports, as its class's oth
 });
 
 Deno.test("a Provisioner remarks on each doubt about a new volume, and on nothing else", () => {
-  const otherDriver = csiNode("other");
   const immediate = { metadata: { name: "disk.stand-in" } };
   const reporting = objectOf(group, "CSIDriver", driver, { spec: { storageCapacity: true } });
   const cases: [Setting, string][] = [
     [{}, ""],
-    [{ objects: [otherDriver] }, "driver-absent"],
-    [{ objects: [otherDriver, sibling()] }, ""],
     [{ objects: [csiNode(driver)] }, ""],
-    [{ ...by("example.com/plain"), objects: [otherDriver] }, ""],
     [{ claim: { selector: {} } }, "claim-has-selector"],
     [by(standInClass.provisioner, { selector: {}, ...shared }), ""],
     [{ claim: shared }, "sharing-assumed"],
