@@ -153,6 +153,12 @@ export const plainSentences = {
     listing("The API refuses a change to the path, handle or parameters of these, which the dump hides"),
     "Give a dump that is not redacted, or use --kubeconfig.",
   ),
+  "volume-changes": withAdvice(
+    listing(
+      "The answer is for these volumes as the dump has them, but the manifests change which claims or nodes can use them",
+    ),
+    "Apply those changes first, and ask again with a new dump.",
+  ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
     "To check that, add storageclasses to the dump.",

@@ -18,7 +18,7 @@ import { byKey } from "../volumes.ts";
 const onCreation = ["resourcequotas", "limitranges", "namespaces"];
 
 /** No pod shows that the cluster has such an object, of which an update can change little. Services also compete. */
-const fixedKinds: readonly string[] = ["PriorityClass", "RuntimeClass", "StorageClass", "Service"];
+const fixedKinds: readonly string[] = ["PersistentVolume", "PriorityClass", "RuntimeClass", "StorageClass", "Service"];
 
 /** A node takes any number of volumes of these types, so its CSINode does not matter to them. */
 const unlimitedVolumeTypes = ["nfs", "local", "hostPath"] as const;

@@ -100,6 +100,7 @@ Deno.test("resourcesDecidingOn() adds a manifest's own kind if Helm, an update o
     [[web(usingClaim)], "install", [...onCreation, "deployments"]],
     [[web(usingClaim)], "upgrade", [...onCreation, "deployments", "persistentvolumeclaims"]],
     [[objectOf("v1", "PersistentVolumeClaim", "a")], "kubectl", ["persistentvolumeclaims", "storageclasses"]],
+    [[objectOf("v1", "PersistentVolume", "a")], "kubectl", ["persistentvolumes"]],
     [[objectOf("node.k8s.io/v1", "RuntimeClass", "a")], "kubectl", ["runtimeclasses"]],
     [[objectOf("example.com/v1", "Widget", "a")], "install", []],
   ];

@@ -14,6 +14,7 @@ import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { changedVolumeRemarks } from "./changed_volumes.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { assumesExpansion } from "./manifest_refusals.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
@@ -126,6 +127,7 @@ export function conflictsOf(
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
+    ...changedVolumeRemarks(updates),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(

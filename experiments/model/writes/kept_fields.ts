@@ -109,11 +109,13 @@ function droppedFieldsOf({ object, before }: ObjectUpdate): string[] {
     const isDropped = spec?.type === "LoadBalancer" && spec.loadBalancerClass === undefined;
     return isDropped && (before as Service).spec?.loadBalancerClass !== undefined ? ["loadBalancerClass"] : [];
   }
+  const isOmitted = (field: string) =>
+    getPath(object, "spec", field) === undefined && getPath(before, "spec", field) !== undefined;
+  if (object.kind === "PersistentVolume") return ["nodeAffinity", "volumeAttributesClassName"].filter(isOmitted);
   if (object.kind !== "PersistentVolumeClaim") return [];
   const { spec = {} } = object as PersistentVolumeClaim;
   const { spec: present = {} } = before as PersistentVolumeClaim;
-  const fields = (["storageClassName", "selector"] as const)
-    .filter((field) => spec[field] === undefined && present[field] !== undefined)
+  const fields = ["storageClassName", "selector", "volumeAttributesClassName"].filter(isOmitted)
     .filter((field) => field !== "storageClassName" || classOriginOf(before) !== "default");
   // The API copies either form of the source into the other.
   const losesSource = (spec.dataSource ?? spec.dataSourceRef) === undefined &&

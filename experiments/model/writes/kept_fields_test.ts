@@ -35,6 +35,17 @@ Deno.test("the fields that a claim omits are named, with whether the origin of i
   }]);
 });
 
+Deno.test("a volume or a claim is doubted if it omits a field that no update can remove", () => {
+  const volumeOf = (spec: object) => objectOf("v1", "PersistentVolume", "a", { spec });
+  const attributes = { volumeAttributesClassName: "a" };
+  const omitted = (object: KubeObject, before: KubeObject) =>
+    remarksOn(object, before).flatMap(({ about }) => about.map(({ item }) => item)).join();
+  assert.equal(omitted(volumeOf({}), volumeOf({ nodeAffinity: {} })), "spec.nodeAffinity");
+  assert.equal(omitted(volumeOf({}), volumeOf(attributes)), "spec.volumeAttributesClassName");
+  assert.equal(omitted(claimOf({}), claimOf(attributes)), "spec.volumeAttributesClassName");
+  assert.equal(omitted(volumeOf({}), volumeOf({ claimRef: {}, mountOptions: ["ro"] })), "");
+});
+
 Deno.test("a claim keeps a class that it has got by default", () => {
   const before = claimOf({ storageClassName: "a" }, { "kubectl.kubernetes.io/last-applied-configuration": "{}" });
   markFieldOrigins(before);

@@ -1,6 +1,7 @@
 /** Generates a claim that names its volume, which Kubernetes's volume controller may refuse to bind. */
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, PersistentVolumeSpec } from "../../../api/gen/types.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
+import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
 
@@ -48,9 +49,22 @@ export function randomNamedVolume(seed: number): Installation {
   }
   draft.claim = present === "both" ? "named" : "own";
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  // An update leaves out a field that the earlier manifest of the volume had, and that may be immutable.
+  const isUpdate = present === "none" && claimRef === undefined && random.int(3) > 0;
+  if (isUpdate) draft.earlierShape = draft.shape;
+  const nodeSelectorTerms = [{ matchExpressions: [{ key: hostLabel, operator: "Exists" }] }];
+  const omitted = pick<PersistentVolumeSpec>(random, [
+    { nodeAffinity: { required: { nodeSelectorTerms } } },
+    { nodeAffinity: { required: { nodeSelectorTerms } } },
+    { hostPath: { path: "/data", type: "Directory" } },
+    { persistentVolumeReclaimPolicy: "Delete" },
+  ]);
+  draft.mayDoubtFailure = isUpdate;
   const installation = installationOf(draft);
-  for (const claim of ofKind<PersistentVolumeClaim>(installation.application, "PersistentVolumeClaim")) {
+  const { earlier, application } = installation;
+  for (const claim of ofKind<PersistentVolumeClaim>([...earlier, ...application], "PersistentVolumeClaim")) {
     claim.spec = claimSpec;
   }
+  for (const each of ofKind<PersistentVolume>(earlier, "PersistentVolume")) each.spec = { ...each.spec, ...omitted };
   return installation;
 }
