@@ -97,9 +97,13 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
   const added = [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))];
-  const unblocked = pods.filter(({ outcome, source }) => outcome === "placed" && !scenario.added.has(source)).map((
-    { source },
-  ) => source);
+  // With `--add`, only the application's own pods count, also those that have a node and still wait for a volume.
+  const waiting = pods.filter(({ outcome, source }) =>
+    scenario.applied.size === 0
+      ? outcome === "placed"
+      : scenario.applied.has(ownerText(source.owner)) && !scenario.added.has(source) &&
+        (outcome === "placed" || outcome === "unchanged" && source.pod.status?.phase === "Pending")
+  ).map(({ source }) => source);
   const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
@@ -121,7 +125,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     volumeDriverRemarks(
       contents,
       simulation,
-      [...added, ...unblocked],
+      [...added, ...waiting],
       [...moved].map(({ source, pod }) => ({ ...source, pod })),
     ),
     remarkOn(

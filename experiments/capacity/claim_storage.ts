@@ -2,6 +2,7 @@
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { storageClassNameOf } from "../../api/volume_binding.ts";
+import type { ClusterPod } from "../model/contents.ts";
 import { byKey, isStandIn } from "../model/volumes.ts";
 import { ofKind } from "../objects/objects.ts";
 
@@ -12,6 +13,10 @@ export interface ClaimStorage {
   /** Whether the claim is bound to a volume that the dump lacks. */
   readonly hasStandIn: boolean;
   readonly storageClass: StorageClass | undefined;
+}
+
+export interface MountingPod extends Pick<ClusterPod, "pod" | "owner"> {
+  readonly claims: readonly ClaimStorage[];
 }
 
 /** Returns the storage by the key of its claim. */

@@ -10,6 +10,7 @@ import { ofKind } from "../objects/objects.ts";
 import type { ClaimStorage } from "./claim_storage.ts";
 
 type Nodes = readonly Readonly<Node>[];
+type VolumesByNode = ReadonlyMap<Readonly<Node>, readonly PersistentVolume[]>;
 
 /** Many claims share a driver or a class, so the nodes are searched once for each of those. */
 export class NodeDrivers {
@@ -19,7 +20,7 @@ export class NodeDrivers {
   readonly #known: ReadonlySet<string>;
   readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
   readonly #byDriver = new Map<string, Nodes>();
-  readonly #doubtedByClass = new Map<string, readonly { volume: PersistentVolume; nodes: Nodes }[]>();
+  readonly #doubtedByClass = new Map<string, VolumesByNode>();
 
   constructor(objects: readonly KubeObject[], simulation: Simulation) {
     const driversOf = (csiNode?: Readonly<CSINode>) => csiNode?.spec?.drivers?.map(({ name }) => name) ?? [];
@@ -45,15 +46,16 @@ export class NodeDrivers {
     );
   }
 
-  /** Yields them for each volume that a claim has or may get: a new one, or an available one that satisfies it. */
-  *nodesWithoutDriverOf({ claim, volume, hasStandIn, storageClass }: ClaimStorage): Generator<Nodes> {
-    if (volume !== undefined) yield this.nodesWithout(driverOf(volume.spec));
-    if (volume !== undefined || storageClass === undefined) return;
-    yield this.nodesWithout(this.#driverOfClass(storageClass));
-    if (hasStandIn) return;
-    for (const each of this.#doubtedVolumesOf(originalClassName(storageClass))) {
-      if (bestVolume(claim, [each.volume], null) !== undefined) yield each.nodes;
-    }
+  /** Returns whether such a node lacks the driver of a claim's volume, or of a new or available one that it may get. */
+  isMissingOn(
+    { claim, volume, hasStandIn, storageClass }: ClaimStorage,
+    counts: (node: Readonly<Node>) => boolean,
+  ): boolean {
+    if (volume !== undefined) return this.nodesWithout(driverOf(volume.spec)).some(counts);
+    if (storageClass === undefined) return false;
+    if (this.nodesWithout(this.#driverOfClass(storageClass)).some(counts)) return true;
+    return !hasStandIn && this.#doubtedVolumesOf(originalClassName(storageClass)).entries()
+      .some(([node, volumes]) => counts(node) && bestVolume(claim, volumes, null) !== undefined);
   }
 
   /** Returns whether neither a volume nor a class shows which driver a claim needs. */
@@ -70,20 +72,19 @@ export class NodeDrivers {
     return this.#known.has(provisioner) || isNamedCsi ? provisioner : migratedDriverOf(provisioner);
   }
 
-  /** Returns the unbound volumes of a class that a node without their driver reaches, each with those nodes. */
-  #doubtedVolumesOf(className: string): readonly { volume: PersistentVolume; nodes: Nodes }[] {
-    return this.#doubtedByClass.getOrInsertComputed(
-      className,
-      () =>
-        (this.#volumesByClass.get(className) ?? []).filter(({ status }) => status?.phase !== "Bound").flatMap(
-          (volume) => {
-            const nodes = this.nodesWithout(driverOf(volume.spec)).filter((node) => isAccessibleFromNode(volume, node));
-            // A volume of the manifests has no status yet.
-            return nodes.length === 0
-              ? []
-              : { volume: { ...volume, status: { phase: "Available", ...volume.status } }, nodes };
-          },
-        ),
-    );
+  /** Returns for each node the unbound volumes of a class that it reaches, and whose driver it lacks. */
+  #doubtedVolumesOf(className: string): VolumesByNode {
+    return this.#doubtedByClass.getOrInsertComputed(className, () => {
+      const byNode = new Map<Readonly<Node>, PersistentVolume[]>();
+      for (const each of this.#volumesByClass.get(className) ?? []) {
+        if (each.status?.phase === "Bound") continue;
+        // A volume of the manifests has no status yet.
+        const volume = { ...each, status: { phase: "Available", ...each.status } };
+        for (const node of this.nodesWithout(driverOf(volume.spec))) {
+          if (isAccessibleFromNode(volume, node)) byNode.getOrInsert(node, []).push(volume);
+        }
+      }
+      return byNode;
+    });
   }
 }

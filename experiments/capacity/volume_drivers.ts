@@ -1,25 +1,31 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
-import type { Node } from "../../api/gen/types.ts";
-import { bindingRefusalOf, claimKeysOf } from "../../api/volume_binding.ts";
+import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
+import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Mention, type Remark, remarkOn } from "../model/remark.ts";
 import { mayUse } from "../model/same_place.ts";
-import { standInClass } from "../model/volumes.ts";
-import { noProvisioner } from "../objects/attachment.ts";
 import { inlineDriversOf } from "../objects/csi_drivers.ts";
 import { nameOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
-import { type ClaimStorage, storageOfClaims } from "./claim_storage.ts";
+import { type ClaimStorage, type MountingPod, storageOfClaims } from "./claim_storage.ts";
 import { NodeDrivers } from "./node_drivers.ts";
+import { unmountableRemarks } from "./unmountable_volumes.ts";
 
-interface MountingPod extends Pick<ClusterPod, "pod" | "owner"> {
-  readonly claims: readonly ClaimStorage[];
-}
+/** A kubelet makes these volumes by itself, from its node or from the API's objects. */
+const sourcesWithoutStorage: readonly string[] = [
+  "configMap",
+  "downwardAPI",
+  "emptyDir",
+  "hostPath",
+  "image",
+  "projected",
+  "secret",
+];
 
 /**
- * @param starting the pods that are added, or that were pending and get a node
+ * @param starting the pods that are added, or that have not started yet
  * @param moved the pods that get another node, and still name their old one
  */
 export function volumeDriverRemarks(
@@ -32,22 +38,32 @@ export function volumeDriverRemarks(
     ...each,
     pod: { ...each.pod, spec: { containers: [], ...each.pod.spec, nodeName: "" } },
   }));
-  const mounting = [...starting, ...replacements]
-    .filter(({ pod }) => claimKeysOf(pod).length + inlineDriversOf(pod).length > 0);
+  const mounting = [...starting, ...replacements].filter(({ pod }) => pod.spec?.volumes?.some(needsStorage));
   if (mounting.length === 0) return [];
   const storage = storageOfClaims(contents.objects);
-  const pods = mounting.map(({ pod, owner }) => (
+  const withClaims = ({ pod, owner }: ClusterPod): MountingPod => (
     { pod, owner, claims: claimKeysOf(pod).flatMap((key) => storage.get(key) ?? []) }
-  ));
+  );
+  const pods = mounting.map(withClaims);
   const claims = [...new Set(pods.flatMap((each) => each.claims))];
+  const inline = pods.filter(({ pod }) =>
+    pod.spec?.volumes?.some((each) => needsStorage(each) && claimNameOf(pod, each) === undefined)
+  );
+  const assumed = [...claims.map(({ claim }) => nameOf(claim)), ...inline.map(({ owner }) => ownerText(owner))];
   return [
+    // A pod that moves has run with its volumes, so a kubelet mounts them.
+    ...unmountableRemarks(contents, starting.map(withClaims)),
     // If the input has no CSINode at all, the remark on the missing kinds says so for every volume.
     ...contents.listedKinds.has("CSINode") ? missingDriverRemarks(contents, simulation, pods) : [],
     // The pods of such a claim get no node, which decides the verdict.
     ...remarkOn("fits", "volume-not-bound", claims.flatMap(refusedBindingOf)),
-    ...remarkOn("fits", "provisioning-assumed", claims.filter(isProvisioned).map(({ claim }) => nameOf(claim))),
+    ...remarkOn("fits", "storage-assumed", new Set(assumed)),
     ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, mounting)),
   ];
+}
+
+function needsStorage(volume: Readonly<Volume>): boolean {
+  return Object.keys(volume).some((field) => field !== "name" && !sourcesWithoutStorage.includes(field));
 }
 
 /** The scheduler ignores a missing driver. A simulation shows only one placement, so any node that a pod may get counts. */
@@ -61,12 +77,9 @@ function missingDriverRemarks(
   /** Yields the claims, and the workloads with an inline volume, whose pods may get such a node without the driver. */
   function* needingDriverOn(counts: (node: Readonly<Node>) => boolean): Generator<string> {
     for (const { pod, owner, claims } of pods) {
-      const mayGetOneOf = (nodes: readonly Readonly<Node>[], storage?: ClaimStorage) =>
-        nodes.some((node) => counts(node) && mayUse(pod, storage?.volume, node));
-      if (inlineDriversOf(pod).some((each) => mayGetOneOf(drivers.nodesWithout(each)))) yield ownerText(owner);
-      for (const each of claims) {
-        if (drivers.nodesWithoutDriverOf(each).some((nodes) => mayGetOneOf(nodes, each))) yield nameOf(each.claim);
-      }
+      const mayGet = (volume?: PersistentVolume) => (node: Readonly<Node>) => counts(node) && mayUse(pod, volume, node);
+      if (inlineDriversOf(pod).some((each) => drivers.nodesWithout(each).some(mayGet()))) yield ownerText(owner);
+      yield* claims.filter((each) => drivers.isMissingOn(each, mayGet(each.volume))).map(({ claim }) => nameOf(claim));
     }
   }
 
@@ -77,13 +90,6 @@ function missingDriverRemarks(
     ...remarkOn("unknown", "driver-may-be-missing", new Set(needingDriverOn(hasCsiNode))),
     ...remarkOn("fits", "driver-assumed", new Set(assumed)),
   ];
-}
-
-/** A claim of the stand-in class may be bound already, and has an assumption of its own. */
-function isProvisioned({ volume, hasStandIn, storageClass }: ClaimStorage): boolean {
-  const { provisioner = noProvisioner } = storageClass ?? {};
-  return volume === undefined && !hasStandIn && provisioner !== noProvisioner &&
-    provisioner !== standInClass.provisioner;
 }
 
 /** The scheduler says only that such a claim is unbound. */
@@ -97,5 +103,11 @@ function lackingKindsOf({ pods, listedKinds }: ClusterContents, mounting: readon
   const hasClaim = ({ pod }: ClusterPod) => claimKeysOf(pod).length > 0;
   const hasClaims = pods.some((each) => each.from !== null && hasClaim(each));
   const ofClaims = ["PersistentVolume", ...hasClaims ? ["PersistentVolumeClaim"] : []];
-  return ["CSINode", ...mounting.some(hasClaim) ? ofClaims : []].filter((kind) => !listedKinds.has(kind));
+  const hasInlineCsi = mounting.some(({ pod }) => pod.spec?.volumes?.some(({ csi }) => csi !== undefined));
+  const mayNeedDriver = mounting.some((each) => hasClaim(each) || inlineDriversOf(each.pod).length > 0);
+  return [
+    ...hasInlineCsi ? ["CSIDriver"] : [],
+    ...mayNeedDriver ? ["CSINode"] : [],
+    ...mounting.some(hasClaim) ? ofClaims : [],
+  ].filter((kind) => !listedKinds.has(kind));
 }

@@ -1,5 +1,6 @@
 /** `tests/soak/installation_test.ts` compares the cases with a missing driver with Kubernetes. */
 import assert from "node:assert/strict";
+import type { Volume } from "../../api/gen/types.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { hostLabel } from "../objects/shapes.ts";
@@ -22,7 +23,7 @@ const csiNode = (name: string, ...drivers: string[]) =>
 const codes: readonly string[] = [
   "driver-may-be-missing",
   "driver-assumed",
-  "provisioning-assumed",
+  "volume-may-not-mount",
   "volumes-partly-known",
 ];
 
@@ -43,7 +44,7 @@ Deno.test("a pod is doubted if it may get a node that lacks the driver of its vo
   assert.equal(await answerFor([...bound, ...partly]), "unknown: driver-may-be-missing");
   assert.equal(
     await answerFor([storageClass, ...partly], mounting, claim({ storageClassName: "files" })),
-    "unknown: driver-may-be-missing: provisioning-assumed: volumes-partly-known",
+    "unknown: driver-may-be-missing: volumes-partly-known",
   );
   assert.equal(await answerFor([...bound, ...partly], { ...mounting, nodeSelector: { [hostLabel]: "n0" } }), "fits");
   assert.equal(await answerFor([...bound, csiNode("n0", driver), csiNode("n1", driver)]), "fits");
@@ -88,7 +89,7 @@ Deno.test("a provisioner that is on no node is doubted if anything shows that it
       mounting,
       claim({ storageClassName: "own" }),
     );
-  assert.match(await answerWith(driver), /^fits: provisioning-assumed/);
+  assert.match(await answerWith(driver), /^fits/);
   assert.match(await answerWith("csi.example.com"), /^unknown: driver-may-be-missing/);
   assert.match(await answerWith(driver, volume), /^unknown: driver-may-be-missing/);
   assert.match(
@@ -134,6 +135,74 @@ Deno.test("the answer names a claim whose driver the dump does not show", async 
   );
 });
 
+Deno.test("a claim that is pending in a dump without any class is doubted like a new one", async () => {
+  const alwaysPresent = [
+    objectOf("v1", "ServiceAccount", "default"),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
+  ];
+  const pending = { ...claim({ storageClassName: "" }), status: { phase: "Pending" } };
+  assert.match(await answerFor([...alwaysPresent, pending]), /^unknown/);
+  assert.match(await answerFor([...alwaysPresent, pending], {}), /^fits/);
+  assert.match(await answerFor([...alwaysPresent, ...bound]), /^fits/);
+});
+
+Deno.test("a pod of the dump that waits for a missing driver counts only if the manifests have its workload", async () => {
+  const verdictFor = async (name: string, host: string) => {
+    const pods = podsOf("Deployment", "db", [host], requesting(1, mounting)).map((each) =>
+      each.kind === "Pod" ? { ...each, status: { phase: "Pending" } } : each
+    );
+    const spec = requesting(1, name === "db" ? mounting : {});
+    const cluster = [
+      node("n0"),
+      ...bound,
+      csiNode("n0"),
+      workload("Deployment", "db", 1, requesting(1, mounting)),
+      ...pods,
+    ];
+    const files = { "app.yaml": [workload("Deployment", name, 1, spec)] };
+    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files)).verdict;
+  };
+  for (const host of ["", "n0"]) {
+    assert.deepEqual([await verdictFor("db", host), await verdictFor("web", host)], ["unknown", "fits"], host);
+  }
+});
+
+Deno.test("a type of volume that Kubernetes has removed is doubted, inline and behind a claim", async () => {
+  const cephfs = { monitors: ["192.0.2.1:6789"] };
+  const old = objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, cephfs } });
+  assert.equal(await answerFor([], { volumes: [{ name: "data", cephfs }] }), "unknown: volume-may-not-mount");
+  assert.match(await answerFor([claim({ volumeName: "disk" }), old]), /^unknown: volume-may-not-mount/);
+});
+
+Deno.test("a volume is doubted if its CSIDriver lacks its lifecycle mode, or an inline one has no CSIDriver", async () => {
+  const csiNodes = [csiNode("n0", driver), csiNode("n1", driver)];
+  const driverOf = (name: string, ...volumeLifecycleModes: string[]) =>
+    objectOf("storage.k8s.io/v1", "CSIDriver", name, { spec: { volumeLifecycleModes } });
+  const inline = { volumes: [{ name: "data", csi: { driver } }] };
+  const doubted = "unknown: volume-may-not-mount";
+  assert.equal(await answerFor([...csiNodes, driverOf(driver, "Ephemeral")], inline), "fits");
+  assert.equal(await answerFor([...csiNodes, driverOf(driver, "Persistent")], inline), doubted);
+  assert.equal(await answerFor([...csiNodes, driverOf("other", "Ephemeral")], inline), doubted);
+  assert.equal(
+    await answerFor([...csiNodes, driverOf("other", "Ephemeral")], inline, driverOf(driver, "Ephemeral")),
+    "fits",
+  );
+  assert.equal(await answerFor(csiNodes, inline), "fits: volumes-partly-known");
+  assert.equal(await answerFor([...csiNodes, ...bound, driverOf(driver, "Ephemeral")]), doubted);
+  assert.equal(await answerFor([...csiNodes, ...bound, driverOf("other", "Ephemeral")]), "fits");
+});
+
+Deno.test("a storage object of the manifests is named if the dump has none of its kind to compare it with", async () => {
+  const classOf = (name: string) =>
+    objectOf("storage.k8s.io/v1", "VolumeAttributesClass", name, { driverName: driver, parameters: { iops: "1" } });
+  const isNamedWith = async (...others: object[]) => {
+    const files = { "app.yaml": [classOf("fast"), workload("Deployment", "web", 1, requesting(1))] };
+    const { remarks } = answerIn(await benchOn([node("n0"), ...others], (at) => ({ add: [`${at}/app.yaml`] }), files));
+    return remarks.some(({ code }) => code === "taken-as-new");
+  };
+  assert.deepEqual([await isNamedWith(), await isNamedWith(classOf("other"))], [true, false]);
+});
+
 Deno.test("a volume that the dump lacks may reach a node without its driver in another zone", async () => {
   const cluster = [
     ...["a", "b"].map((zone, i) => node(`n${i}`, { zone })),
@@ -169,11 +238,15 @@ Deno.test("the answer says if the dump lacks a kind that volumes need", async ()
   assert.equal(await answerFor(bound, {}), "fits");
 });
 
-Deno.test("the answer names a new claim, whose provisioner may not run or may refuse it", async () => {
-  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/files" });
-  const cluster = [volume, csiNode("n0"), csiNode("n1")];
-  const manifests = [storageClass, claim({ storageClassName: "files" })];
-  assert.equal(await answerFor(cluster, mounting, ...manifests), "fits: provisioning-assumed");
+Deno.test("the answer names every claim, and every workload whose own volume needs storage", async () => {
+  const namesFor = async (...volumes: Volume[]) => {
+    const files = { "app.yaml": [workload("Deployment", "web", 1, requesting(1, { volumes }))] };
+    const { remarks } = answerIn(await benchOn([node("n0"), ...bound], (at) => ({ add: [`${at}/app.yaml`] }), files));
+    return remarks.filter(({ code }) => code === "storage-assumed").flatMap(({ objects }) => objects).join();
+  };
+  assert.equal(await namesFor(...mounting.volumes), "persistentvolumeclaim/data");
+  assert.equal(await namesFor({ name: "a", nfs: { server: "192.0.2.1", path: "/" } }), "deployment/web");
+  assert.equal(await namesFor({ name: "a", emptyDir: {} }), "");
 });
 
 Deno.test("a claim that has lost its volume gets no stand-in, even if the dump has no volume at all", async () => {
@@ -192,7 +265,10 @@ Deno.test("--fewest-nodes doubts a pod that it moves to a node without its drive
     ...podsOf("Deployment", "large", ["n1"], requesting(32)),
   ];
   const { verdict, remarks } = answerIn(await benchOn(cluster, () => ({ fewestNodes: true })));
-  assert.deepEqual([verdict, remarks.map(({ code }) => code)], ["unknown", ["driver-may-be-missing"]]);
+  assert.deepEqual([verdict, remarks.map(({ code }) => code)], ["unknown", [
+    "driver-may-be-missing",
+    "storage-assumed",
+  ]]);
 });
 
 Deno.test("a new claim without a class gets the default one, and then no volume without a class", async () => {

@@ -47,6 +47,7 @@ const resourcesForInstallation: readonly resources.ResourceInfo[] = [
   resources.clusterRoleBindings,
   resources.ingressClasses,
   resources.apiServices,
+  resources.volumeAttributesClasses,
 ];
 
 /** The role `view` may not list these. They are no gap then, because every answer says that they are not checked. */

@@ -231,8 +231,17 @@ export const plainSentences = {
   "driver-assumed": listing(
     "These claims or workloads are taken to find their CSI driver on their nodes, although the input does not show that",
   ),
+  "volume-may-not-mount": unchecked(
+    "A pod may never start, because the kubelet may refuse a volume of these workloads",
+  ),
+  "taken-as-new": withAdvice(
+    listing("The input has no objects of their kinds, so these are taken to be new"),
+    "If one exists, the API refuses most changes to it. Add its kind to the dump to check that.",
+  ),
   "volume-not-bound": unchecked("These claims do not get the volumes that they name"),
-  "provisioning-assumed": listing("No storage driver runs, so these claims are taken to get their new volumes"),
+  "storage-assumed": listing(
+    "No storage driver or kubelet runs, so the volumes of these are taken to be provisioned and mounted",
+  ),
   "volumes-partly-known": listing(
     "Which nodes can use a volume, and how many a node may attach, is partly assumed, since the input has none of these",
   ),
@@ -451,7 +460,7 @@ export const plainSentences = {
     "Claims whose driver chooses a zone before the pod is scheduled, which is taken to suit the pod",
     itemAlone,
   ),
-  "storage-class-lacking": listing("New claims that need a StorageClass, of which the input has none"),
+  "storage-class-lacking": listing("Unbound claims that need a StorageClass, of which the input has none"),
   "volume-lacking": listing("These need a PersistentVolume that exists, of which the input has none"),
 
   // Scheduling

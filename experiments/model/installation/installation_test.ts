@@ -474,7 +474,7 @@ Deno.test("a new claim is named if the dump has no StorageClass, and doubted if 
   const priority = objectOf("scheduling.k8s.io/v1 PriorityClass", "system-node-critical", { value: 2_000_001_000 });
   const whole = [...nodes, priority, objectOf("v1 ServiceAccount", "default")];
   assert.match(await add(nodes, [database(1, "1Gi")]), /^fits.*need a StorageClass/);
-  assert.match(await add(whole, [database(1, "1Gi")]), /^unknown: New claims/);
+  assert.match(await add(whole, [database(1, "1Gi")]), /^unknown: Unbound claims/);
   assert.match(await add([...whole, classOf("disks.example.com")], [database(1, "1Gi")]), /^fits/);
 });
 

@@ -1,12 +1,16 @@
 /** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
 import type { PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { storageClassNameOf } from "../../../api/volume_binding.ts";
-import { claimsOf, nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { storageKinds } from "../../input/value_hashes.ts";
+import { claimsOf, isBuiltIn, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { ownerText } from "../../objects/owners.ts";
 import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
+import { standInClass } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
@@ -39,13 +43,17 @@ export function schedulerRemarks(
   ];
 }
 
+/** The kinds of storage objects of which an update can change little. */
+const immutableKinds: readonly string[] = [...storageKinds, "CSIDriver"];
+
 /** @param after the cluster's objects with those of the application, its claims and its stand-ins */
 export function storageRemarks(
   given: readonly KubeObject[],
   standIns: readonly KubeObject[],
-  { objects, listedKinds }: ClusterContents,
+  contents: ClusterContents,
   after: readonly KubeObject[],
 ): Remark[] {
+  const { objects, listedKinds } = contents;
   const present = new Set([...objects, ...standIns].map(nameOf));
   const hasClasses = listedKinds.has("StorageClass") || ofKind(given, "StorageClass").length > 0;
   const classless = new Set(given.filter((each) => storageClassNameOf(each) === undefined).map(nameOf));
@@ -62,14 +70,35 @@ export function storageRemarks(
     !present.has(nameOf(each)) &&
     claimsOf(each).some(({ spec }) => spec?.volumeName || spec?.selector || spec?.storageClassName === "")
   );
+  const unlisted = given.filter((each) =>
+    isBuiltIn(each) && immutableKinds.includes(each.kind ?? "") && !listedKinds.has(each.kind ?? "")
+  );
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const verdict = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount") ? "unknown" : "fits";
   return [
-    ...remarkOn(verdict, "storage-class-lacking", withoutClass),
+    ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
+    ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
     ...remarkOn(
       verdict,
       "volume-lacking",
       withoutVolume.map(nameOf),
     ),
   ];
+}
+
+/** Returns the application's claims that are pending in a dump without any class, and so have got the stand-in class. */
+function pendingClaimsOf(given: readonly KubeObject[], { objects, pods, listedKinds }: ClusterContents): string[] {
+  if (listedKinds.has("StorageClass")) return [];
+  const names = new Set(given.map(nameOf));
+  const templates = given.flatMap((each) => {
+    const spec = podPartOf(each)?.pod.spec;
+    return spec === undefined ? [] : { metadata: { namespace: namespaceOf(each) }, spec };
+  });
+  const own = pods.filter(({ owner }) => names.has(ownerText(owner))).map(({ pod }) => pod);
+  const used = new Set([...templates, ...own].flatMap(claimKeysOf));
+  const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
+  const replaced = new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));
+  return claims.filter((each) =>
+    each.status?.phase === "Pending" && !each.spec?.volumeName && replaced.has(keyOf(each)) && used.has(keyOf(each))
+  ).map(nameOf);
 }

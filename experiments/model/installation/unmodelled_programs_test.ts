@@ -47,18 +47,23 @@ Deno.test("a new claim lacks a class or a volume if the input lists none, which 
   const cases: [given: KubeObject[], listedKinds: string[], expected: string[]][] = [
     [[claim()], [], noClass],
     [[claim()], ["StorageClass"], []],
-    [[claim(), objectOf("storage.k8s.io/v1", "StorageClass", "a")], [], []],
+    [[claim(), objectOf("storage.k8s.io/v1", "StorageClass", "a")], [], ["fits: taken-as-new"]],
     [[claim()], ["PriorityClass"], noClass],
     [[claim()], ["PriorityClass", "ServiceAccount"], ["unknown: storage-class-lacking"]],
     [[claim({ volumeName: "a" })], [], noVolume],
     [[claim({ volumeName: "a" })], ["PersistentVolume"], []],
-    [[claim({ volumeName: "a" }), objectOf("v1", "PersistentVolume", "a")], [], []],
+    [[claim({ volumeName: "a" }), objectOf("v1", "PersistentVolume", "a")], [], ["fits: taken-as-new"]],
     [[claim({ selector: {} })], ["StorageClass"], noVolume],
     [[claim({ storageClassName: "" })], ["StorageClass"], noVolume],
   ];
   for (const [i, [given, listedKinds, expected]] of cases.entries()) {
     const contents = { ...contentsOf(uncheckedInput([])), listedKinds: new Set(listedKinds) };
     equal(summaryOf(storageRemarks(given, [], contents, given)), expected, `case ${i}`);
-    equal(storageRemarks(given, [], { ...contents, objects: given }, given), [], `case ${i} with an existing claim`);
+    const withGiven = {
+      ...contents,
+      objects: given,
+      listedKinds: new Set([...listedKinds, ...given.map(({ kind = "" }) => kind)]),
+    };
+    equal(storageRemarks(given, [], withGiven, given), [], `case ${i} with an existing claim`);
   }
 });

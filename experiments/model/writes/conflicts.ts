@@ -127,7 +127,7 @@ export function conflictsOf(
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
-    ...changedVolumeRemarks(updates),
+    ...changedVolumeRemarks(updates, given, cluster),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(

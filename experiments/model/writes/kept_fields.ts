@@ -114,8 +114,10 @@ function droppedFieldsOf({ object, before }: ObjectUpdate): string[] {
   if (object.kind === "PersistentVolume") return ["nodeAffinity", "volumeAttributesClassName"].filter(isOmitted);
   if (object.kind !== "PersistentVolumeClaim") return [];
   const { spec = {} } = object as PersistentVolumeClaim;
-  const { spec: present = {} } = before as PersistentVolumeClaim;
+  const { spec: present = {}, status } = before as PersistentVolumeClaim;
   const fields = ["storageClassName", "selector", "volumeAttributesClassName"].filter(isOmitted)
+    // The API lets a claim lose a VolumeAttributesClass that its driver has not applied yet.
+    .filter((field) => field !== "volumeAttributesClassName" || status?.currentVolumeAttributesClassName !== undefined)
     .filter((field) => field !== "storageClassName" || classOriginOf(before) !== "default");
   // The API copies either form of the source into the other.
   const losesSource = (spec.dataSource ?? spec.dataSourceRef) === undefined &&

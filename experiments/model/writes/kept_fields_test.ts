@@ -42,7 +42,9 @@ Deno.test("a volume or a claim is doubted if it omits a field that no update can
     remarksOn(object, before).flatMap(({ about }) => about.map(({ item }) => item)).join();
   assert.equal(omitted(volumeOf({}), volumeOf({ nodeAffinity: {} })), "spec.nodeAffinity");
   assert.equal(omitted(volumeOf({}), volumeOf(attributes)), "spec.volumeAttributesClassName");
-  assert.equal(omitted(claimOf({}), claimOf(attributes)), "spec.volumeAttributesClassName");
+  assert.equal(omitted(claimOf({}), claimOf(attributes)), "");
+  const applied = { ...claimOf(attributes), status: { currentVolumeAttributesClassName: "a" } };
+  assert.equal(omitted(claimOf({}), applied), "spec.volumeAttributesClassName");
   assert.equal(omitted(volumeOf({}), volumeOf({ claimRef: {}, mountOptions: ["ro"] })), "");
 });
 
