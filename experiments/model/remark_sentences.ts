@@ -234,6 +234,9 @@ export const plainSentences = {
   "volume-may-not-mount": unchecked(
     "A pod may never start, because the kubelet may refuse a volume of these workloads",
   ),
+  "storage-may-be-absent": listing(
+    "A claim may need one of these, which Helm deletes, or creates only after a hook that has a claim",
+  ),
   "taken-as-new": withAdvice(
     listing("The input has no objects of their kinds, so these are taken to be new"),
     "If one exists, the API refuses most changes to it. Add its kind to the dump to check that.",

@@ -7,7 +7,8 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import { referencesOf } from "../../input/completion/stand_ins.ts";
-import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
+import { storageKinds } from "../../input/value_hashes.ts";
+import { claimsOf, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { mayCreate } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
@@ -107,6 +108,11 @@ export function prerequisiteRemarks(
     keptAccountOf(each, earlier).map((object) => ({ object, workload: nameOf(each) }))
   )
     .filter(({ object: name }) => !earlier.has(name) && !future.has(name) && !name.endsWith("/default"));
+  const storageDeleted = new Set([...cluster, ...release.objects].filter(isStorage).map(nameOf)).intersection(deleted);
+  const hasEarlyClaim = pre.filter(runsToCompletion).some((each) =>
+    claimsOf(each).length > 0 || namesUsedBy(each).some((name) => future.get(name)?.kind === "PersistentVolumeClaim")
+  );
+  const storageTooLate = hasEarlyClaim ? main.filter(isStorage).map(nameOf).filter((name) => !earlier.has(name)) : [];
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [
@@ -127,8 +133,14 @@ export function prerequisiteRemarks(
       "crd-deleted",
       ofKind(cluster, "CustomResourceDefinition").map(nameOf).filter((name) => release.deleted.has(name)),
     ),
+    ...remarkOn("unknown", "storage-may-be-absent", [...storageDeleted, ...storageTooLate]),
     ...unlistedRemarks(release, given, contents),
   ];
+}
+
+/** A pod needs such an object through its claims, which is not followed. */
+function isStorage({ kind = "" }: KubeObject): boolean {
+  return storageKinds.includes(kind);
 }
 
 /**

@@ -51,6 +51,20 @@ Deno.test("a first hook cannot use an object of the main step, unless the cluste
   ]);
 });
 
+Deno.test("a class is doubted if Helm deletes it, or creates it after a hook with a new claim", () => {
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "fast", { provisioner: "example.com" });
+  const doubted = "unknown: storage-may-be-absent";
+  const hooks = [asHook(claim), asHook(job(usingClaim))];
+  check([
+    [[web({})], [storageClass], { ...upgrade, deleted: new Set(["storageclass/fast"]) }, doubted],
+    [[web({})], [storageClass], upgrade, ""],
+    [[web({}), asHook(storageClass, "hook-succeeded")], [], {}, doubted],
+    [[...hooks, storageClass], [], {}, doubted],
+    [[...hooks, storageClass], [storageClass], {}, ""],
+    [[asHook(job({})), storageClass], [], {}, ""],
+  ]);
+});
+
 Deno.test("a workload cannot use a hook that is deleted, and a claim that a pod holds cannot be deleted", () => {
   const passing = asHook(secret, "hook-succeeded");
   const holder = (nodeName: string) => podsOf("Pod", "user", [nodeName], requesting(1, usingClaim));
