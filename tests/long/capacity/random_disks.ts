@@ -1,8 +1,9 @@
-/** Generates a Deployment whose pods may need one ReadWriteOnce volume on two nodes at once. */
+/** Generates a workload whose pods may wait for a volume: one that another node holds, or that lacks its driver or class. */
 import { ofKind } from "../../../experiments/objects/objects.ts";
 import { hostLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
+import { releaseOf } from "./random_release.ts";
 import {
   attachesAnnotation,
   diskDriver,
@@ -10,10 +11,26 @@ import {
   hostDrivers,
   regionalDriver,
 } from "./real_storage.ts";
+import { annotated, ReleaseDraft } from "./release_draft.ts";
 
 export const firstDiskSeed = 35_001;
 
+/** An upgrade adds a replica to a StatefulSet, and its chart no longer has the class of the claims. */
+function droppedClass(seed: number): Installation {
+  const draft = new ReleaseDraft(seed, "StatefulSet");
+  const [storageClass = {}] = draft.present.splice(draft.present.findIndex(({ kind }) => kind === "StorageClass"), 1);
+  const isKept = draft.random.int(3) === 0;
+  draft.dropped.push(isKept ? annotated(storageClass, { "helm.sh/resource-policy": "keep" }) : storageClass);
+  draft.claim = "template";
+  draft.shape = { ...draft.shape, cpu: "500m", replicas: 2 };
+  draft.earlierShape = { ...draft.shape, replicas: 1 };
+  draft.isNeverPiped = true;
+  draft.mayDoubtFailure = true;
+  return releaseOf(draft);
+}
+
 export function randomDisks(seed: number): Installation {
+  if (seed % 10 === 7) return droppedClass(seed);
   // A regional disk gets one node in each zone, where a zonal disk could never part its pods.
   const isRegional = seed % 5 === 0;
   // In three of four other cases one node has a zone to itself, so that it matters where a new disk is made.
