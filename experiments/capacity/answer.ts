@@ -1,7 +1,7 @@
 /** Derives the answer to a question from the state in which a simulation has ended. */
 import type { Node } from "../../api/gen/types.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
-import { keyOf } from "../../client/cache.ts";
+import { keyOf, splitKey } from "../../client/cache.ts";
 import { missingPodsOf } from "../input/mod.ts";
 import { requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
 import {
@@ -14,6 +14,7 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
+import type { ClusterPod } from "../model/contents.ts";
 import { replacedInjectionRemarks } from "../model/injection_doubts.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import {
@@ -30,7 +31,7 @@ import type { PodState, Simulation } from "../model/placement/simulation.ts";
 import { objectsOf, type Overcount, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
 import { defaultsRemarks } from "../model/uncertain_defaults.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
-import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
@@ -48,6 +49,18 @@ function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, node
   if (state !== "bound") return excused.has(source) ? "pending" : state === "unchecked" ? "unchecked" : "unfit";
   const from = nodeBefore(source);
   return from === null ? "placed" : from === node && !isEvicted ? "unchanged" : "moved";
+}
+
+/** Returns the input's pods that have yet to mount their volumes. With `--add`, only those of the application count. */
+function waitingPodsOf({ added, applied }: CapacityScenario, pods: readonly JudgedPod[]): ClusterPod[] {
+  if (applied.size === 0) return pods.filter(({ outcome }) => outcome === "placed").map(({ source }) => source);
+  const isOfApplication = ({ pod, owner }: ClusterPod) =>
+    applied.has(ownerText(owner)) ||
+    claimKeysOf(pod).some((key) => applied.has(objectText("persistentvolumeclaim", splitKey(key))));
+  return pods.filter(({ outcome, source }) =>
+    outcome === "placed" || outcome === "unchanged" && source.pod.status?.phase === "Pending"
+  )
+    .map(({ source }) => source).filter((each) => !added.has(each) && isOfApplication(each));
 }
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
@@ -97,13 +110,6 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     scenario.added.has(source) || scenario.rollouts.successors.has(source) || isEvicted && state !== "gone"
   );
   const added = [...scenario.added, ...[...scenario.rollouts.successors].map(([each, pod]) => ({ ...each, pod }))];
-  // With `--add`, only the application's own pods count, also those that have a node and still wait for a volume.
-  const waiting = pods.filter(({ outcome, source }) =>
-    scenario.applied.size === 0
-      ? outcome === "placed"
-      : scenario.applied.has(ownerText(source.owner)) && !scenario.added.has(source) &&
-        (outcome === "placed" || outcome === "unchanged" && source.pod.status?.phase === "Pending")
-  ).map(({ source }) => source);
   const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
@@ -125,7 +131,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     volumeDriverRemarks(
       contents,
       simulation,
-      [...added, ...waiting],
+      [...added, ...waitingPodsOf(scenario, pods)],
       [...moved].map(({ source, pod }) => ({ ...source, pod })),
     ),
     remarkOn(

@@ -153,11 +153,9 @@ export const plainSentences = {
     listing("The API refuses a change to the path, handle or parameters of these, which the dump hides"),
     "Give a dump that is not redacted, or use --kubeconfig.",
   ),
-  "volume-changes": withAdvice(
-    listing(
-      "The answer is for these volumes as the dump has them, but the manifests change which claims or nodes can use them",
-    ),
-    "Apply those changes first, and ask again with a new dump.",
+  "storage-changes": withAdvice(
+    listing("The manifests change what these volumes or classes offer to claims and nodes, which is not modelled"),
+    "State their present values, or apply those changes first and ask again with a new dump.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
@@ -235,10 +233,10 @@ export const plainSentences = {
     "A pod may never start, because the kubelet may refuse a volume of these workloads",
   ),
   "storage-may-be-absent": listing(
-    "A claim may need one of these, which Helm deletes, or creates only after a hook that has a claim",
+    "A volume may need one of these, which Helm deletes, or creates only after a hook with a new claim",
   ),
   "taken-as-new": withAdvice(
-    listing("The input has no objects of their kinds, so these are taken to be new"),
+    listing("These are taken to be new, because the input has no object of their kinds"),
     "If one exists, the API refuses most changes to it. Add its kind to the dump to check that.",
   ),
   "volume-not-bound": unchecked("These claims do not get the volumes that they name"),

@@ -15,9 +15,10 @@ import { keyOf, splitKey } from "../../client/cache.ts";
 import { nodeAffinityFor } from "../../controllers/core/storage/topology.ts";
 import { labelOf } from "../../scheduler/core/node_info.ts";
 import type { Assumption } from "../input/mod.ts";
+import { storageKinds } from "../input/value_hashes.ts";
 import { assumption } from "../objects/assumption.ts";
 import { noProvisioner } from "../objects/attachment.ts";
-import { ofKind } from "../objects/objects.ts";
+import { isBuiltIn, ofKind } from "../objects/objects.ts";
 import { zoneLabel } from "../objects/shapes.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
@@ -50,6 +51,15 @@ export function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, 
 
 /** A class that binds at once is replaced by one that waits for the first pod, whose name has this suffix. */
 const waitingSuffix = ".stand-in";
+
+/** Returns whether an object is one of those that stand behind claims, and of which an update can change little. */
+export function isStorageObject(object: KubeObject): boolean {
+  return isBuiltIn(object) && [...storageKinds, "CSIDriver"].includes(object.kind ?? "");
+}
+
+export function isDefaultClass({ metadata }: KubeObject): boolean {
+  return defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true");
+}
 
 export function originalClassName(storageClass: Readonly<StorageClass>): string {
   const name = keyOf(storageClass);
@@ -150,7 +160,7 @@ export function withStatedAccess(present: Claim, stated: Claim): Claim {
 /** Returns a function that gives a claim without a class the one that it has in the cluster, or else the default one. */
 export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim, present?: string) => Claim {
   const [defaultClass] = ofKind<StorageClass>(objects, "StorageClass")
-    .filter(({ metadata }) => defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true"))
+    .filter(isDefaultClass)
     // The newest wins, and a class of the manifests has no time yet.
     .sort((a, b) => (b.metadata?.creationTimestamp ?? "9").localeCompare(a.metadata?.creationTimestamp ?? "9"));
   return (claim, present) => {

@@ -7,13 +7,13 @@ import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { splitKey } from "../../../client/cache.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import { referencesOf } from "../../input/completion/stand_ins.ts";
-import { storageKinds } from "../../input/value_hashes.ts";
 import { claimsOf, nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { mayCreate } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { isStorageObject } from "../volumes.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, stepsOf } from "./hooks.ts";
 import type { Release } from "./releases.ts";
 
@@ -108,11 +108,21 @@ export function prerequisiteRemarks(
     keptAccountOf(each, earlier).map((object) => ({ object, workload: nameOf(each) }))
   )
     .filter(({ object: name }) => !earlier.has(name) && !future.has(name) && !name.endsWith("/default"));
-  const storageDeleted = new Set([...cluster, ...release.objects].filter(isStorage).map(nameOf)).intersection(deleted);
-  const hasEarlyClaim = pre.filter(runsToCompletion).some((each) =>
-    claimsOf(each).length > 0 || namesUsedBy(each).some((name) => future.get(name)?.kind === "PersistentVolumeClaim")
+  // A pod needs these objects through its volumes, which are not followed.
+  const storageDeleted = new Set([...cluster, ...release.objects].filter(isStorageObject).map(nameOf)).intersection(
+    deleted,
   );
-  const storageTooLate = hasEarlyClaim ? main.filter(isStorage).map(nameOf).filter((name) => !earlier.has(name)) : [];
+  function isUnboundClaim(name: string): boolean {
+    const claim = future.get(name);
+    return claim?.kind === "PersistentVolumeClaim" &&
+      (isHook(claim) || getPath(earlier.get(name), "status", "phase") !== "Bound");
+  }
+  const hasEarlyClaim = pre.filter(runsToCompletion).some((each) =>
+    claimsOf(each).length > 0 || namesUsedBy(each).some(isUnboundClaim)
+  );
+  const storageTooLate = hasEarlyClaim
+    ? main.filter(isStorageObject).map(nameOf).filter((name) => !earlier.has(name))
+    : [];
   // The output of Helm may be only a part of the release, or may go to kubectl.
   const verdict = release.isRendered ? "does not fit" : "unknown";
   return [
@@ -136,11 +146,6 @@ export function prerequisiteRemarks(
     ...remarkOn("unknown", "storage-may-be-absent", [...storageDeleted, ...storageTooLate]),
     ...unlistedRemarks(release, given, contents),
   ];
-}
-
-/** A pod needs such an object through its claims, which is not followed. */
-function isStorage({ kind = "" }: KubeObject): boolean {
-  return storageKinds.includes(kind);
 }
 
 /**

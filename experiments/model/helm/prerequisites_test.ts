@@ -62,6 +62,13 @@ Deno.test("a class is doubted if Helm deletes it, or creates it after a hook wit
     [[...hooks, storageClass], [], {}, doubted],
     [[...hooks, storageClass], [storageClass], {}, ""],
     [[asHook(job({})), storageClass], [], {}, ""],
+    [[asHook(job(usingClaim)), claim, storageClass], [Object.assign({ status: { phase: "Bound" } }, claim)], {}, ""],
+    [
+      [web({})],
+      [objectOf("storage.k8s.io/v1", "CSIDriver", "a")],
+      { ...upgrade, deleted: new Set(["csidriver/a"]) },
+      doubted,
+    ],
   ]);
 });
 

@@ -3,14 +3,13 @@ import type { PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { storageKinds } from "../../input/value_hashes.ts";
-import { claimsOf, isBuiltIn, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { claimsOf, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { standInClass } from "../volumes.ts";
+import { isStorageObject, standInClass } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
@@ -43,9 +42,6 @@ export function schedulerRemarks(
   ];
 }
 
-/** The kinds of storage objects of which an update can change little. */
-const immutableKinds: readonly string[] = [...storageKinds, "CSIDriver"];
-
 /** @param after the cluster's objects with those of the application, its claims and its stand-ins */
 export function storageRemarks(
   given: readonly KubeObject[],
@@ -70,9 +66,7 @@ export function storageRemarks(
     !present.has(nameOf(each)) &&
     claimsOf(each).some(({ spec }) => spec?.volumeName || spec?.selector || spec?.storageClassName === "")
   );
-  const unlisted = given.filter((each) =>
-    isBuiltIn(each) && immutableKinds.includes(each.kind ?? "") && !listedKinds.has(each.kind ?? "")
-  );
+  const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const verdict = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount") ? "unknown" : "fits";
   return [

@@ -1,10 +1,9 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
-import type { Job, PersistentVolumeClaim, Pod } from "../../../api/gen/types.ts";
+import type { Job, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { tryParseQuantity } from "../../../api/quantity.ts";
-import { requestedSize } from "../../../api/volume_binding.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
@@ -14,7 +13,7 @@ import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
-import { changedVolumeRemarks } from "./changed_volumes.ts";
+import { changedStorageRemarks, growingClaimsOf } from "./changed_storage.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { assumesExpansion } from "./manifest_refusals.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
@@ -127,7 +126,7 @@ export function conflictsOf(
         .map(({ object }) => nameOf(object)),
     ),
     ...droppedFieldRemarks(updates),
-    ...changedVolumeRemarks(updates, given, cluster),
+    ...changedStorageRemarks(updates, given, cluster),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(
@@ -168,12 +167,6 @@ export function updateRemarks({ objects }: Input, { isUpgrade }: Release, cluste
     { code: "update-partly-checked", verdict: "fits", about: others.map((object) => ({ object })) },
     ...remarkOn("fits", "expansion-assumed", growing),
   ];
-}
-
-function growingClaimsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
-  const claimsIn = (objects: readonly KubeObject[]) => ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
-  const sizes = new Map(claimsIn(cluster).map((each) => [nameOf(each), requestedSize(each)]));
-  return claimsIn(given).filter((each) => requestedSize(each) > (sizes.get(nameOf(each)) ?? Infinity)).map(nameOf);
 }
 
 /** Returns whether a manifest turns rolling updates off, while the API's defaults for them stay since nobody owns them. */

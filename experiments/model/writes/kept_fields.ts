@@ -115,9 +115,10 @@ function droppedFieldsOf({ object, before }: ObjectUpdate): string[] {
   if (object.kind !== "PersistentVolumeClaim") return [];
   const { spec = {} } = object as PersistentVolumeClaim;
   const { spec: present = {}, status } = before as PersistentVolumeClaim;
+  // The API lets a bound claim lose a VolumeAttributesClass that its driver has not applied yet.
+  const mayLoseAttributes = status?.phase === "Bound" && status.currentVolumeAttributesClassName === undefined;
   const fields = ["storageClassName", "selector", "volumeAttributesClassName"].filter(isOmitted)
-    // The API lets a claim lose a VolumeAttributesClass that its driver has not applied yet.
-    .filter((field) => field !== "volumeAttributesClassName" || status?.currentVolumeAttributesClassName !== undefined)
+    .filter((field) => field !== "volumeAttributesClassName" || !mayLoseAttributes)
     .filter((field) => field !== "storageClassName" || classOriginOf(before) !== "default");
   // The API copies either form of the source into the other.
   const losesSource = (spec.dataSource ?? spec.dataSourceRef) === undefined &&

@@ -42,9 +42,13 @@ Deno.test("a volume or a claim is doubted if it omits a field that no update can
     remarksOn(object, before).flatMap(({ about }) => about.map(({ item }) => item)).join();
   assert.equal(omitted(volumeOf({}), volumeOf({ nodeAffinity: {} })), "spec.nodeAffinity");
   assert.equal(omitted(volumeOf({}), volumeOf(attributes)), "spec.volumeAttributesClassName");
-  assert.equal(omitted(claimOf({}), claimOf(attributes)), "");
-  const applied = { ...claimOf(attributes), status: { currentVolumeAttributesClassName: "a" } };
-  assert.equal(omitted(claimOf({}), applied), "spec.volumeAttributesClassName");
+  const omittedWith = (status: object) => omitted(claimOf({}), Object.assign(claimOf(attributes), { status }));
+  assert.equal(omittedWith({ phase: "Pending" }), "spec.volumeAttributesClassName");
+  assert.equal(omittedWith({ phase: "Bound" }), "");
+  assert.equal(
+    omittedWith({ phase: "Bound", currentVolumeAttributesClassName: "a" }),
+    "spec.volumeAttributesClassName",
+  );
   assert.equal(omitted(volumeOf({}), volumeOf({ claimRef: {}, mountOptions: ["ro"] })), "");
 });
 

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
-import { changedVolumeRemarks } from "./changed_volumes.ts";
+import { changedStorageRemarks } from "./changed_storage.ts";
 
 const claimOf = (spec: object = {}) => objectOf("v1", "PersistentVolumeClaim", "new", { spec });
 const volumeOf = (spec: object, labels = {}) =>
@@ -10,9 +10,17 @@ const volumeOf = (spec: object, labels = {}) =>
     spec: { capacity: { storage: "1Gi" }, accessModes: ["ReadWriteOnce"], ...spec },
   });
 
+const updateOf = (object: KubeObject, before: KubeObject) => ({
+  object,
+  before,
+  kept: [],
+  unsure: [],
+  overwritten: [],
+  merges: [],
+});
+
 function isDoubted(object: KubeObject, before: KubeObject, ...claims: KubeObject[]): boolean {
-  const update = { object, before, kept: [], unsure: [], overwritten: [], merges: [] };
-  return changedVolumeRemarks([update], [object, ...claims], [before]).length > 0;
+  return changedStorageRemarks([updateOf(object, before)], [object, ...claims], [before]).length > 0;
 }
 
 Deno.test("an update of a volume is doubted if it changes the nodes or the claims that can use it", () => {
@@ -45,4 +53,25 @@ Deno.test("a change to a free volume matters only to a claim that is not bound, 
   const relabelled = [volumeOf({}, { tier: "a" }), volumeOf({}, { tier: "b" })] as const;
   assert.equal(isDoubted(...relabelled, claimOf()), false);
   assert.equal(isDoubted(...relabelled, claimOf({ selector: { matchLabels: { tier: "b" } } })), true);
+});
+
+Deno.test("an update of a class is doubted if it changes what an unbound or a growing claim gets", () => {
+  const classOf = (fields: object) => objectOf("storage.k8s.io/v1", "StorageClass", "a", fields);
+  const usual = classOf({ metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } } });
+  assert.equal(isDoubted(classOf({}), usual, claimOf()), true);
+  assert.equal(isDoubted(usual, usual, claimOf()), false);
+  assert.equal(isDoubted(classOf({}), usual), false);
+  assert.equal(isDoubted(classOf({ allowedTopologies: [{}] }), classOf({}), claimOf()), true);
+
+  const sized = (storage: string) => ({
+    ...claimOf({ resources: { requests: { storage } } }),
+    status: { phase: "Bound" },
+  });
+  const expanding = classOf({ allowVolumeExpansion: true });
+  const doubtOf = (object: KubeObject, before: KubeObject, size: string) =>
+    changedStorageRemarks([updateOf(object, before)], [object, sized(size)], [before, sized("1Gi")])[0]?.doubtsRefusal;
+  assert.equal(doubtOf(classOf({}), expanding, "2Gi"), true);
+  assert.equal(doubtOf(expanding, classOf({}), "2Gi"), true);
+  assert.equal(doubtOf(expanding, expanding, "2Gi"), undefined);
+  assert.equal(doubtOf(expanding, classOf({}), "1Gi"), undefined);
 });

@@ -1,21 +1,23 @@
-/** Claims are bound to the volumes as the dump has them, so an update that changes what a volume offers is not modelled. */
+/** Doubts the updates of volumes and classes that change what claims can get, because those are not modelled. */
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { storageClassNameOf } from "../../../api/volume_binding.ts";
+import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
+import { isDefaultClass } from "../volumes.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
 
 type Claim = Pick<PersistentVolumeClaim, "spec">;
 
-export function changedVolumeRemarks(
+export function changedStorageRemarks(
   updates: readonly ObjectUpdate[],
   given: readonly KubeObject[],
   cluster: readonly KubeObject[],
 ): Remark[] {
   const volumes = updates.filter(({ object }) => object.kind === "PersistentVolume");
-  if (volumes.length === 0) return [];
+  const classes = updates.filter(({ object }) => object.kind === "StorageClass");
+  if (volumes.length + classes.length === 0) return [];
   const claims = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim");
   const bound = new Set(claims.filter(({ status }) => status?.phase === "Bound").map(nameOf));
   const unbound: Claim[] = [...claims, ...given].filter((each) => !bound.has(nameOf(each))).flatMap(claimsOf);
@@ -46,8 +48,28 @@ export function changedVolumeRemarks(
     return unbound.length > 0 && !equalJson(offerOf(next), offerOf(present));
   }
 
-  return remarkOn("unknown", "volume-changes", volumes.filter(changesUse).map(({ object }) => nameOf(object)))
-    .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+  // The result depends on the order of the manifests, and on whether a field that they leave out came from a patch.
+  const changedClasses = (read: (storageClass: KubeObject) => unknown) =>
+    classes.filter(({ object, before }) => !equalJson(read(object), read(before)));
+  const expanding = growingClaimsOf(given, cluster).length === 0
+    ? []
+    : changedClasses((each) => getPath(each, "allowVolumeExpansion") ?? false);
+  const changed = [
+    ...volumes.filter(changesUse),
+    ...unbound.length === 0
+      ? []
+      : changedClasses((each) => [isDefaultClass(each), getPath(each, "allowedTopologies") ?? []]),
+    ...expanding,
+  ];
+  return remarkOn("unknown", "storage-changes", new Set(changed.map(({ object }) => nameOf(object))))
+    .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
+}
+
+/** Returns the names of the manifests' claims that ask for more than they do in the cluster. */
+export function growingClaimsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+  const claimsIn = (objects: readonly KubeObject[]) => ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
+  const sizes = new Map(claimsIn(cluster).map((each) => [nameOf(each), requestedSize(each)]));
+  return claimsIn(given).filter((each) => requestedSize(each) > (sizes.get(nameOf(each)) ?? Infinity)).map(nameOf);
 }
 
 /** A manifest that leaves out the reference to the claim is taken to keep it. */
