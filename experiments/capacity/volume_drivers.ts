@@ -1,6 +1,6 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
 import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
-import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
+import { bindingRefusalOf, claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
@@ -46,8 +46,9 @@ export function volumeDriverRemarks(
   );
   const pods = mounting.map(withClaims);
   const claims = [...new Set(pods.flatMap((each) => each.claims))];
+  // The claims of an ephemeral volume may not exist yet, so its workload is named.
   const inline = pods.filter(({ pod }) =>
-    pod.spec?.volumes?.some((each) => needsStorage(each) && claimNameOf(pod, each) === undefined)
+    pod.spec?.volumes?.some((each) => needsStorage(each) && each.persistentVolumeClaim === undefined)
   );
   const assumed = [...claims.map(({ claim }) => nameOf(claim)), ...inline.map(({ owner }) => ownerText(owner))];
   return [

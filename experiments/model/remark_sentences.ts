@@ -32,7 +32,7 @@ export const plainSentences = {
   // The API and admission
   refused: ({ about }) =>
     `The API would refuse ${about.length === 1 ? "an object" : `${counted(about.length, "object")}, such as this`}: ${
-      about[0]?.reason
+      about[0]?.reason?.replace(/\.$/, "")
     }.`,
   "unappliable-list": withAdvice(
     listing("Lists with a repeated or missing key, which Helm 4 and server-side apply refuse"),
@@ -231,6 +231,9 @@ export const plainSentences = {
   ),
   "volume-may-not-mount": unchecked(
     "A pod may never start, because the kubelet may refuse a volume of these workloads",
+  ),
+  "claim-renewal-unchecked": listing(
+    "The new pods of these workloads need new ephemeral volumes, but their class is absent, has no provisioner or serves only some nodes",
   ),
   "storage-may-be-absent": listing(
     "A volume may need one of these, which Helm deletes, or creates only after a hook with a new claim",

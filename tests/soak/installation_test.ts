@@ -221,6 +221,7 @@ class Batch {
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
       const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
         isRelease(each) && each.mayNeedDeletion && doubtsOnly(answer, ["deletion-needed", "pending-may-stay"]) ||
+        each.earlier.length > 0 && doubtsOnly(answer, ["claim-renewal-unchecked"]) ||
         hasUnattachedDisks(each) && doubtsOnly(answer, ["disk-may-be-held"]) ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);

@@ -25,11 +25,36 @@ function droppedClass(seed: number): Installation {
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 2 };
   draft.earlierShape = { ...draft.shape, replicas: 1 };
   draft.isNeverPiped = true;
-  draft.mayDoubtFailure = true;
+  // The new claim may get its volume just before Helm deletes the class.
+  draft.mayBeUnknown = !isKept;
   return releaseOf(draft);
 }
 
+/** An update gives a pod a new ephemeral claim, for which a class without a provisioner may have no second volume. */
+function renewedClaim(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  const { namespace: name, random } = draft;
+  const fields = { provisioner: "kubernetes.io/no-provisioner", volumeBindingMode: "WaitForFirstConsumer" };
+  draft.present.push({ apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...fields });
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "1Ti" },
+    storageClassName: name,
+    hostPath: { path: "/data" },
+  };
+  for (let i = random.int(2); i >= 0; i--) {
+    draft.present.push(
+      Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name: `${name}-${i}` } }, { spec }),
+    );
+  }
+  draft.claim = "ephemeral";
+  draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  draft.earlierShape = draft.shape;
+  return installationOf(draft);
+}
+
 export function randomDisks(seed: number): Installation {
+  if (seed % 10 === 3) return renewedClaim(seed);
   if (seed % 10 === 7) return droppedClass(seed);
   // A regional disk gets one node in each zone, where a zonal disk could never part its pods.
   const isRegional = seed % 5 === 0;

@@ -81,7 +81,11 @@ export class RealStorage {
     if (selected === undefined || spec?.volumeName || this.#provisioned.has(uid)) return;
     const node = await this.#client.get<Node>(resources.nodes, selected).catch(nullIfNotFound);
     const storageClassName = spec?.storageClassName ?? "";
-    const { provisioner } = await this.#client.get<StorageClass>(resources.storageClasses, storageClassName);
+    // Helm may have deleted the class since the scheduler selected the node.
+    const storageClass = await this.#client.get<StorageClass>(resources.storageClasses, storageClassName).catch(
+      nullIfNotFound,
+    );
+    const provisioner = storageClass?.provisioner ?? "";
     const key = topologyKeys[provisioner];
     if (node === null || key === undefined) return;
     if (provisioner === hostDrivers.limited && !await this.#reserve(claim, selected)) {
