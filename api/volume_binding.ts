@@ -212,3 +212,7 @@ export const defaultStorageClass: StorageClass = {
   volumeBindingMode: "Immediate",
   allowVolumeExpansion: true,
 };
+
+export function isDefaultClass({ metadata }: Pick<StorageClass, "metadata">): boolean {
+  return defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true");
+}

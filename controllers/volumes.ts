@@ -2,7 +2,7 @@ import type { ObjectReference, PersistentVolume, PersistentVolumeClaim, Pod } fr
 import { compareStrings } from "../api/go_text.ts";
 import { isBeingDeleted, type KubeObject } from "../api/meta.ts";
 import { persistentVolumeClaims, pods as podsInfo } from "../api/resources.ts";
-import { bindingAnnotations, claimKeysOf, defaultClassAnnotations, storageClassNameOf } from "../api/volume_binding.ts";
+import { bindingAnnotations, claimKeysOf, isDefaultClass, storageClassNameOf } from "../api/volume_binding.ts";
 import { isPodTerminal } from "../api/pods.ts";
 import { keyOf, type RestClient } from "../client/mod.ts";
 import { reconcileEphemeralVolumes } from "./core/ephemeral_volume.ts";
@@ -57,7 +57,7 @@ export function claimController(informers: Informers, drivers: Pick<Drivers, "se
       const className = storageClassNameOf(claim);
       const nodeName = claim.metadata?.annotations?.[bindingAnnotations.selectedNode];
       const defaults = storageClasses.list()
-        .filter(({ metadata }) => defaultClassAnnotations.some((name) => metadata?.annotations?.[name] === "true"))
+        .filter(isDefaultClass)
         .sort((a, b) => compareStrings(b.metadata?.creationTimestamp ?? "", a.metadata?.creationTimestamp ?? ""));
       const decision = reconcileClaim({
         claim,

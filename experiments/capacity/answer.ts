@@ -52,7 +52,7 @@ function outcomeOf({ source, state, node, isEvicted }: PodState, { excused, node
   return from === null ? "placed" : from === node && !isEvicted ? "unchanged" : "moved";
 }
 
-/** Returns the input's pods that have yet to mount their volumes. With `--add`, only those of the application count. */
+/** Returns the input's pods that have yet to mount their volumes. With `--add`, only those count that belong to the application or use its claims. */
 function waitingPodsOf({ added, applied }: CapacityScenario, pods: readonly JudgedPod[]): ClusterPod[] {
   if (applied.size === 0) return pods.filter(({ outcome }) => outcome === "placed").map(({ source }) => source);
   const isOfApplication = ({ pod, owner }: ClusterPod) =>

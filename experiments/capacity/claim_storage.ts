@@ -1,9 +1,11 @@
 /** Finds what the input shows of each claim's storage, for the checks of what the scheduler ignores. */
-import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, Pod, StorageClass } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { storageClassNameOf } from "../../api/volume_binding.ts";
+import { claimKeysOf, storageClassNameOf } from "../../api/volume_binding.ts";
+import { keyOf } from "../../client/cache.ts";
 import type { ClusterPod } from "../model/contents.ts";
-import { byKey, isStandIn } from "../model/volumes.ts";
+import { ephemeralClaimsOf } from "../model/new_pods.ts";
+import { byKey, classDefaulterOf, isStandIn } from "../model/volumes.ts";
 import { ofKind } from "../objects/objects.ts";
 
 export interface ClaimStorage {
@@ -19,17 +21,39 @@ export interface MountingPod extends Pick<ClusterPod, "pod" | "owner"> {
   readonly claims: readonly ClaimStorage[];
 }
 
-/** Returns the storage by the key of its claim. */
-export function storageOfClaims(objects: readonly KubeObject[]): Map<string, ClaimStorage> {
-  const volumes = byKey(ofKind<PersistentVolume>(objects, "PersistentVolume"));
-  const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
-  const claims = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
-  return new Map(
-    claims.entries().map(([key, claim]) => {
-      const found = volumes.get(claim.spec?.volumeName ?? "");
-      const hasStandIn = found !== undefined && isStandIn(found);
-      const storageClass = classes.get(storageClassNameOf(claim) ?? "");
-      return [key, { claim, volume: hasStandIn ? undefined : found, hasStandIn, storageClass }];
-    }),
-  );
+export class Claims {
+  readonly #byKey: ReadonlyMap<string, ClaimStorage>;
+  readonly #classes: ReadonlyMap<string, StorageClass>;
+  readonly #withClass: (claim: PersistentVolumeClaim) => PersistentVolumeClaim;
+
+  constructor(objects: readonly KubeObject[]) {
+    this.#classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
+    this.#withClass = classDefaulterOf(objects);
+    const volumes = byKey(ofKind<PersistentVolume>(objects, "PersistentVolume"));
+    this.#byKey = new Map(
+      ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")
+        .map((claim) => [keyOf(claim), this.#storageOf(claim, volumes.get(claim.spec?.volumeName ?? ""))]),
+    );
+  }
+
+  all(): ClaimStorage[] {
+    return [...this.#byKey.values()];
+  }
+
+  /** Returns the claims of a pod. One that is not from the input gets new ephemeral claims, whatever their names are. */
+  of(pod: Readonly<Pod>): ClaimStorage[] {
+    const present = claimKeysOf(pod).flatMap((key) => this.#byKey.get(key) ?? []);
+    return pod.metadata?.uid === undefined ? [...present, ...this.newEphemeralOf(pod)] : present;
+  }
+
+  /** Returns a pod's ephemeral claims as they are when they have just been created. */
+  newEphemeralOf(pod: Readonly<Pod>): ClaimStorage[] {
+    return ephemeralClaimsOf(pod).map((each) => this.#storageOf(this.#withClass(each)));
+  }
+
+  #storageOf(claim: PersistentVolumeClaim, found?: PersistentVolume): ClaimStorage {
+    const hasStandIn = found !== undefined && isStandIn(found);
+    const storageClass = this.#classes.get(storageClassNameOf(claim) ?? "");
+    return { claim, volume: hasStandIn ? undefined : found, hasStandIn, storageClass };
+  }
 }

@@ -12,7 +12,7 @@ import { originalClassName } from "../model/volumes.ts";
 import { type Attachment, Attachments, noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
-import { type ClaimStorage, storageOfClaims } from "./claim_storage.ts";
+import { Claims, type ClaimStorage } from "./claim_storage.ts";
 
 interface Disk extends Pick<ClaimStorage, "claim" | "volume"> {
   readonly attachment: Attachment;
@@ -102,7 +102,7 @@ function keepsOldPods(deployment: Deployment): boolean {
 /** Returns the ReadWriteOnce claims, and the stand-ins for claims whose access modes are unknown. */
 function disksOf({ objects }: ClusterContents): Disk[] {
   const attachments = new Attachments(objects);
-  return [...storageOfClaims(objects).values()].flatMap(({ claim, volume, hasStandIn, storageClass }): Disk[] => {
+  return new Claims(objects).all().flatMap(({ claim, volume, hasStandIn, storageClass }): Disk[] => {
     const { accessModes } = claim.spec ?? {};
     if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
     if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];

@@ -1,6 +1,6 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
 import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
-import { bindingRefusalOf, claimKeysOf } from "../../api/volume_binding.ts";
+import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
@@ -9,7 +9,7 @@ import { mayUse } from "../model/same_place.ts";
 import { inlineDriversOf } from "../objects/csi_drivers.ts";
 import { nameOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
-import { type ClaimStorage, type MountingPod, storageOfClaims } from "./claim_storage.ts";
+import { Claims, type ClaimStorage, type MountingPod } from "./claim_storage.ts";
 import { NodeDrivers } from "./node_drivers.ts";
 import { unmountableRemarks } from "./unmountable_volumes.ts";
 
@@ -40,15 +40,12 @@ export function volumeDriverRemarks(
   }));
   const mounting = [...starting, ...replacements].filter(({ pod }) => pod.spec?.volumes?.some(needsStorage));
   if (mounting.length === 0) return [];
-  const storage = storageOfClaims(contents.objects);
-  const withClaims = ({ pod, owner }: ClusterPod): MountingPod => (
-    { pod, owner, claims: claimKeysOf(pod).flatMap((key) => storage.get(key) ?? []) }
-  );
+  const storage = new Claims(contents.objects);
+  const withClaims = ({ pod, owner }: ClusterPod): MountingPod => ({ pod, owner, claims: storage.of(pod) });
   const pods = mounting.map(withClaims);
   const claims = [...new Set(pods.flatMap((each) => each.claims))];
-  // The claims of an ephemeral volume may not exist yet, so its workload is named.
   const inline = pods.filter(({ pod }) =>
-    pod.spec?.volumes?.some((each) => needsStorage(each) && each.persistentVolumeClaim === undefined)
+    pod.spec?.volumes?.some((each) => needsStorage(each) && claimNameOf(pod, each) === undefined)
   );
   const assumed = [...claims.map(({ claim }) => nameOf(claim)), ...inline.map(({ owner }) => ownerText(owner))];
   return [

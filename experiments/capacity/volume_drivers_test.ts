@@ -167,6 +167,16 @@ Deno.test("a pod of the dump that waits for a missing driver counts only if the 
   }
 });
 
+Deno.test("a pending pod of another workload counts if the manifests bring its claim", async () => {
+  const cluster = [
+    volume,
+    csiNode("n0"),
+    csiNode("n1"),
+    ...podsOf("Deployment", "other", [""], requesting(1, mounting)),
+  ];
+  assert.match(await answerFor(cluster, {}, claim({ volumeName: "disk" })), /driver-/);
+});
+
 Deno.test("a type of volume that Kubernetes has removed is doubted, inline and behind a claim", async () => {
   const cephfs = { monitors: ["192.0.2.1:6789"] };
   const old = objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, cephfs } });

@@ -232,8 +232,8 @@ export const plainSentences = {
   "volume-may-not-mount": unchecked(
     "A pod may never start, because the kubelet may refuse a volume of these workloads",
   ),
-  "claim-renewal-unchecked": listing(
-    "The new pods of these workloads need new ephemeral volumes, but their class is absent, has no provisioner or serves only some nodes",
+  "claim-renewal-unchecked": unchecked(
+    "Whether the new pods of these workloads get new ephemeral volumes is not checked",
   ),
   "storage-may-be-absent": listing(
     "A volume may need one of these, which Helm deletes, or creates only after a hook with a new claim",

@@ -6,7 +6,7 @@ import {
   bestVolume,
   bindingRefusalOf,
   claimKeysOf,
-  defaultClassAnnotations,
+  isDefaultClass,
   storageClassNameOf,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
@@ -55,10 +55,6 @@ const waitingSuffix = ".stand-in";
 /** Returns whether an object is one of those that stand behind claims, and of which an update can change little. */
 export function isStorageObject(object: KubeObject): boolean {
   return isBuiltIn(object) && [...storageKinds, "CSIDriver"].includes(object.kind ?? "");
-}
-
-export function isDefaultClass({ metadata }: KubeObject): boolean {
-  return defaultClassAnnotations.some((mark) => metadata?.annotations?.[mark] === "true");
 }
 
 export function originalClassName(storageClass: Readonly<StorageClass>): string {

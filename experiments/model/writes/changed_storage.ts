@@ -2,13 +2,13 @@
 import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { isDefaultClass, requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { keyOf } from "../../../client/cache.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { isDefaultClass } from "../volumes.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
 
-type Claim = Pick<PersistentVolumeClaim, "spec">;
+type Claim = Pick<PersistentVolumeClaim, "metadata" | "spec">;
 
 export function changedStorageRemarks(
   updates: readonly ObjectUpdate[],
@@ -17,7 +17,8 @@ export function changedStorageRemarks(
 ): Remark[] {
   const volumes = updates.filter(({ object }) => object.kind === "PersistentVolume");
   const classes = updates.filter(({ object }) => object.kind === "StorageClass");
-  if (volumes.length + classes.length === 0) return [];
+  const lateDefaults = lateDefaultClassesOf(given, cluster);
+  if (volumes.length + classes.length + lateDefaults.length === 0) return [];
   const claims = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim");
   const bound = new Set(claims.filter(({ status }) => status?.phase === "Bound").map(nameOf));
   const unbound: Claim[] = [...claims, ...given].filter((each) => !bound.has(nameOf(each))).flatMap(claimsOf);
@@ -31,6 +32,10 @@ export function changedStorageRemarks(
     const present: PersistentVolume = before;
     // The API lets a volume gain a node affinity, and refuses any other change of it.
     if (present.spec?.nodeAffinity === undefined && next.spec?.nodeAffinity !== undefined) return true;
+    // The scheduler also keeps a volume's pods in the zone and the region that its labels name.
+    const isRelabelled = ([key, value]: [string, string]) =>
+      /\/(zone|region)$/.test(key) && present.metadata?.labels?.[key] !== value;
+    if (Object.entries(next.metadata?.labels ?? {}).some(isRelabelled)) return true;
     // The UID shows that the volume is bound or released.
     if (present.spec?.claimRef?.uid !== undefined) return changesClaim(written, present);
     const offerOf = (volume: PersistentVolume) => {
@@ -54,15 +59,33 @@ export function changedStorageRemarks(
   const expanding = growingClaimsOf(given, cluster).length === 0
     ? []
     : changedClasses((each) => getPath(each, "allowVolumeExpansion") ?? false);
+  const wanted = new Set(unbound.map(storageClassNameOf));
   const changed = [
     ...volumes.filter(changesUse),
-    ...unbound.length === 0
-      ? []
-      : changedClasses((each) => [isDefaultClass(each), getPath(each, "allowedTopologies") ?? []]),
+    ...wanted.has(undefined) ? changedClasses(isDefaultClass) : [],
+    ...changedClasses((each) => getPath(each, "allowedTopologies") ?? []).filter(({ object }) =>
+      wanted.has(undefined) || wanted.has(keyOf(object))
+    ),
     ...expanding,
   ];
-  return remarkOn("unknown", "storage-changes", new Set(changed.map(({ object }) => nameOf(object))))
+  return remarkOn(
+    "unknown",
+    "storage-changes",
+    new Set([...changed.map(({ object }) => object), ...lateDefaults].map(nameOf)),
+  )
     .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
+}
+
+/** Returns the new default classes that stand behind a new claim without a class, which kubectl gives the old default. */
+function lateDefaultClassesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): KubeObject[] {
+  const defaults = ofKind(given, "StorageClass").filter(isDefaultClass);
+  if (defaults.length === 0 || !ofKind(cluster, "StorageClass").some(isDefaultClass)) return [];
+  const present = new Set(cluster.map(nameOf));
+  const first = given.findIndex((each) =>
+    claimsOf(each).some((claim) => storageClassNameOf(claim) === undefined) &&
+    !(each.kind === "PersistentVolumeClaim" && present.has(nameOf(each)))
+  );
+  return first === -1 ? [] : defaults.filter((each) => !present.has(nameOf(each)) && given.indexOf(each) > first);
 }
 
 /** Returns the names of the manifests' claims that ask for more than they do in the cluster. */

@@ -61,6 +61,8 @@ Deno.test("an update of a class is doubted if it changes what an unbound or a gr
   assert.equal(isDoubted(classOf({}), usual, claimOf()), true);
   assert.equal(isDoubted(usual, usual, claimOf()), false);
   assert.equal(isDoubted(classOf({}), usual), false);
+  assert.equal(isDoubted(classOf({}), usual, claimOf({ storageClassName: "a" })), false);
+  assert.equal(isDoubted(classOf({ allowedTopologies: [{}] }), classOf({}), claimOf({ storageClassName: "b" })), false);
   assert.equal(isDoubted(classOf({ allowedTopologies: [{}] }), classOf({}), claimOf()), true);
 
   const sized = (storage: string) => ({
@@ -74,4 +76,21 @@ Deno.test("an update of a class is doubted if it changes what an unbound or a gr
   assert.equal(doubtOf(expanding, classOf({}), "2Gi"), true);
   assert.equal(doubtOf(expanding, expanding, "2Gi"), undefined);
   assert.equal(doubtOf(expanding, classOf({}), "1Gi"), undefined);
+});
+
+Deno.test("a bound volume is doubted if it gets another zone label", () => {
+  const bound = { claimRef: { namespace: "a", name: "a", uid: "1" } };
+  const zoned = volumeOf(bound, { "topology.kubernetes.io/zone": "a" });
+  assert.deepEqual([isDoubted(zoned, volumeOf(bound)), isDoubted(zoned, zoned)], [true, false]);
+});
+
+Deno.test("a new default class is doubted if a claim before it would get the old one", () => {
+  const defaultOf = (name: string) =>
+    objectOf("storage.k8s.io/v1", "StorageClass", name, {
+      metadata: { annotations: { "storageclass.kubernetes.io/is-default-class": "true" } },
+    });
+  const countFor = (given: KubeObject[], ...cluster: KubeObject[]) => changedStorageRemarks([], given, cluster).length;
+  assert.equal(countFor([claimOf(), defaultOf("new")], defaultOf("old")), 1);
+  assert.equal(countFor([defaultOf("new"), claimOf()], defaultOf("old")), 0);
+  assert.equal(countFor([claimOf(), defaultOf("new")]), 0);
 });
