@@ -34,7 +34,6 @@ import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
-import { renewedClaimRemarks } from "./ephemeral_claims.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
 import { volumeDriverRemarks } from "./volume_drivers.ts";
@@ -129,7 +128,6 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation, added),
-    renewedClaimRemarks(scenario, added),
     volumeDriverRemarks(
       contents,
       simulation,

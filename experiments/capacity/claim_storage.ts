@@ -43,12 +43,8 @@ export class Claims {
   /** Returns the claims of a pod. One that is not from the input gets new ephemeral claims, whatever their names are. */
   of(pod: Readonly<Pod>): ClaimStorage[] {
     const present = claimKeysOf(pod).flatMap((key) => this.#byKey.get(key) ?? []);
-    return pod.metadata?.uid === undefined ? [...present, ...this.newEphemeralOf(pod)] : present;
-  }
-
-  /** Returns a pod's ephemeral claims as they are when they have just been created. */
-  newEphemeralOf(pod: Readonly<Pod>): ClaimStorage[] {
-    return ephemeralClaimsOf(pod).map((each) => this.#storageOf(this.#withClass(each)));
+    if (pod.metadata?.uid !== undefined) return present;
+    return [...present, ...ephemeralClaimsOf(pod).map((each) => this.#storageOf(this.#withClass(each)))];
   }
 
   #storageOf(claim: PersistentVolumeClaim, found?: PersistentVolume): ClaimStorage {

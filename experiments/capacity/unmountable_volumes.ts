@@ -1,12 +1,14 @@
-/** The API and the scheduler accept some volumes that the kubelet then refuses to mount on any node. */
+/** The API and the scheduler accept some volumes that no node can then mount. */
 import type { CSIDriver } from "../../api/gen/types.ts";
 import { deprecatedVolumeWarnings } from "../../api/warnings/pod_volumes.ts";
 import type { ClusterContents } from "../model/contents.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { byKey } from "../model/volumes.ts";
+import { noProvisioner } from "../objects/attachment.ts";
+import { migratedDriverOf } from "../objects/csi_drivers.ts";
 import { ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
-import type { MountingPod } from "./claim_storage.ts";
+import type { ClaimStorage, MountingPod } from "./claim_storage.ts";
 
 export function unmountableRemarks({ objects, listedKinds }: ClusterContents, pods: readonly MountingPod[]): Remark[] {
   const drivers = byKey(ofKind<CSIDriver>(objects, "CSIDriver"));
@@ -23,9 +25,18 @@ export function unmountableRemarks({ objects, listedKinds }: ClusterContents, po
     const persistent = claims.flatMap(({ volume }) => volume?.spec ?? []);
     return [
       ...[...inline, ...persistent].flatMap((source) => deprecatedVolumeWarnings(source, "volume")),
+      ...claims.flatMap(removedProvisionerOf),
       ...inline.flatMap(({ csi }) => modeRefusalOf(csi?.driver, "Ephemeral")),
       ...persistent.flatMap(({ csi }) => modeRefusalOf(csi?.driver, "Persistent")),
     ].map((reason) => ({ object: ownerText(owner), reason }));
   });
   return remarkOn("unknown", "volume-may-not-mount", mentions);
+}
+
+/** The in-tree provisioners are either replaced by a CSI driver or gone. */
+function removedProvisionerOf({ volume, hasStandIn, storageClass }: ClaimStorage): string[] {
+  const { provisioner = noProvisioner } = storageClass ?? {};
+  if (volume !== undefined || hasStandIn || provisioner === noProvisioner) return [];
+  const isRemoved = provisioner.startsWith("kubernetes.io/") && migratedDriverOf(provisioner) === undefined;
+  return isRemoved ? [`newer versions of Kubernetes lack the provisioner ${provisioner}`] : [];
 }

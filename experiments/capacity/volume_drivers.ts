@@ -1,5 +1,5 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
-import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
+import type { Node, PersistentVolume, Pod, Volume } from "../../api/gen/types.ts";
 import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
@@ -34,10 +34,7 @@ export function volumeDriverRemarks(
   starting: readonly ClusterPod[],
   moved: readonly ClusterPod[],
 ): Remark[] {
-  const replacements = moved.map((each) => ({
-    ...each,
-    pod: { ...each.pod, spec: { containers: [], ...each.pod.spec, nodeName: "" } },
-  }));
+  const replacements = moved.map((each) => ({ ...each, pod: asNew(each.pod) }));
   const mounting = [...starting, ...replacements].filter(({ pod }) => pod.spec?.volumes?.some(needsStorage));
   if (mounting.length === 0) return [];
   const storage = new Claims(contents.objects);
@@ -58,6 +55,11 @@ export function volumeDriverRemarks(
     ...remarkOn("fits", "storage-assumed", new Set(assumed)),
     ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, mounting)),
   ];
+}
+
+function asNew(pod: Readonly<Pod>): Pod {
+  const { uid: _uid, ...metadata } = pod.metadata ?? {};
+  return { ...pod, metadata, spec: { containers: [], ...pod.spec, nodeName: "" } };
 }
 
 function needsStorage(volume: Readonly<Volume>): boolean {

@@ -182,6 +182,14 @@ Deno.test("a type of volume that Kubernetes has removed is doubted, inline and b
   const old = objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, cephfs } });
   assert.equal(await answerFor([], { volumes: [{ name: "data", cephfs }] }), "unknown: volume-may-not-mount");
   assert.match(await answerFor([claim({ volumeName: "disk" }), old]), /^unknown: volume-may-not-mount/);
+  const answerWith = (provisioner: string) =>
+    answerFor(
+      [objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner })],
+      mounting,
+      claim({ storageClassName: "own" }),
+    );
+  assert.match(await answerWith("kubernetes.io/rbd"), /^unknown: volume-may-not-mount/);
+  assert.match(await answerWith("kubernetes.io/azure-file"), /^fits/);
 });
 
 Deno.test("a volume is doubted if its CSIDriver lacks its lifecycle mode, or an inline one has no CSIDriver", async () => {
@@ -347,6 +355,17 @@ Deno.test("a pending claim gets the absent volume that it names only from manife
   assert.match(await answerFor(cluster), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Mi")), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Gi")), /^fits/);
+});
+
+Deno.test("a pending claim of a class that binds at once gets a volume that the manifests bring", async () => {
+  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner: "example.org/files" });
+  const cluster = [storageClass, { ...claim({ storageClassName: "own" }), status: { phase: "Pending" } }];
+  const volumeOf = (size: string) =>
+    objectOf("v1", "PersistentVolume", "disk", {
+      spec: { accessModes, capacity: { storage: size }, storageClassName: "own", hostPath: { path: "/a" } },
+    });
+  assert.match(await answerFor(cluster, mounting, volumeOf("1Mi")), /^does not fit/);
+  assert.match(await answerFor(cluster, mounting, volumeOf("1Gi")), /^fits/);
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

@@ -230,10 +230,10 @@ export const plainSentences = {
     "These claims or workloads are taken to find their CSI driver on their nodes, although the input does not show that",
   ),
   "volume-may-not-mount": unchecked(
-    "A pod may never start, because the kubelet may refuse a volume of these workloads",
+    "A pod may never start, because Kubernetes may refuse a volume of these workloads",
   ),
-  "claim-renewal-unchecked": unchecked(
-    "Whether the new pods of these workloads get new ephemeral volumes is not checked",
+  "claim-renewal-unchecked": listing(
+    "Each new pod of these rollouts needs a new ephemeral volume, and whether it gets one is not checked",
   ),
   "storage-may-be-absent": listing(
     "A volume may need one of these, which Helm deletes, or creates only after a hook with a new claim",

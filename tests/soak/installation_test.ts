@@ -221,7 +221,7 @@ class Batch {
       // No dump has Secrets, so it does not show whether an upgrade's own count towards a quota already.
       const mayBeUnknown = each.mayBeUnknown || mayRaceWithQuota(each) ||
         isRelease(each) && each.mayNeedDeletion && doubtsOnly(answer, ["deletion-needed", "pending-may-stay"]) ||
-        !hasUnlimitedClass(each) && doubtsOnly(answer, ["claim-renewal-unchecked"]) ||
+        each.earlier.length > 0 && doubtsOnly(answer, ["claim-renewal-unchecked"]) ||
         hasUnattachedDisks(each) && doubtsOnly(answer, ["disk-may-be-held"]) ||
         each.earlier.length > 0 && each.rules.some((rule) => getPath(rule, "spec", "hard", "secrets")) ||
         JSON.stringify(each.application).includes(`"nodePort":${unusualPort}`);
@@ -264,13 +264,6 @@ class Batch {
 function doubtsOnly({ remarks }: CapacityAnswer, codes: readonly string[]): boolean {
   const doubts = remarks.filter(({ verdict }) => verdict === "unknown");
   return doubts.length > 0 && doubts.every(({ code }) => codes.includes(code));
-}
-
-/** Returns whether every new claim gets a volume. */
-function hasUnlimitedClass({ present, application, rules }: Installation): boolean {
-  if (rules.some(({ kind }) => kind === "ResourceQuota")) return false;
-  const unlimited: readonly unknown[] = [diskDriver, hostDrivers.unlimited];
-  return [...present, ...application].some((each) => unlimited.includes(getPath(each, "provisioner")));
 }
 
 /** Without the attach-detach controller, a disk serves pods on several nodes, which no real cluster would allow. */

@@ -36,10 +36,12 @@ export function changedStorageRemarks(
     const isRelabelled = ([key, value]: [string, string]) =>
       /\/(zone|region)$/.test(key) && present.metadata?.labels?.[key] !== value;
     if (Object.entries(next.metadata?.labels ?? {}).some(isRelabelled)) return true;
+    // The access modes decide whether several nodes may attach the volume.
+    if (!equalJson(next.spec?.accessModes?.toSorted(), present.spec?.accessModes?.toSorted())) return true;
     // The UID shows that the volume is bound or released.
     if (present.spec?.claimRef?.uid !== undefined) return changesClaim(written, present);
     const offerOf = (volume: PersistentVolume) => {
-      const { capacity, accessModes, claimRef, volumeAttributesClassName } = volume.spec ?? {};
+      const { capacity, claimRef, volumeAttributesClassName } = volume.spec ?? {};
       const labels = [...selectedLabels].map((key) => volume.metadata?.labels?.[key]);
       const names = [
         storageClassNameOf(volume),
@@ -48,7 +50,7 @@ export function changedStorageRemarks(
         claimRef?.name,
         ...labels,
       ];
-      return [capacity, accessModes?.toSorted(), names.map((name) => name ?? "")];
+      return [capacity, names.map((name) => name ?? "")];
     };
     return unbound.length > 0 && !equalJson(offerOf(next), offerOf(present));
   }

@@ -37,6 +37,7 @@ Deno.test("an update of a volume is doubted if it changes the nodes or the claim
     [{ claimRef }, {}, true],
     [{ storageClassName: "a" }, bound, false],
     [{ claimRef }, bound, false],
+    [{ accessModes: ["ReadWriteMany"] }, bound, true],
     [{ claimRef: { ...claimRef, name: "b" } }, bound, true],
     [{ claimRef: { ...claimRef, uid: "" } }, bound, true],
     [{ claimRef: null }, bound, true],

@@ -8,6 +8,7 @@ import { namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
+import { ephemeralClaimsOf } from "../new_pods.ts";
 import { canRollOut, isUpdatedByHand } from "../placement/rollouts.ts";
 import { reasonUnchecked } from "../placement/simulation.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -100,6 +101,12 @@ export function updatesOf(
       "unknown",
       "revision-quota-unchecked",
       unplayed.filter((each) => limited.has(namespaceOf(each))).map(nameOf),
+    ),
+    // A simulation leaves a new pod the ephemeral volumes of the old one.
+    ...remarkOn(
+      "unknown",
+      "claim-renewal-unchecked",
+      withPods(changed.filter((each) => ephemeralClaimsOf(podPartOf(each)?.pod ?? {}).length > 0)),
     ),
     ...remarkOn("fits", "surge-unchecked", withPods(unplayed)),
     ...remarkOn(

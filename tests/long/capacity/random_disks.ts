@@ -53,7 +53,25 @@ function renewedClaim(seed: number): Installation {
   return installationOf(draft);
 }
 
+/** The manifests bring a volume for a pending claim of a class that binds at once, and it may be too small. */
+function lateVolume(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  const { namespace: name, random } = draft;
+  const fields = { provisioner: "kubernetes.io/no-provisioner" };
+  draft.present.push(
+    { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, ...fields },
+    draft.object("v1 PersistentVolumeClaim", "data", { spec: draft.claimSpec("2Gi") }),
+  );
+  const capacity = { storage: pick(random, ["1Gi", "4Gi", "4Gi"]) };
+  const spec = { accessModes: ["ReadWriteOnce"], capacity, storageClassName: name, hostPath: { path: "/data" } };
+  draft.others.push(Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name } }, { spec }));
+  draft.claim = "named";
+  draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  return installationOf(draft);
+}
+
 export function randomDisks(seed: number): Installation {
+  if (seed % 10 === 9) return lateVolume(seed);
   if (seed % 10 === 3) return renewedClaim(seed);
   if (seed % 10 === 7) return droppedClass(seed);
   // A regional disk gets one node in each zone, where a zonal disk could never part its pods.
