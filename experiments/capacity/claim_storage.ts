@@ -40,11 +40,18 @@ export class Claims {
     return [...this.#byKey.values()];
   }
 
-  /** Returns the claims of a pod. One that is not from the input gets new ephemeral claims, whatever their names are. */
   of(pod: Readonly<Pod>): ClaimStorage[] {
-    const present = claimKeysOf(pod).flatMap((key) => this.#byKey.get(key) ?? []);
-    if (pod.metadata?.uid !== undefined) return present;
-    return [...present, ...ephemeralClaimsOf(pod).map((each) => this.#storageOf(this.#withClass(each)))];
+    return claimKeysOf(pod).flatMap((key) => this.#byKey.get(key) ?? []);
+  }
+
+  /** The pod that replaces another one keeps that pod's claims, except the ephemeral ones. */
+  ofReplacement(pod: Readonly<Pod>): { readonly kept: ClaimStorage[]; readonly created: ClaimStorage[] } {
+    const ephemeral = ephemeralClaimsOf(pod);
+    const renewed = new Set(ephemeral.map(keyOf));
+    return {
+      kept: this.of(pod).filter(({ claim }) => !renewed.has(keyOf(claim))),
+      created: ephemeral.map((each) => this.#storageOf(this.#withClass(each))),
+    };
   }
 
   #storageOf(claim: PersistentVolumeClaim, found?: PersistentVolume): ClaimStorage {

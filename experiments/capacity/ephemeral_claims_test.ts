@@ -42,3 +42,8 @@ Deno.test("the replacement of a removed node's pod needs the driver of its ephem
   };
   assert.deepEqual([await verdictWith(), await verdictWith(driver)], ["unknown", "fits"]);
 });
+
+Deno.test("the replacement of a removed node's pod is doubted if the provisioner of its ephemeral volume is gone", async () => {
+  const cluster = [node("n0"), node("n1"), { ...storageClass, provisioner: "kubernetes.io/rbd" }, ...running];
+  assert.equal(answerIn(await benchOn(cluster, () => ({ withoutNodes: ["n0"] }))).verdict, "unknown");
+});

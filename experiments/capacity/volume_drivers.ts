@@ -1,5 +1,5 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
-import type { Node, PersistentVolume, Pod, Volume } from "../../api/gen/types.ts";
+import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
 import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
@@ -34,32 +34,36 @@ export function volumeDriverRemarks(
   starting: readonly ClusterPod[],
   moved: readonly ClusterPod[],
 ): Remark[] {
-  const replacements = moved.map((each) => ({ ...each, pod: asNew(each.pod) }));
-  const mounting = [...starting, ...replacements].filter(({ pod }) => pod.spec?.volumes?.some(needsStorage));
-  if (mounting.length === 0) return [];
+  const mounts = ({ pod }: ClusterPod) => pod.spec?.volumes?.some(needsStorage);
+  if (!starting.some(mounts) && !moved.some(mounts)) return [];
   const storage = new Claims(contents.objects);
-  const withClaims = ({ pod, owner }: ClusterPod): MountingPod => ({ pod, owner, claims: storage.of(pod) });
-  const pods = mounting.map(withClaims);
+  const started = starting.filter(mounts).map(({ pod, owner }) => ({ pod, owner, claims: storage.of(pod) }));
+  const replacements = moved.filter(mounts).map(({ pod, owner }) => {
+    const { kept, created } = storage.ofReplacement(pod);
+    return {
+      pod: { ...pod, spec: { containers: [], ...pod.spec, nodeName: "" } },
+      owner,
+      claims: [...kept, ...created],
+      created,
+    };
+  });
+  const pods: MountingPod[] = [...started, ...replacements];
+  // A pod that moves has run with its other volumes, so a kubelet mounts those.
+  const untried = [...started, ...replacements.map(({ owner, created }) => ({ pod: {}, owner, claims: created }))];
   const claims = [...new Set(pods.flatMap((each) => each.claims))];
   const inline = pods.filter(({ pod }) =>
     pod.spec?.volumes?.some((each) => needsStorage(each) && claimNameOf(pod, each) === undefined)
   );
   const assumed = [...claims.map(({ claim }) => nameOf(claim)), ...inline.map(({ owner }) => ownerText(owner))];
   return [
-    // A pod that moves has run with its volumes, so a kubelet mounts them.
-    ...unmountableRemarks(contents, starting.map(withClaims)),
+    ...unmountableRemarks(contents, untried),
     // If the input has no CSINode at all, the remark on the missing kinds says so for every volume.
     ...contents.listedKinds.has("CSINode") ? missingDriverRemarks(contents, simulation, pods) : [],
     // The pods of such a claim get no node, which decides the verdict.
     ...remarkOn("fits", "volume-not-bound", claims.flatMap(refusedBindingOf)),
     ...remarkOn("fits", "storage-assumed", new Set(assumed)),
-    ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, mounting)),
+    ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, pods)),
   ];
-}
-
-function asNew(pod: Readonly<Pod>): Pod {
-  const { uid: _uid, ...metadata } = pod.metadata ?? {};
-  return { ...pod, metadata, spec: { containers: [], ...pod.spec, nodeName: "" } };
 }
 
 function needsStorage(volume: Readonly<Volume>): boolean {
@@ -99,8 +103,8 @@ function refusedBindingOf({ claim, volume }: ClaimStorage): Mention[] {
 }
 
 /** The cluster's claims are missed only if one of its pods has one. */
-function lackingKindsOf({ pods, listedKinds }: ClusterContents, mounting: readonly ClusterPod[]): string[] {
-  const hasClaim = ({ pod }: ClusterPod) => claimKeysOf(pod).length > 0;
+function lackingKindsOf({ pods, listedKinds }: ClusterContents, mounting: readonly MountingPod[]): string[] {
+  const hasClaim = ({ pod }: Pick<ClusterPod, "pod">) => claimKeysOf(pod).length > 0;
   const hasClaims = pods.some((each) => each.from !== null && hasClaim(each));
   const ofClaims = ["PersistentVolume", ...hasClaims ? ["PersistentVolumeClaim"] : []];
   const hasInlineCsi = mounting.some(({ pod }) => pod.spec?.volumes?.some(({ csi }) => csi !== undefined));

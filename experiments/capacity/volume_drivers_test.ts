@@ -366,6 +366,10 @@ Deno.test("a pending claim of a class that binds at once gets a volume that the 
     });
   assert.match(await answerFor(cluster, mounting, volumeOf("1Mi")), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, volumeOf("1Gi")), /^fits/);
+  const second = { ...claim({ storageClassName: "own" }), metadata: { name: "second" }, status: { phase: "Pending" } };
+  const both = { volumes: [...mounting.volumes, { name: "second", persistentVolumeClaim: { claimName: "second" } }] };
+  assert.match(await answerFor([...cluster, second], both, volumeOf("1Gi")), /^does not fit/);
+  assert.match(await answerFor(cluster, both, volumeOf("1Gi"), second), /^does not fit/);
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

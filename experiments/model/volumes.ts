@@ -165,10 +165,14 @@ export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim,
   };
 }
 
-/** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
+/**
+ * Returns new claims as admission and the volume controller leave them before the scheduler sees their pods.
+ * @param stuck the claims that their class has not provisioned so far, and which can thus only get a volume that is left
+ */
 export function createClaims(
   claims: readonly Claim[],
   { objects, listedKinds }: KnownObjects,
+  stuck: ReadonlySet<Claim> = new Set(),
 ): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
   const withClass = classDefaulterOf(objects);
@@ -197,7 +201,7 @@ export function createClaims(
     return withClass(given, storageClassNameOf(named));
   }
 
-  for (const given of claims) {
+  for (const given of [...claims, ...stuck]) {
     const claim = withEffectiveClass(given);
     const name = storageClassNameOf(claim);
     const storageClass = classes.find(({ metadata }) => metadata?.name === name);
@@ -209,7 +213,7 @@ export function createClaims(
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
-    } else if (volumeName) {
+    } else if (volumeName || stuck.has(given)) {
       created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {

@@ -13,6 +13,8 @@ const labels = ["zone", "region"].flatMap((level) => {
   }];
 });
 
+export const volumeZoneLabels: readonly string[] = labels.map(({ key }) => key);
+
 /** Restricts a pod to the zones and regions in its volumes' labels. Nodes without any topology labels always pass. */
 export const volumeZone = {
   name: "VolumeZone",

@@ -102,9 +102,6 @@ export function resourcesDecidingOn(
     }
     // An update may change an immutable field.
     if (workloads.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
-    // Each new pod of a rollout gets new ephemeral claims.
-    const hasEphemeral = podPartOf(object)?.pod.spec.volumes?.some(({ ephemeral }) => ephemeral !== undefined);
-    if (workloads.has(nameOf(object)) && hasEphemeral) yield "storageclasses";
     // An edited field may stay, and make the update invalid.
     if (isUpdate && hasSpecOfManifest(object)) yield infoOfObject(object)?.resource ?? "";
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];

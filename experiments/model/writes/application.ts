@@ -227,9 +227,17 @@ function carryOut(
   const staying = contents.pods.filter((each) => !replaced.has(each));
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
   const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
+  const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
   const newVolumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !present.has(nameOf(each)));
-  const waiting = waitingClaimsOf(contents.objects, newVolumes).map((each) => updated.get(keyOf(each)) ?? each);
-  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
+  const stuck = updated.values().filter((each) =>
+    each.metadata?.deletionTimestamp === undefined && !each.spec?.volumeName &&
+    bestVolume(each, newVolumes, null) !== undefined
+  );
+  const storage = createClaims(
+    [...writes.claims, ...waiting],
+    { objects, listedKinds },
+    new Set(stuck).difference(new Set(waiting)),
+  );
   return {
     refusals,
     unsure,
@@ -272,18 +280,13 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
   return workloads.length === 0 ? listed : withObjects(listed, workloads, features).contents;
 }
 
-/** Returns the cluster's claims that wait for an absent class or volume, or that one of the new volumes satisfies. */
-function waitingClaimsOf(
-  objects: readonly KubeObject[],
-  newVolumes: readonly PersistentVolume[],
-): PersistentVolumeClaim[] {
+/** Returns the cluster's claims that wait because their class or named volume is absent. A new class or volume may serve them. */
+function waitingClaimsOf(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
   const classes = new Set<string | undefined>(ofKind(objects, "StorageClass").map(keyOf));
   const claims = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   return [...claims.values()].filter((each) =>
     each.metadata?.deletionTimestamp === undefined &&
-    (each.spec?.volumeName
-      ? each.status?.phase === "Pending"
-      : !classes.has(storageClassNameOf(each)) || bestVolume(each, newVolumes, null) !== undefined)
+    (each.spec?.volumeName ? each.status?.phase === "Pending" : !classes.has(storageClassNameOf(each)))
   );
 }
 

@@ -4,6 +4,7 @@ import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isDefaultClass, requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { volumeZoneLabels } from "../../../scheduler/plugins/volume_zone.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
@@ -34,7 +35,7 @@ export function changedStorageRemarks(
     if (present.spec?.nodeAffinity === undefined && next.spec?.nodeAffinity !== undefined) return true;
     // The scheduler also keeps a volume's pods in the zone and the region that its labels name.
     const isRelabelled = ([key, value]: [string, string]) =>
-      /\/(zone|region)$/.test(key) && present.metadata?.labels?.[key] !== value;
+      volumeZoneLabels.includes(key) && present.metadata?.labels?.[key] !== value;
     if (Object.entries(next.metadata?.labels ?? {}).some(isRelabelled)) return true;
     // The access modes decide whether several nodes may attach the volume.
     if (!equalJson(next.spec?.accessModes?.toSorted(), present.spec?.accessModes?.toSorted())) return true;
@@ -78,7 +79,7 @@ export function changedStorageRemarks(
     .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
 }
 
-/** Returns the new default classes that stand behind a new claim without a class, which kubectl gives the old default. */
+/** Returns the new default classes that come after a new claim without a class, which admission gives the old default. */
 function lateDefaultClassesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): KubeObject[] {
   const defaults = ofKind(given, "StorageClass").filter(isDefaultClass);
   if (defaults.length === 0 || !ofKind(cluster, "StorageClass").some(isDefaultClass)) return [];

@@ -106,7 +106,9 @@ export function updatesOf(
     ...remarkOn(
       "unknown",
       "claim-renewal-unchecked",
-      withPods(changed.filter((each) => ephemeralClaimsOf(podPartOf(each)?.pod ?? {}).length > 0)),
+      withPods(
+        changed.filter((each) => replicasOf(each) > 0 && ephemeralClaimsOf(podPartOf(each)?.pod ?? {}).length > 0),
+      ),
     ),
     ...remarkOn("fits", "surge-unchecked", withPods(unplayed)),
     ...remarkOn(
