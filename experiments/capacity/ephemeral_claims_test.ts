@@ -16,14 +16,15 @@ const status = { replicas: 1, updatedReplicas: 1 };
 const running = [{ ...workload("Deployment", "web", 1, spec), status }, ...podsOf("Deployment", "web", ["n0"], spec)];
 
 Deno.test("a rollout with an ephemeral volume is doubted, and neither an installation nor an unchanged workload is", async () => {
-  async function verdictFor(next: PodSpec, ...present: object[]): Promise<string> {
-    const files = { "app.yaml": [workload("Deployment", "web", 1, next)] };
+  async function verdictFor(next: PodSpec, present: readonly object[] = [], replicas = 1): Promise<string> {
+    const files = { "app.yaml": [workload("Deployment", "web", replicas, next)] };
     const cluster = [node("n0"), storageClass, ...present];
     return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files)).verdict;
   }
   const changed = { ...spec, containers: spec.containers.map((each) => ({ ...each, image: "next" })) };
-  assert.equal(await verdictFor(changed, ...running), "unknown");
-  assert.equal(await verdictFor(spec, ...running), "fits");
+  assert.equal(await verdictFor(changed, running), "unknown");
+  assert.equal(await verdictFor(spec, running), "fits");
+  assert.equal(await verdictFor(changed, running, 0), "fits");
   assert.equal(await verdictFor(changed), "fits");
 });
 

@@ -357,7 +357,7 @@ Deno.test("a pending claim gets the absent volume that it names only from manife
   assert.match(await answerFor(cluster, mounting, volumeOf("disk", "1Gi")), /^fits/);
 });
 
-Deno.test("a pending claim of a class that binds at once gets a volume that the manifests bring", async () => {
+Deno.test("a pending claim of a class that binds at once may get a volume that the manifests bring", async () => {
   const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner: "example.org/files" });
   const cluster = [storageClass, { ...claim({ storageClassName: "own" }), status: { phase: "Pending" } }];
   const volumeOf = (size: string) =>
@@ -365,11 +365,7 @@ Deno.test("a pending claim of a class that binds at once gets a volume that the 
       spec: { accessModes, capacity: { storage: size }, storageClassName: "own", hostPath: { path: "/a" } },
     });
   assert.match(await answerFor(cluster, mounting, volumeOf("1Mi")), /^does not fit/);
-  assert.match(await answerFor(cluster, mounting, volumeOf("1Gi")), /^fits/);
-  const second = { ...claim({ storageClassName: "own" }), metadata: { name: "second" }, status: { phase: "Pending" } };
-  const both = { volumes: [...mounting.volumes, { name: "second", persistentVolumeClaim: { claimName: "second" } }] };
-  assert.match(await answerFor([...cluster, second], both, volumeOf("1Gi")), /^does not fit/);
-  assert.match(await answerFor(cluster, both, volumeOf("1Gi"), second), /^does not fit/);
+  assert.match(await answerFor(cluster, mounting, volumeOf("1Gi")), /^unknown/);
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

@@ -165,14 +165,10 @@ export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim,
   };
 }
 
-/**
- * Returns new claims as admission and the volume controller leave them before the scheduler sees their pods.
- * @param stuck the claims that their class has not provisioned so far, and which can thus only get a volume that is left
- */
+/** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
 export function createClaims(
   claims: readonly Claim[],
   { objects, listedKinds }: KnownObjects,
-  stuck: ReadonlySet<Claim> = new Set(),
 ): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
   const withClass = classDefaulterOf(objects);
@@ -201,7 +197,7 @@ export function createClaims(
     return withClass(given, storageClassNameOf(named));
   }
 
-  for (const given of [...claims, ...stuck]) {
+  for (const given of claims) {
     const claim = withEffectiveClass(given);
     const name = storageClassNameOf(claim);
     const storageClass = classes.find(({ metadata }) => metadata?.name === name);
@@ -213,7 +209,7 @@ export function createClaims(
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
-    } else if (volumeName || stuck.has(given)) {
+    } else if (volumeName) {
       created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {

@@ -103,7 +103,7 @@ Deno.test("an upgrade does not fit if a quota refuses the ephemeral claims of it
   });
   const upgrade = workload("Deployment", "web", 1, pod);
   const cluster = [...nodes, classOf("disks.example.com"), upgrade, ...podsOf("Deployment", "web", ["n0"], pod)];
-  assert.match(await add([...cluster, quota({ "requests.storage": "4Gi" })], [upgrade]), /^fits/);
+  assert.match(await add([...cluster, quota({ "requests.storage": "4Gi" })], [upgrade]), /^unknown.*new ephemeral/);
   assert.match(await add([...cluster, quota({ "requests.storage": "3Gi" })], [upgrade]), /^does not fit/);
 });
 

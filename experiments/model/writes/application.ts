@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
-import { bestVolume, claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
@@ -228,16 +228,7 @@ function carryOut(
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
   const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
-  const newVolumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !present.has(nameOf(each)));
-  const stuck = updated.values().filter((each) =>
-    each.metadata?.deletionTimestamp === undefined && !each.spec?.volumeName &&
-    bestVolume(each, newVolumes, null) !== undefined
-  );
-  const storage = createClaims(
-    [...writes.claims, ...waiting],
-    { objects, listedKinds },
-    new Set(stuck).difference(new Set(waiting)),
-  );
+  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
   return {
     refusals,
     unsure,

@@ -1,12 +1,19 @@
 /** Doubts the updates of volumes and classes that change what claims can get, because those are not modelled. */
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { isDefaultClass, requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
+import {
+  bestVolume,
+  isDefaultClass,
+  requestedSize,
+  storageClassNameOf,
+  waitsForConsumer,
+} from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { volumeZoneLabels } from "../../../scheduler/plugins/volume_zone.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
+import { byKey } from "../volumes.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
 
 type Claim = Pick<PersistentVolumeClaim, "metadata" | "spec">;
@@ -18,8 +25,8 @@ export function changedStorageRemarks(
 ): Remark[] {
   const volumes = updates.filter(({ object }) => object.kind === "PersistentVolume");
   const classes = updates.filter(({ object }) => object.kind === "StorageClass");
-  const lateDefaults = lateDefaultClassesOf(given, cluster);
-  if (volumes.length + classes.length + lateDefaults.length === 0) return [];
+  const created = [...lateDefaultClassesOf(given, cluster), ...awaitedVolumesOf(given, cluster)];
+  if (volumes.length + classes.length + created.length === 0) return [];
   const claims = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim");
   const bound = new Set(claims.filter(({ status }) => status?.phase === "Bound").map(nameOf));
   const unbound: Claim[] = [...claims, ...given].filter((each) => !bound.has(nameOf(each))).flatMap(claimsOf);
@@ -74,7 +81,7 @@ export function changedStorageRemarks(
   return remarkOn(
     "unknown",
     "storage-changes",
-    new Set([...changed.map(({ object }) => object), ...lateDefaults].map(nameOf)),
+    new Set([...changed.map(({ object }) => object), ...created].map(nameOf)),
   )
     .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
 }
@@ -89,6 +96,21 @@ function lateDefaultClassesOf(given: readonly KubeObject[], cluster: readonly Ku
     !(each.kind === "PersistentVolumeClaim" && present.has(nameOf(each)))
   );
   return first === -1 ? [] : defaults.filter((each) => !present.has(nameOf(each)) && given.indexOf(each) > first);
+}
+
+/** Returns the new volumes that a pending claim may get at any time, before or after other claims have asked for them. */
+function awaitedVolumesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): KubeObject[] {
+  const present = new Set(ofKind(cluster, "PersistentVolume").map(keyOf));
+  const volumes = ofKind<PersistentVolume>(given, "PersistentVolume").filter((each) => !present.has(keyOf(each)));
+  if (volumes.length === 0) return [];
+  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
+  // The scheduler chooses the volume of a claim that waits for its first pod, and a simulation runs the scheduler.
+  const pending = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim").filter((each) =>
+    each.status?.phase === "Pending" && !each.spec?.volumeName &&
+    !waitsForConsumer(classes.get(storageClassNameOf(each) ?? ""))
+  );
+  const available = volumes.map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
+  return [...new Set(pending.flatMap((claim) => bestVolume(claim, available, null) ?? []))];
 }
 
 /** Returns the names of the manifests' claims that ask for more than they do in the cluster. */

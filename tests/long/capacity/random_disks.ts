@@ -65,6 +65,7 @@ function lateVolume(seed: number): Installation {
   const capacity = { storage: pick(random, ["1Gi", "4Gi", "4Gi"]) };
   const spec = { accessModes: ["ReadWriteOnce"], capacity, storageClassName: name, hostPath: { path: "/data" } };
   draft.others.push(Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name } }, { spec }));
+  draft.mayBeUnknown = capacity.storage !== "1Gi";
   draft.claim = "named";
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
   return installationOf(draft);
