@@ -366,6 +366,21 @@ Deno.test("a pending claim of a class that binds at once may get a volume that t
     });
   assert.match(await answerFor(cluster, mounting, volumeOf("1Mi")), /^does not fit/);
   assert.match(await answerFor(cluster, mounting, volumeOf("1Gi")), /^unknown/);
+  const pending = (name: string) => ({
+    ...claim({ storageClassName: "own" }),
+    metadata: { name },
+    status: { phase: "Pending" },
+  });
+  const otherClass = { ...storageClass, metadata: { name: "other" } };
+  assert.match(await answerFor([otherClass, pending("data")], mounting, volumeOf("1Gi")), /^fits/);
+  assert.match(
+    await answerFor([otherClass, pending("second")], mounting, claim({ storageClassName: "own" }), volumeOf("1Gi")),
+    /^unknown/,
+  );
+  assert.match(
+    await answerFor([otherClass, pending("data"), pending("second")], mounting, volumeOf("1Gi")),
+    /^unknown/,
+  );
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

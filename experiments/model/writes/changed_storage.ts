@@ -110,7 +110,20 @@ function awaitedVolumesOf(given: readonly KubeObject[], cluster: readonly KubeOb
     !waitsForConsumer(classes.get(storageClassNameOf(each) ?? ""))
   );
   const available = volumes.map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
-  return [...new Set(pending.flatMap((claim) => bestVolume(claim, available, null) ?? []))];
+  // `createClaims` binds a claim whose class the cluster lacks, which is certain unless another one wants the same volume.
+  const known = new Set<string | undefined>(ofKind(cluster, "StorageClass").map(keyOf));
+  const claimNames = new Set(ofKind(cluster, "PersistentVolumeClaim").map(nameOf));
+  // A new claim that comes before its volume waits for the controller's next sync, as a pending one does.
+  const early = ofKind<PersistentVolumeClaim>(
+    given.slice(0, given.indexOf(volumes.at(-1) ?? {})),
+    "PersistentVolumeClaim",
+  )
+    .filter((each) => !claimNames.has(nameOf(each)));
+  return [...Map.groupBy(pending, (claim) => bestVolume(claim, available, null))].flatMap(([volume, claims]) => {
+    if (volume === undefined) return [];
+    const isContested = claims.length > 1 || early.some((each) => bestVolume(each, [volume], null) !== undefined);
+    return isContested || claims.some((each) => known.has(storageClassNameOf(each))) ? volume : [];
+  });
 }
 
 /** Returns the names of the manifests' claims that ask for more than they do in the cluster. */
