@@ -1,6 +1,6 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
 import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
-import { bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
+import { bindingAnnotations, bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
@@ -61,6 +61,11 @@ export function volumeDriverRemarks(
     ...contents.listedKinds.has("CSINode") ? missingDriverRemarks(contents, simulation, pods) : [],
     // The pods of such a claim get no node, which decides the verdict.
     ...remarkOn("fits", "volume-not-bound", claims.flatMap(refusedBindingOf)),
+    ...remarkOn(
+      "unknown",
+      "provisioning-unfinished",
+      claims.filter(isBeingProvisioned).map(({ claim }) => nameOf(claim)),
+    ),
     ...remarkOn("fits", "storage-assumed", new Set(assumed)),
     ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, pods)),
   ];
@@ -94,6 +99,11 @@ function missingDriverRemarks(
     ...remarkOn("unknown", "driver-may-be-missing", new Set(needingDriverOn(hasCsiNode))),
     ...remarkOn("fits", "driver-assumed", new Set(assumed)),
   ];
+}
+
+/** The scheduler has chosen a node for such a claim, and a dump does not show whether its provisioner is slow or stuck. */
+function isBeingProvisioned({ claim: { metadata, spec } }: ClaimStorage): boolean {
+  return !spec?.volumeName && metadata?.annotations?.[bindingAnnotations.selectedNode] !== undefined;
 }
 
 /** The scheduler says only that such a claim is unbound. */

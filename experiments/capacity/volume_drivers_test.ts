@@ -373,6 +373,10 @@ Deno.test("a pending claim of a class that binds at once may get a volume that t
   });
   const otherClass = { ...storageClass, metadata: { name: "other" } };
   assert.match(await answerFor([otherClass, pending("data")], mounting, volumeOf("1Gi")), /^fits/);
+  for (const spec of [{}, { volumeName: "disk" }]) {
+    const rival = { ...claim(spec), metadata: { name: "second" }, status: { phase: "Pending" } };
+    assert.match(await answerFor([otherClass, pending("data"), rival], mounting, volumeOf("1Gi")), /^unknown/);
+  }
   assert.match(
     await answerFor([otherClass, pending("second")], mounting, claim({ storageClassName: "own" }), volumeOf("1Gi")),
     /^unknown/,
@@ -381,6 +385,17 @@ Deno.test("a pending claim of a class that binds at once may get a volume that t
     await answerFor([otherClass, pending("data"), pending("second")], mounting, volumeOf("1Gi")),
     /^unknown/,
   );
+});
+
+Deno.test("a claim that already waits for its provisioner is doubted", async () => {
+  const fields = { provisioner: "example.org/files", volumeBindingMode: "WaitForFirstConsumer" };
+  const answerWith = (annotations: object) =>
+    answerFor([
+      objectOf("storage.k8s.io/v1", "StorageClass", "own", fields),
+      { ...claim({ storageClassName: "own" }), metadata: { name: "data", annotations }, status: { phase: "Pending" } },
+    ]);
+  assert.match(await answerWith({}), /^fits/);
+  assert.match(await answerWith({ "volume.kubernetes.io/selected-node": "n0" }), /^unknown/);
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

@@ -157,6 +157,10 @@ export const plainSentences = {
     listing("The manifests change what these volumes or classes offer to claims and nodes, which is not modelled"),
     "State their present values, or apply those changes first and ask again with a new dump.",
   ),
+  "pending-claim-may-bind": withAdvice(
+    listing("These pending claims may get a volume that the manifests bring, which is not modelled"),
+    "Create the volumes first, and ask again with a new dump.",
+  ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
     "To check that, add storageclasses to the dump.",
@@ -243,6 +247,10 @@ export const plainSentences = {
     "If one exists, the API refuses most changes to it. Add its kind to the dump to check that.",
   ),
   "volume-not-bound": unchecked("These claims do not get the volumes that they name"),
+  "provisioning-unfinished": withAdvice(
+    listing("These claims already wait for their provisioner, which may be stuck"),
+    "Read their events with kubectl describe.",
+  ),
   "storage-assumed": listing(
     "No storage driver or kubelet runs, so the volumes of these are taken to be provisioned and mounted",
   ),

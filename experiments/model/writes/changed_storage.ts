@@ -1,19 +1,12 @@
 /** Doubts the updates of volumes and classes that change what claims can get, because those are not modelled. */
-import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import {
-  bestVolume,
-  isDefaultClass,
-  requestedSize,
-  storageClassNameOf,
-  waitsForConsumer,
-} from "../../../api/volume_binding.ts";
+import { isDefaultClass, requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { volumeZoneLabels } from "../../../scheduler/plugins/volume_zone.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey } from "../volumes.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
 
 type Claim = Pick<PersistentVolumeClaim, "metadata" | "spec">;
@@ -25,8 +18,8 @@ export function changedStorageRemarks(
 ): Remark[] {
   const volumes = updates.filter(({ object }) => object.kind === "PersistentVolume");
   const classes = updates.filter(({ object }) => object.kind === "StorageClass");
-  const created = [...lateDefaultClassesOf(given, cluster), ...awaitedVolumesOf(given, cluster)];
-  if (volumes.length + classes.length + created.length === 0) return [];
+  const lateDefaults = lateDefaultClassesOf(given, cluster);
+  if (volumes.length + classes.length + lateDefaults.length === 0) return [];
   const claims = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim");
   const bound = new Set(claims.filter(({ status }) => status?.phase === "Bound").map(nameOf));
   const unbound: Claim[] = [...claims, ...given].filter((each) => !bound.has(nameOf(each))).flatMap(claimsOf);
@@ -41,9 +34,7 @@ export function changedStorageRemarks(
     // The API lets a volume gain a node affinity, and refuses any other change of it.
     if (present.spec?.nodeAffinity === undefined && next.spec?.nodeAffinity !== undefined) return true;
     // The scheduler also keeps a volume's pods in the zone and the region that its labels name.
-    const isRelabelled = ([key, value]: [string, string]) =>
-      volumeZoneLabels.includes(key) && present.metadata?.labels?.[key] !== value;
-    if (Object.entries(next.metadata?.labels ?? {}).some(isRelabelled)) return true;
+    if (volumeZoneLabels.some((key) => next.metadata?.labels?.[key] !== present.metadata?.labels?.[key])) return true;
     // The access modes decide whether several nodes may attach the volume.
     if (!equalJson(next.spec?.accessModes?.toSorted(), present.spec?.accessModes?.toSorted())) return true;
     // The UID shows that the volume is bound or released.
@@ -81,7 +72,7 @@ export function changedStorageRemarks(
   return remarkOn(
     "unknown",
     "storage-changes",
-    new Set([...changed.map(({ object }) => object), ...created].map(nameOf)),
+    new Set([...changed.map(({ object }) => object), ...lateDefaults].map(nameOf)),
   )
     .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
 }
@@ -96,34 +87,6 @@ function lateDefaultClassesOf(given: readonly KubeObject[], cluster: readonly Ku
     !(each.kind === "PersistentVolumeClaim" && present.has(nameOf(each)))
   );
   return first === -1 ? [] : defaults.filter((each) => !present.has(nameOf(each)) && given.indexOf(each) > first);
-}
-
-/** Returns the new volumes that a pending claim may get at any time, before or after other claims have asked for them. */
-function awaitedVolumesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): KubeObject[] {
-  const present = new Set(ofKind(cluster, "PersistentVolume").map(keyOf));
-  const volumes = ofKind<PersistentVolume>(given, "PersistentVolume").filter((each) => !present.has(keyOf(each)));
-  if (volumes.length === 0) return [];
-  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
-  // The scheduler chooses the volume of a claim that waits for its first pod, and a simulation runs the scheduler.
-  const pending = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim").filter((each) =>
-    each.status?.phase === "Pending" && !each.spec?.volumeName &&
-    !waitsForConsumer(classes.get(storageClassNameOf(each) ?? ""))
-  );
-  const available = volumes.map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
-  // `createClaims` binds a claim whose class the cluster lacks, which is certain unless another one wants the same volume.
-  const known = new Set<string | undefined>(ofKind(cluster, "StorageClass").map(keyOf));
-  const claimNames = new Set(ofKind(cluster, "PersistentVolumeClaim").map(nameOf));
-  // A new claim that comes before its volume waits for the controller's next sync, as a pending one does.
-  const early = ofKind<PersistentVolumeClaim>(
-    given.slice(0, given.indexOf(volumes.at(-1) ?? {})),
-    "PersistentVolumeClaim",
-  )
-    .filter((each) => !claimNames.has(nameOf(each)));
-  return [...Map.groupBy(pending, (claim) => bestVolume(claim, available, null))].flatMap(([volume, claims]) => {
-    if (volume === undefined) return [];
-    const isContested = claims.length > 1 || early.some((each) => bestVolume(each, [volume], null) !== undefined);
-    return isContested || claims.some((each) => known.has(storageClassNameOf(each))) ? volume : [];
-  });
 }
 
 /** Returns the names of the manifests' claims that ask for more than they do in the cluster. */

@@ -83,6 +83,7 @@ Deno.test("a bound volume is doubted if it gets another zone label", () => {
   const bound = { claimRef: { namespace: "a", name: "a", uid: "1" } };
   const zoned = volumeOf(bound, { "topology.kubernetes.io/zone": "a" });
   assert.deepEqual([isDoubted(zoned, volumeOf(bound)), isDoubted(zoned, zoned)], [true, false]);
+  assert.equal(isDoubted(volumeOf(bound), zoned), true);
   assert.equal(isDoubted(volumeOf(bound, { "example.com/region": "a" }), volumeOf(bound)), false);
 });
 

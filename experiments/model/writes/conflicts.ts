@@ -16,6 +16,7 @@ import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { changedStorageRemarks, growingClaimsOf } from "./changed_storage.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { assumesExpansion } from "./manifest_refusals.ts";
+import { pendingClaimRemarks } from "./pending_claims.ts";
 import { serviceRemarks, takenAllocationsOf } from "./services.ts";
 import {
   changedValueOf,
@@ -127,6 +128,7 @@ export function conflictsOf(
     ),
     ...droppedFieldRemarks(updates),
     ...changedStorageRemarks(updates, given, cluster),
+    ...pendingClaimRemarks(given, cluster),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
     ...remarkOn(
