@@ -5,7 +5,7 @@ import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/v
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey } from "../volumes.ts";
+import { byKey, withStatedAccess } from "../volumes.ts";
 
 /** Doubts the cluster's pending claims that may get a volume of the manifests. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
@@ -17,10 +17,12 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   if (volumes.length === 0) return [];
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const names = new Set(volumes.map(keyOf));
+  const reserved = new Set(volumes.map(({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`));
   const offered = new Set(volumes.map((each) => storageClassNameOf(each) ?? ""));
 
   function mayWantOne(claim: PersistentVolumeClaim): boolean {
     if (claim.spec?.volumeName) return names.has(claim.spec.volumeName);
+    if (reserved.has(keyOf(claim))) return true;
     const name = storageClassNameOf(claim);
     // A claim without a class may still get any. The scheduler, which does run, serves one that waits for its pod.
     return name === undefined || offered.has(name) && !waitsForConsumer(classes.get(name));
@@ -33,9 +35,15 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   const early = ofKind<PersistentVolumeClaim>(before, "PersistentVolumeClaim").filter(isNew).filter(mayWantOne);
   // `createClaims` binds a lone claim only if it names its volume, or if the cluster lacks its class.
   const known = new Set<string | undefined>(ofKind(cluster, "StorageClass").map(keyOf));
-  const isUnmodelled = (claim: PersistentVolumeClaim) =>
-    !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) && bestVolume(claim, volumes, null) !== undefined;
-  const compete = pending.length + early.length > 1 && [...pending, ...early].some(({ spec }) => !spec?.volumeName);
+  const stated = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
+  function isUnmodelled(claim: PersistentVolumeClaim): boolean {
+    const updated = withStatedAccess(claim, stated.get(keyOf(claim)) ?? claim);
+    return !claim.spec?.volumeName && known.has(storageClassNameOf(updated)) &&
+      bestVolume(updated, volumes, null) !== undefined;
+  }
+  // Claims that each name a volume of their own do not compete.
+  const wishes = [...pending, ...early].map(({ spec }) => spec?.volumeName ?? "");
+  const compete = wishes.length > 1 && (wishes.includes("") || new Set(wishes).size < wishes.length);
   return remarkOn("unknown", "pending-claim-may-bind", (compete ? pending : pending.filter(isUnmodelled)).map(nameOf))
     .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
 }
