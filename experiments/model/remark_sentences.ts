@@ -158,7 +158,7 @@ export const plainSentences = {
     "State their present values, or apply those changes first and ask again with a new dump.",
   ),
   "pending-claim-may-bind": withAdvice(
-    listing("These pending claims may get a volume that the manifests bring, which is not modelled"),
+    listing("These waiting claims may get a volume that the manifests bring, which is not modelled"),
     "Create the volumes first, and ask again with a new dump.",
   ),
   "expansion-assumed": withAdvice(

@@ -5,7 +5,7 @@ import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/v
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey, withStatedAccess } from "../volumes.ts";
+import { byKey } from "../volumes.ts";
 
 /** Doubts the cluster's pending claims that may get a volume of the manifests. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
@@ -28,22 +28,25 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
     return name === undefined || offered.has(name) && !waitsForConsumer(classes.get(name));
   }
 
+  const stated = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const pending = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
-    .filter((each) => each.status?.phase === "Pending" && mayWantOne(each));
+    .filter(({ status }) => status?.phase === "Pending")
+    .map((each): PersistentVolumeClaim => ({ ...each, spec: { ...stated.get(keyOf(each))?.spec, ...each.spec } }))
+    .filter(mayWantOne);
   // A new claim that comes before its volume waits for the controller's next sync, as a pending one does.
   const before = given.slice(0, given.findLastIndex(({ kind }) => kind === "PersistentVolume"));
   const early = ofKind<PersistentVolumeClaim>(before, "PersistentVolumeClaim").filter(isNew).filter(mayWantOne);
   // `createClaims` binds a lone claim only if it names its volume, or if the cluster lacks its class.
   const known = new Set<string | undefined>(ofKind(cluster, "StorageClass").map(keyOf));
-  const stated = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
-  function isUnmodelled(claim: PersistentVolumeClaim): boolean {
-    const updated = withStatedAccess(claim, stated.get(keyOf(claim)) ?? claim);
-    return !claim.spec?.volumeName && known.has(storageClassNameOf(updated)) &&
-      bestVolume(updated, volumes, null) !== undefined;
-  }
-  // Claims that each name a volume of their own do not compete.
-  const wishes = [...pending, ...early].map(({ spec }) => spec?.volumeName ?? "");
-  const compete = wishes.length > 1 && (wishes.includes("") || new Set(wishes).size < wishes.length);
-  return remarkOn("unknown", "pending-claim-may-bind", (compete ? pending : pending.filter(isUnmodelled)).map(nameOf))
+  const isUnmodelled = (claim: PersistentVolumeClaim) =>
+    !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) && bestVolume(claim, volumes, null) !== undefined;
+  const { "": unnamed = [], ...byVolume } = Object.groupBy(
+    [...pending, ...early],
+    ({ spec }) => spec?.volumeName ?? "",
+  );
+  const rivals = Object.values(byVolume).flatMap((claims = []) => claims.length > 1 ? claims : []);
+  const compete = unnamed.length > 0 && pending.length + early.length > 1;
+  const doubted = [...rivals, ...compete ? pending : pending.filter(isUnmodelled)];
+  return remarkOn("unknown", "pending-claim-may-bind", new Set(doubted.map(nameOf)))
     .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
 }

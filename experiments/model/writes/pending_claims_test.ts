@@ -24,6 +24,8 @@ Deno.test("a pending claim is doubted if it competes for a new volume, or the mo
   const cases: [given: KubeObject[], cluster: KubeObject[], expected: boolean][] = [
     [[volume("v")], [naming("a", "v"), naming("b", "v")], true],
     [[volume("v"), volume("w")], [naming("a", "v"), naming("b", "w")], false],
+    [[naming("a", "v"), naming("b", "v"), volume("v")], [], true],
+    [[naming("a", "v"), volume("v")], [pending("a", { storageClassName: "other" }), naming("b", "v")], true],
     [[reserved], [storageClass, pending("a", own)], true],
     [[pending("a", own), volume("v")], [storageClass, pending("a")], true],
     [[volume("v")], [storageClass, pending("a", { storageClassName: "other" })], false],
