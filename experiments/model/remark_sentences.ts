@@ -158,8 +158,8 @@ export const plainSentences = {
     "State their present values, or apply those changes first and ask again with a new dump.",
   ),
   "pending-claim-may-bind": withAdvice(
-    listing("These waiting claims may get a volume that the manifests bring, which is not modelled"),
-    "Create the volumes first, and ask again with a new dump.",
+    listing("These waiting claims may get a volume that the manifests bring or name, which is not modelled"),
+    "Apply the volumes and claims first, and ask again with a new dump.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),

@@ -5,10 +5,24 @@ import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/v
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey } from "../volumes.ts";
+import { byKey, withStatedAccess } from "../volumes.ts";
 
-/** Doubts the cluster's pending claims that may get a volume of the manifests. */
+/** Doubts the waiting claims that may get a volume of the manifests, and those for which the manifests name one. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
+  const naming = new Set(
+    ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim").filter(({ spec }) => spec?.volumeName).map(keyOf),
+  );
+  // A simulation ignores a volume's name that an update adds.
+  const redirected = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
+    .filter((each) => each.status?.phase === "Pending" && !each.spec?.volumeName && naming.has(keyOf(each)));
+  const doubted = new Set([...redirected, ...claimsWantingNewVolumes(given, cluster)].map(nameOf));
+  return remarkOn("unknown", "pending-claim-may-bind", doubted).map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+}
+
+function claimsWantingNewVolumes(
+  given: readonly KubeObject[],
+  cluster: readonly KubeObject[],
+): PersistentVolumeClaim[] {
   if (ofKind(given, "PersistentVolume").length === 0) return [];
   const present = new Set(cluster.map(nameOf));
   const isNew = (object: KubeObject) => !present.has(nameOf(object));
@@ -31,7 +45,7 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   const stated = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const pending = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
     .filter(({ status }) => status?.phase === "Pending")
-    .map((each): PersistentVolumeClaim => ({ ...each, spec: { ...stated.get(keyOf(each))?.spec, ...each.spec } }))
+    .map((each) => withStatedAccess(each, stated.get(keyOf(each)) ?? each))
     .filter(mayWantOne);
   // A new claim that comes before its volume waits for the controller's next sync, as a pending one does.
   const before = given.slice(0, given.findLastIndex(({ kind }) => kind === "PersistentVolume"));
@@ -46,7 +60,7 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   );
   const rivals = Object.values(byVolume).flatMap((claims = []) => claims.length > 1 ? claims : []);
   const compete = unnamed.length > 0 && pending.length + early.length > 1;
-  const doubted = [...rivals, ...compete ? pending : pending.filter(isUnmodelled)];
-  return remarkOn("unknown", "pending-claim-may-bind", new Set(doubted.map(nameOf)))
-    .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+  const named = volumes.filter((each) => Object.hasOwn(byVolume, keyOf(each)));
+  const takers = unnamed.filter((claim) => bestVolume(claim, named, null) !== undefined);
+  return [...rivals, ...takers, ...compete ? pending : pending.filter(isUnmodelled)];
 }
