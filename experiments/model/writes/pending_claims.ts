@@ -5,14 +5,14 @@ import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/v
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey, withStatedAccess } from "../volumes.ts";
+import { byKey, classDefaulterOf, withStatedAccess } from "../volumes.ts";
 
 /** Doubts the waiting claims that may get a volume of the manifests, and those for which the manifests name one. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const naming = new Set(
     ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim").filter(({ spec }) => spec?.volumeName).map(keyOf),
   );
-  // A simulation ignores a volume's name that an update adds.
+  // The simulation ignores a `volumeName` that an update adds to a claim.
   const redirected = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
     .filter((each) => each.status?.phase === "Pending" && !each.spec?.volumeName && naming.has(keyOf(each)));
   const doubted = new Set([...redirected, ...claimsWantingNewVolumes(given, cluster)].map(nameOf));
@@ -61,6 +61,10 @@ function claimsWantingNewVolumes(
   const rivals = Object.values(byVolume).flatMap((claims = []) => claims.length > 1 ? claims : []);
   const compete = unnamed.length > 0 && pending.length + early.length > 1;
   const named = volumes.filter((each) => Object.hasOwn(byVolume, keyOf(each)));
-  const takers = unnamed.filter((claim) => bestVolume(claim, named, null) !== undefined);
+  // A volume that one claim names is still free for another one, which may have got the default class.
+  const withClass = classDefaulterOf([...cluster, ...given]);
+  const takers = unnamed.filter((claim) =>
+    [claim, withClass(claim)].some((each) => bestVolume(each, named, null) !== undefined)
+  );
   return [...rivals, ...takers, ...compete ? pending : pending.filter(isUnmodelled)];
 }
