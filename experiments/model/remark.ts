@@ -1,7 +1,7 @@
-/** A remark is what the model has to say besides the fate of the pods. `remark_sentences.ts` puts it into words. */
+/** A remark is what the model has to say besides the fate of the pods. `answer_sentences.ts` puts it into words. */
 import type { KubeObject } from "../../api/meta.ts";
 import type { CapacityAnswer } from "./answer_types.ts";
-import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./remark_sentences.ts";
+import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./answer_sentences.ts";
 
 export type { Mention };
 
