@@ -3,6 +3,7 @@ import type { DaemonSet, Pod, ValidatingAdmissionPolicy } from "../../api/gen/ty
 import { getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { resources } from "../../api/resources.ts";
+import { bindingAnnotations } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import { nullIfNotFound } from "../../client/mod.ts";
 import type { BenchOptions } from "../../experiments/bench/setup.ts";
@@ -31,6 +32,7 @@ import {
 import { firstLeftoverSeed, randomLeftovers } from "../long/capacity/random_leftovers.ts";
 import { firstNamedVolumeSeed, randomNamedVolume } from "../long/capacity/random_named_volumes.ts";
 import { definitionOf, isRelease, randomRelease } from "../long/capacity/random_release.ts";
+import { firstStaticVolumeSeed, randomStaticVolume } from "../long/capacity/random_static_volumes.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { RealHelm } from "../long/capacity/real_helm.ts";
 import { attachesAnnotation, diskDriver, hostDrivers } from "../long/capacity/real_storage.ts";
@@ -47,7 +49,8 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * rules one by one, those from 15,001 on policies that `bench` does not evaluate, those from 17,001 on policies on added
  * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, those from 25,001 on
  * upgrades of patched objects, those from 30,001 on upgrades after a failed one, those from 35,001 on pods that
- * share a disk, and those from 37,001 on claims that name their volume.
+ * share a disk, those from 37,001 on claims that name their volume, and those from 39,001 on static volumes that are
+ * new or get another zone.
  * Without `INSTALLATION_SEED`, between a tenth and a half as many of each range follow the others.
  */
 
@@ -200,7 +203,9 @@ class Batch {
       }
     };
     await Promise.all([startCharts(), changeOthers()]);
-    const mayStick = new Set(cases.filter(mayDenyUpdates).map(({ namespace }) => namespace));
+    const mayStick = new Set(
+      cases.filter((each) => mayDenyUpdates(each) || hasStuckClaim(each)).map(({ namespace }) => namespace),
+    );
     let pods = await this.#cluster.settle({ mayStick });
     let hasWaited = false;
     const wrong: string[] = [];
@@ -286,6 +291,11 @@ function mayDenyUpdates({ rules }: Installation): boolean {
     .some(({ operations = [] }) => operations.includes("UPDATE") || operations.includes("*"));
 }
 
+/** The scheduler waits ten minutes for the provisioner of a claim with a selected node, and leaves its pod undecided. */
+function hasStuckClaim({ present }: Installation): boolean {
+  return present.some(({ metadata }) => metadata?.annotations?.[bindingAnnotations.selectedNode] !== undefined);
+}
+
 function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
   return failure === null ? "fits" : "does not fit";
 }
@@ -327,6 +337,7 @@ function isAdmissionCase({ namespace }: Installation): boolean {
 }
 
 function caseOf(seed: number): Installation {
+  if (seed >= firstStaticVolumeSeed) return randomStaticVolume(seed);
   if (seed >= firstNamedVolumeSeed) return randomNamedVolume(seed);
   if (seed >= firstDiskSeed) return randomDisks(seed);
   if (seed >= firstFailedUpgradeSeed) return randomFailedUpgrade(seed);
@@ -358,6 +369,7 @@ testWith(
       seedRange(firstFailedUpgradeSeed, Math.floor(seeds / 10)),
       seedRange(firstDiskSeed, Math.floor(seeds / 10)),
       seedRange(firstNamedVolumeSeed, Math.floor(seeds / 10)),
+      seedRange(firstStaticVolumeSeed, Math.floor(seeds / 10)),
     ];
     const batches = [seedRange(firstSeed, seeds), ...furtherRanges].flatMap((each) => batchesOf(each, batchSize));
     const count = batches.flat().length;

@@ -1,0 +1,61 @@
+/** Generates manifests that bring or change a static volume for a pod that cannot start without it. */
+import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
+import { bindingAnnotations } from "../../../api/volume_binding.ts";
+import { ofKind } from "../../../experiments/objects/objects.ts";
+import { zoneLabel } from "../../kit/objects.ts";
+import { pick } from "../../kit/random.ts";
+import { Draft, type Installation, installationOf } from "./random_installation.ts";
+
+export const firstStaticVolumeSeed = 39_001;
+
+function volumeOf({ namespace: name }: Draft, labels: Record<string, string> = {}): PersistentVolume {
+  const capacity = { storage: "1Ti" };
+  const spec = { accessModes: ["ReadWriteOnce"], capacity, storageClassName: name, hostPath: { path: "/data" } };
+  return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, labels }, spec };
+}
+
+/** No provisioner serves a pending claim, and the scheduler offers it the new volume only if it has no selected node. */
+function stuckClaim(draft: Draft): Installation {
+  const { namespace: name, random } = draft;
+  const storageClass: StorageClass = {
+    apiVersion: "storage.k8s.io/v1",
+    kind: "StorageClass",
+    metadata: { name },
+    provisioner: "stuck.example.com",
+    volumeBindingMode: "WaitForFirstConsumer",
+  };
+  const hasNode = random.int(3) > 0;
+  const annotations = hasNode ? { [bindingAnnotations.selectedNode]: `${name}-${random.int(draft.nodes.length)}` } : {};
+  const metadata = { namespace: name, name: "data", annotations };
+  draft.present.push(
+    storageClass,
+    draft.object("v1 PersistentVolumeClaim", "data", { metadata, spec: draft.claimSpec("2Gi") }),
+  );
+  draft.others.push(volumeOf(draft));
+  draft.claim = "named";
+  draft.mayDoubtFailure = hasNode;
+  return installationOf(draft);
+}
+
+/** The earlier manifest gave a volume a zone, perhaps one without nodes. The new one keeps, changes or omits that label. */
+function relabelledVolume(draft: Draft): Installation {
+  const before = pick(draft.random, ["zone-a", "zone-z", "zone-z"]);
+  const after = pick(draft.random, [before, before, "zone-b", undefined, undefined]);
+  draft.others.push(volumeOf(draft, after === undefined ? {} : { [zoneLabel]: after }));
+  draft.claim = "own";
+  draft.earlierShape = draft.shape;
+  draft.mayBeUnknown = after !== before;
+  const installation = installationOf(draft);
+  const { earlier, application } = installation;
+  for (const { metadata = {} } of ofKind(earlier, "PersistentVolume")) metadata.labels = { [zoneLabel]: before };
+  for (const claim of ofKind<PersistentVolumeClaim>([...earlier, ...application], "PersistentVolumeClaim")) {
+    claim.spec = { ...claim.spec, volumeName: draft.namespace };
+  }
+  return installation;
+}
+
+export function randomStaticVolume(seed: number): Installation {
+  const draft = new Draft(seed, undefined, "Deployment");
+  draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  return seed % 2 === 0 ? stuckClaim(draft) : relabelledVolume(draft);
+}
