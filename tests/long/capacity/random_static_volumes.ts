@@ -14,17 +14,18 @@ function volumeOf({ namespace: name }: Draft, labels: Record<string, string> = {
   return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, labels }, spec };
 }
 
-/** No provisioner serves a pending claim, and the scheduler offers it the new volume only if it has no selected node. */
+/** The cluster has a pending claim that no provisioner serves. It gets the new volume only if it has no selected node. */
 function stuckClaim(draft: Draft): Installation {
   const { namespace: name, random } = draft;
+  const hasNode = random.int(3) > 0;
   const storageClass: StorageClass = {
     apiVersion: "storage.k8s.io/v1",
     kind: "StorageClass",
     metadata: { name },
-    provisioner: "stuck.example.com",
+    // The scheduler would turn to a provisioner, and wait for it, if it saw the pod before the volume is available.
+    provisioner: hasNode ? "stuck.example.com" : "kubernetes.io/no-provisioner",
     volumeBindingMode: "WaitForFirstConsumer",
   };
-  const hasNode = random.int(3) > 0;
   const annotations = hasNode ? { [bindingAnnotations.selectedNode]: `${name}-${random.int(draft.nodes.length)}` } : {};
   const metadata = { namespace: name, name: "data", annotations };
   draft.present.push(
