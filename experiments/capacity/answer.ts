@@ -28,13 +28,14 @@ import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import { neighbourRemarks, temporaryUseRemarks } from "../model/placement/neighbours.ts";
 import type { CapacityScenario, ScenarioResult } from "../model/placement/scenario.ts";
 import type { PodState, Simulation } from "../model/placement/simulation.ts";
-import { objectsOf, type Overcount, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { objectsOf, type Overcount, type Remark, remarkOn } from "../model/remark.ts";
 import { defaultsRemarks } from "../model/uncertain_defaults.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
+import { sentenceOf } from "./report/sentences.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
 import { volumeDriverRemarks } from "./volume_drivers.ts";
 

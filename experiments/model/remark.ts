@@ -1,9 +1,21 @@
-/** A remark is what the model has to say besides the fate of the pods. `answer_sentences.ts` puts it into words. */
+/** A remark is what the model has to say besides the fate of the pods. It is data, and holds no sentence. */
 import type { KubeObject } from "../../api/meta.ts";
 import type { CapacityAnswer } from "./answer_types.ts";
-import { type FactsByCode, type Mention, plainSentences, sentencesWithFacts } from "./answer_sentences.ts";
+import type { FactsByCode, PlainCode } from "./remark_codes.ts";
 
-export type { Mention };
+/** One of the objects that a remark is about. */
+export interface Mention {
+  /** The name that `nameOf` gives it, such as `service/shop/web`. */
+  readonly object: string;
+  /** The part that is concerned: a field, a value such as a port, its kind, or another object that it needs. */
+  readonly item?: string;
+  /** The API's message, or another explanation that holds only for this object. */
+  readonly reason?: string;
+  /** The name of the workload that owns or needs the object. */
+  readonly workload?: string;
+  /** It is present if the object is the binding of an admission policy, and has denied a request. */
+  readonly hasDenied?: true;
+}
 
 /** An answer may count pods or claims that will not exist, and so the room and quota that those take. */
 export interface Overcount {
@@ -25,11 +37,11 @@ interface CommonFields {
   readonly overcount?: Overcount;
 }
 
-type RemarkOf<Code extends keyof FactsByCode> = {
+export type RemarkOf<Code extends keyof FactsByCode> = {
   [Each in Code]: CommonFields & { readonly code: Each; readonly facts: FactsByCode[Each] };
 }[Code];
 
-export type Remark = CommonFields & { readonly code: keyof typeof plainSentences } | RemarkOf<keyof FactsByCode>;
+export type Remark = CommonFields & { readonly code: PlainCode } | RemarkOf<keyof FactsByCode>;
 
 /** Returns one remark about some objects, or none if there are none. A string is the name of an object. */
 export function remarkOn<Code extends Remark["code"]>(
@@ -48,12 +60,4 @@ export function remarkOn<Code extends Remark["code"]>(
 /** Returns the names of the objects that a remark is about, and then those of the workloads that own or need them. */
 export function objectsOf({ about }: Remark): string[] {
   return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
-}
-
-export function sentenceOf(remark: Remark): string {
-  return "facts" in remark ? sentenceWithFacts(remark) : plainSentences[remark.code](remark);
-}
-
-function sentenceWithFacts<Code extends keyof FactsByCode>(remark: RemarkOf<Code>): string {
-  return sentencesWithFacts[remark.code](remark);
 }

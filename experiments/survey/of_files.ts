@@ -3,6 +3,7 @@ import { relative, resolve } from "node:path";
 import { must } from "../../base/assert.ts";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { CliError, exitCode, isStream, usageError } from "../../cluster/system/mod.ts";
+import { sentenceOf } from "../capacity/portable.ts";
 import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { readExperiment } from "../engine/experiment_file/read.ts";
 import type { ClusterDescription } from "../engine/experiment_file/types.ts";
@@ -19,7 +20,6 @@ import {
   standardInput,
 } from "../input/mod.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
-import { sentenceOf } from "../model/remark.ts";
 import type { Fields } from "./input/application.ts";
 import { type SurveyInput, surveyInputOf } from "./input/input.ts";
 import { readForCluster } from "./release.ts";

@@ -1,6 +1,7 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
+import { sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
@@ -10,7 +11,7 @@ import { installApplication, type Installation } from "../model/installation/ins
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
-import { objectsOf, type Remark, remarkOn, sentenceOf } from "../model/remark.ts";
+import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
 import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";

@@ -1,4 +1,4 @@
-import { sentenceOf } from "../../model/remark.ts";
+import { sentenceOf } from "../../capacity/portable.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Cause } from "../weakness.ts";
 

@@ -1,20 +1,8 @@
-/** The sentence of every remark. Rewording one changes no verdict and no blame, because no decision reads it. */
-import { someOf } from "../objects/objects.ts";
-import { counted } from "../report/text.ts";
-
-/** One of the objects that a remark is about. */
-export interface Mention {
-  /** The name that `nameOf` gives it, such as `service/shop/web`. */
-  readonly object: string;
-  /** The part that is concerned: a field, a value such as a port, its kind, or another object that it needs. */
-  readonly item?: string;
-  /** The API's message, or another explanation that holds only for this object. */
-  readonly reason?: string;
-  /** The name of the workload that owns or needs the object. */
-  readonly workload?: string;
-  /** It is present if the object is the binding of an admission policy, and has denied a request. */
-  readonly hasDenied?: true;
-}
+/** This file words the model's remarks. Rewording one changes no verdict and no blame, because no decision reads it. */
+import type { Mention, Remark, RemarkOf } from "../../model/remark.ts";
+import type { FactsByCode, PlainCode, QuorumFacts } from "../../model/remark_codes.ts";
+import { someOf } from "../../objects/objects.ts";
+import { counted } from "../../report/text.ts";
 
 const namesShown = 3;
 const onlyMirrored =
@@ -28,7 +16,7 @@ const helmDeletes =
   "Helm deletes only those that helm get manifest shows for the revision that helm history calls deployed, or else the last.";
 
 /** These sentences need only the objects that the remark is about. */
-export const plainSentences = {
+const plainSentences: Record<PlainCode, Sentence> = {
   // The API and admission
   refused: ({ about }) =>
     `The API would refuse ${about.length === 1 ? "an object" : `${counted(about.length, "object")}, such as this`}: ${
@@ -487,35 +475,9 @@ export const plainSentences = {
   "store-may-lose-quorum": () => `Sauropod's store may lose its quorum with the zone. ${onlyMirrored}`,
   "store-only-mirrored": () => onlyMirrored,
   "control-plane-assumed": () => "The other figures assume a working control plane.",
-} satisfies Record<string, Sentence>;
+};
 
-interface QuorumFacts {
-  readonly how: "removed" | "lost";
-  /** The failures from before the loss, without which the count would be lower. */
-  readonly alongWith: "unready nodes" | "unready pods" | null;
-  readonly down: number;
-  readonly all: number;
-}
-
-/** The remarks with these codes carry facts besides their objects. */
-export interface FactsByCode {
-  "kind-not-served": { readonly clusterVersion: string | undefined };
-  "immutable-field-omitted": { readonly hasClassOfUnknownOrigin: boolean };
-  "values-reused": { readonly release: string | undefined; readonly namespace: string };
-  "helm-partly-checked": { readonly isUpgrade: boolean };
-  "owned-by-sibling": {
-    readonly sibling: { readonly name: string; readonly namespace: string };
-    readonly resources: readonly string[];
-  };
-  "cluster-wide-unchecked": { readonly isUpgrade: boolean; readonly resources: readonly string[] };
-  "owners-unchecked": { readonly isUpgrade: boolean };
-  "custom-pods-not-counted": { readonly isUpgrade: boolean };
-  "etcd-loses-quorum": QuorumFacts;
-  "etcd-may-lose-quorum": QuorumFacts;
-  "no-ready-component": { readonly component: string };
-}
-
-export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ readonly facts: FactsByCode[Code] }> } = {
+const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ readonly facts: FactsByCode[Code] }> } = {
   "kind-not-served": ({ about, facts }) =>
     `Kubernetes ${facts.clusterVersion} no longer serves the kinds of these: ${listOf(about)}.`,
   "immutable-field-omitted": ({ about, facts }) =>
@@ -563,6 +525,14 @@ export const sentencesWithFacts: { [Code in keyof FactsByCode]: Sentence<{ reado
     "If etcd runs on those, it loses its quorum.",
   "no-ready-component": ({ facts }) => `No ready ${facts.component} is left, so no pod can be replaced.`,
 };
+
+export function sentenceOf(remark: Remark): string {
+  return "facts" in remark ? sentenceWithFacts(remark) : plainSentences[remark.code](remark);
+}
+
+function sentenceWithFacts<Code extends keyof FactsByCode>(remark: RemarkOf<Code>): string {
+  return sentencesWithFacts[remark.code](remark);
+}
 
 /** Returns a sentence that ends with the first few names. */
 function listing(lead: string, textOf = inFull): Sentence {
