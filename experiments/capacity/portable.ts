@@ -1,2 +1,2 @@
-/** This part of the package needs neither Deno nor Node. The survey quotes its sentences, also in a browser. */
+/** The survey, which also runs in a browser, imports the remarks' sentences from here. */
 export { sentenceOf } from "./report/sentences.ts";

@@ -1,4 +1,7 @@
-/** A remark is what the model has to say besides the fate of the pods. It is data, and holds no sentence. */
+/**
+ * A remark is what the model has to say besides the fate of the pods.
+ * `experiments/capacity/report/sentences.ts` puts it into words.
+ */
 import type { KubeObject } from "../../api/meta.ts";
 import type { CapacityAnswer } from "./answer_types.ts";
 import type { FactsByCode, PlainCode } from "./remark_codes.ts";

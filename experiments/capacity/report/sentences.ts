@@ -1,4 +1,7 @@
-/** This file words the model's remarks. Rewording one changes no verdict and no blame, because no decision reads it. */
+/**
+ * This file has the sentence for each of the model's remarks.
+ * Rewording a sentence changes no verdict and no blame, because no decision reads the text.
+ */
 import type { Mention, Remark, RemarkOf } from "../../model/remark.ts";
 import type { FactsByCode, PlainCode, QuorumFacts } from "../../model/remark_codes.ts";
 import { someOf } from "../../objects/objects.ts";
