@@ -61,11 +61,13 @@ export function volumeDriverRemarks(
     ...contents.listedKinds.has("CSINode") ? missingDriverRemarks(contents, simulation, pods) : [],
     // The pods of such a claim get no node, which decides the verdict.
     ...remarkOn("fits", "volume-not-bound", claims.flatMap(refusedBindingOf)),
+    // The simulation holds a pod to its claim's selected node, but the finished volume may serve other nodes too.
     ...remarkOn(
       "unknown",
       "provisioning-unfinished",
       claims.filter(isBeingProvisioned).map(({ claim }) => nameOf(claim)),
-    ),
+    )
+      .map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
     ...remarkOn("fits", "storage-assumed", new Set(assumed)),
     ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, pods)),
   ];

@@ -396,6 +396,8 @@ Deno.test("a claim that already waits for its provisioner is doubted", async () 
     ]);
   assert.match(await answerWith({}), /^fits/);
   assert.match(await answerWith({ "volume.kubernetes.io/selected-node": "n0" }), /^unknown/);
+  // The simulation holds the pod to the selected node, but the finished volume may serve other nodes too.
+  assert.match(await answerWith({ "volume.kubernetes.io/selected-node": "elsewhere" }), /^unknown/);
 });
 
 Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {

@@ -1,10 +1,11 @@
-/** Generates manifests that bring or change a static volume for a pod that cannot start without it. */
+/** Generates manifests that bring or change a static volume, and claims that already wait for their provisioner. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
-import { zoneLabel } from "../../kit/objects.ts";
+import { hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
 import { Draft, type Installation, installationOf } from "./random_installation.ts";
+import { diskDriver } from "./real_storage.ts";
 
 export const firstStaticVolumeSeed = 39_001;
 
@@ -14,18 +15,17 @@ function volumeOf({ namespace: name }: Draft, labels: Record<string, string> = {
   return { apiVersion: "v1", kind: "PersistentVolume", metadata: { name, labels }, spec };
 }
 
+function waitingClassOf({ namespace: name }: Draft, provisioner: string): StorageClass {
+  const volumeBindingMode = "WaitForFirstConsumer";
+  return { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", metadata: { name }, provisioner, volumeBindingMode };
+}
+
 /** The cluster has a pending claim that no provisioner serves. It gets the new volume only if it has no selected node. */
 function stuckClaim(draft: Draft): Installation {
   const { namespace: name, random } = draft;
   const hasNode = random.int(3) > 0;
-  const storageClass: StorageClass = {
-    apiVersion: "storage.k8s.io/v1",
-    kind: "StorageClass",
-    metadata: { name },
-    // The scheduler would turn to a provisioner, and wait for it, if it saw the pod before the volume is available.
-    provisioner: hasNode ? "stuck.example.com" : "kubernetes.io/no-provisioner",
-    volumeBindingMode: "WaitForFirstConsumer",
-  };
+  // The scheduler would turn to a provisioner, and wait for it, if it saw the pod before the volume is available.
+  const storageClass = waitingClassOf(draft, hasNode ? "stuck.example.com" : "kubernetes.io/no-provisioner");
   const annotations = hasNode ? { [bindingAnnotations.selectedNode]: `${name}-${random.int(draft.nodes.length)}` } : {};
   const metadata = { namespace: name, name: "data", annotations };
   draft.present.push(
@@ -36,6 +36,20 @@ function stuckClaim(draft: Draft): Installation {
   draft.claim = "named";
   draft.mayDoubtFailure = hasNode;
   return installationOf(draft);
+}
+
+/** A claim's selected node is not its pod's. The pod runs once the disk is made, if both nodes are in one zone. */
+function claimOnOtherNode(draft: Draft): Installation {
+  const { namespace: name, random } = draft;
+  draft.present.push(waitingClassOf(draft, diskDriver));
+  draft.pod.nodeSelector = { [hostLabel]: `${name}-${pick(random, [1, 1, 2])}` };
+  draft.claim = "own";
+  draft.mayBeUnknown = true;
+  const installation = installationOf(draft);
+  for (const { metadata = {} } of ofKind(installation.application, "PersistentVolumeClaim")) {
+    metadata.annotations = { [bindingAnnotations.selectedNode]: `${name}-0` };
+  }
+  return installation;
 }
 
 /** The earlier manifest gave a volume a zone, perhaps one without nodes. The new one keeps, changes or omits that label. */
@@ -58,5 +72,6 @@ function relabelledVolume(draft: Draft): Installation {
 export function randomStaticVolume(seed: number): Installation {
   const draft = new Draft(seed, undefined, "Deployment");
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
+  if (seed % 6 === 0) return claimOnOtherNode(draft);
   return seed % 2 === 0 ? stuckClaim(draft) : relabelledVolume(draft);
 }
