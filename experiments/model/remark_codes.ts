@@ -37,6 +37,8 @@ export type PlainCode =
   | "storage-may-change"
   | "storage-changes"
   | "pending-claim-may-bind"
+  | "pending-claim-comes-first"
+  | "volume-choice-uncertain"
   | "expansion-assumed"
   | "rollout-may-stick"
   | "neighbour-may-start"

@@ -165,6 +165,13 @@ export function classDefaulterOf(objects: readonly KubeObject[]): (claim: Claim,
   };
 }
 
+/** Returns the volumes that are not bound. One without a status, such as a new one, is available. */
+export function freeVolumesOf(objects: readonly KubeObject[]): PersistentVolume[] {
+  return [...byKey(ofKind<PersistentVolume>(objects, "PersistentVolume")).values()]
+    .filter(({ status }) => status?.phase !== "Bound")
+    .map((volume) => ({ ...volume, status: { phase: "Available", ...volume.status } }));
+}
+
 /** Returns new claims as admission and the volume controller leave them before the scheduler sees their pods. */
 export function createClaims(
   claims: readonly Claim[],
@@ -172,12 +179,7 @@ export function createClaims(
 ): StandIns {
   const classes = ofKind<StorageClass>(objects, "StorageClass").filter((each) => each !== standInClass);
   const withClass = classDefaulterOf(objects);
-  const free = new Set(
-    byKey(ofKind<PersistentVolume>(objects, "PersistentVolume")).values().filter(({ status }) =>
-      status?.phase !== "Bound"
-    )
-      .map((volume) => ({ ...volume, status: { phase: "Available", ...volume.status } })),
-  );
+  const free = new Set(freeVolumesOf(objects));
   const present = byKey(ofKind(objects, "PersistentVolumeClaim"));
   const created: KubeObject[] = [];
   const assumptions: Assumption[] = [];

@@ -50,7 +50,7 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * fields, ordinals and later requests, those from 20,001 on finished pods and terminating claims, those from 25,001 on
  * upgrades of patched objects, those from 30,001 on upgrades after a failed one, those from 35,001 on pods that
  * share a disk, those from 37,001 on claims that name their volume, and those from 39,001 on static volumes that are
- * new or get another zone, and on claims with a selected node.
+ * new, equal or get another zone, and on claims with a selected node.
  * Without `INSTALLATION_SEED`, between a tenth and a half as many of each range follow the others.
  */
 

@@ -73,6 +73,7 @@ export async function withSteps(
     racingQuotas,
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
+    uncertainClaims: [...first.uncertainClaims, ...later.uncertainClaims],
     contents: {
       ...later.contents,
       pods: [

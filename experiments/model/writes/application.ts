@@ -22,6 +22,7 @@ import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
+import { claimsWithUncertainVolume } from "../volume_choice.ts";
 import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -53,6 +54,8 @@ export interface WithObjects {
   readonly refusals: ReadonlyMap<string, string>;
   /** The names of those that it refuses only if they are new, which the input does not show. */
   readonly unsure: readonly string[];
+  /** The names of the claims that Kubernetes may give another volume, with another outcome. */
+  readonly uncertainClaims: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The usage of the quotas afterwards. */
@@ -228,10 +231,12 @@ function carryOut(
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
   const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
-  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
+  const unbound = [...writes.claims, ...waiting];
+  const storage = createClaims(unbound, { objects, listedKinds });
   return {
     refusals,
     unsure,
+    uncertainClaims: claimsWithUncertainVolume(unbound, objects),
     successors: writes.successors,
     quotas,
     contents: {

@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../.
 import type { KubeObject } from "../../../api/meta.ts";
 import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { nameOf, ofKind } from "../../objects/objects.ts";
+import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { byKey, classDefaulterOf, withStatedAccess } from "../volumes.ts";
 
@@ -16,19 +16,38 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   const redirected = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
     .filter((each) => each.status?.phase === "Pending" && !each.spec?.volumeName && naming.has(keyOf(each)));
   const doubted = new Set([...redirected, ...claimsWantingNewVolumes(given, cluster)].map(nameOf));
-  return remarkOn("unknown", "pending-claim-may-bind", doubted).map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+  return [
+    ...remarkOn("unknown", "pending-claim-may-bind", doubted),
+    ...remarkOn("fits", "pending-claim-comes-first", claimsServedFirst(given, cluster).map(nameOf)),
+  ].map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+}
+
+function newVolumesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): PersistentVolume[] {
+  const present = new Set(ofKind(cluster, "PersistentVolume").map(keyOf));
+  return ofKind<PersistentVolume>(given, "PersistentVolume").filter((each) => !present.has(keyOf(each)))
+    .map((each) => ({ ...each, status: { phase: "Available" } }));
+}
+
+/** A simulation places pending pods before added ones, but the scheduler may retry a pending pod minutes later. */
+function claimsServedFirst(given: readonly KubeObject[], cluster: readonly KubeObject[]): PersistentVolumeClaim[] {
+  const volumes = newVolumesOf(given, cluster);
+  if (volumes.length === 0 || given.flatMap(claimsOf).length === 0) return [];
+  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
+  const stated = new Set(given.map(nameOf));
+  return ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim").filter((claim) =>
+    claim.status?.phase === "Pending" && !claim.spec?.volumeName && !stated.has(nameOf(claim)) &&
+    waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined
+  );
 }
 
 function claimsWantingNewVolumes(
   given: readonly KubeObject[],
   cluster: readonly KubeObject[],
 ): PersistentVolumeClaim[] {
-  if (ofKind(given, "PersistentVolume").length === 0) return [];
+  const volumes = newVolumesOf(given, cluster);
+  if (volumes.length === 0) return [];
   const present = new Set(cluster.map(nameOf));
   const isNew = (object: KubeObject) => !present.has(nameOf(object));
-  const volumes = ofKind<PersistentVolume>(given, "PersistentVolume").filter(isNew)
-    .map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
-  if (volumes.length === 0) return [];
   const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
   const names = new Set(volumes.map(keyOf));
   const reserved = new Set(volumes.map(({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`));

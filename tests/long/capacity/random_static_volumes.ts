@@ -1,6 +1,7 @@
 /** Generates manifests that bring or change a static volume, and claims that already wait for their provisioner. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
+import { must } from "../../../base/assert.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
 import { hostLabel, zoneLabel } from "../../kit/objects.ts";
 import { pick } from "../../kit/random.ts";
@@ -52,6 +53,29 @@ function claimOnOtherNode(draft: Draft): Installation {
   return installation;
 }
 
+/** Another workload's pod waits for a volume. Either it or the application gets the only one. */
+function contestedVolume(draft: Draft): Installation {
+  draft.claim = "own";
+  const neighbour = JSON.stringify(draft.objectsOf({ ...draft.shape, app: "old" }, {}))
+    .replaceAll('"name":"app"', '"name":"old"').replaceAll('"data"', '"old"');
+  draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...JSON.parse(neighbour));
+  draft.others.push(volumeOf(draft));
+  draft.mayBeUnknown = true;
+  return installationOf(draft);
+}
+
+/** A claim binds at once to one of two equal volumes, and its pod may use only the zone of one. */
+function equalVolumes(draft: Draft): Installation {
+  for (const zone of pick(draft.random, [["zone-a", "zone-b"], ["zone-b", "zone-a"]])) {
+    const volume = volumeOf(draft, { [zoneLabel]: zone });
+    draft.present.push({ ...volume, metadata: { ...volume.metadata, name: `${draft.namespace}-${zone}` } });
+  }
+  draft.pod.nodeSelector = { [hostLabel]: `${draft.namespace}-${pick(draft.random, [0, 2])}` };
+  draft.claim = "own";
+  draft.mayBeUnknown = true;
+  return installationOf(draft);
+}
+
 /** The earlier manifest gave a volume a zone, perhaps one without nodes. The new one keeps, changes or omits that label. */
 function relabelledVolume(draft: Draft): Installation {
   const before = pick(draft.random, ["zone-a", "zone-z", "zone-z"]);
@@ -72,6 +96,6 @@ function relabelledVolume(draft: Draft): Installation {
 export function randomStaticVolume(seed: number): Installation {
   const draft = new Draft(seed, undefined, "Deployment");
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
-  if (seed % 6 === 0) return claimOnOtherNode(draft);
-  return seed % 2 === 0 ? stuckClaim(draft) : relabelledVolume(draft);
+  const kinds = [claimOnOtherNode, equalVolumes, stuckClaim, contestedVolume, relabelledVolume];
+  return must(kinds[seed % kinds.length], "the index is in range")(draft);
 }
