@@ -1,7 +1,7 @@
 /** Kubernetes chooses among a claim's volumes in no fixed order, whereas a simulation makes only one choice. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../api/volume_binding.ts";
+import { bestVolume, sizeOf, storageClassNameOf, waitsForConsumer } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { volumeZoneLabels } from "../../scheduler/plugins/volume_zone.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
@@ -16,8 +16,11 @@ export function claimsWithUncertainVolume(unbound: readonly Claim[], objects: re
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
   const withClass = classDefaulterOf(objects);
   const named = new Set(unbound.flatMap(({ spec }) => spec?.volumeName ?? []));
+  // The controller offers the volumes without a class to a pending claim before it gives it the default class.
+  const withEffectiveClass = (claim: Claim) =>
+    claim.status?.phase === "Pending" && bestVolume(claim, free, null) !== undefined ? claim : withClass(claim);
   // A claim takes a volume that is reserved for it, and so has no choice.
-  const choosing = unbound.map((claim) => withClass(claim))
+  const choosing = unbound.map(withEffectiveClass)
     .filter((claim) => !claim.spec?.volumeName && bestVolume(claim, free, "later") === undefined)
     .map((claim) => ({ claim, options: free.filter((each) => bestVolume(claim, [each], null) !== undefined) }));
   const takers = new Map<PersistentVolume, number[]>();
@@ -27,16 +30,29 @@ export function claimsWithUncertainVolume(unbound: readonly Claim[], objects: re
   const numberOf = new Map(Array.from(takers, ([volume, claims]) => {
     return [volume, numbers.getOrInsert(JSON.stringify([claims, usageOf(volume)]), numbers.size)];
   }));
+  const placeAndSize = new Map(free.map((each) => [each, JSON.stringify([placeOf(each), `${sizeOf(each)}`])]));
   return choosing.filter(({ claim, options }) => {
     if (options.some((each) => named.has(keyOf(each)))) return true;
-    // The scheduler chooses a volume that suits the pod, whereas the volume controller ignores the pod.
-    const bindsAtOnce = !waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""));
-    return bindsAtOnce && new Set(options.map((each) => numberOf.get(each))).size > 1;
+    // The volume controller ignores the pod, whereas the scheduler takes any of the smallest volumes on the pod's node.
+    const groups = waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""))
+      ? [...Map.groupBy(options, (each) => placeAndSize.get(each)).values()]
+      : [options];
+    return groups.some((group) => new Set(group.map((each) => numberOf.get(each))).size > 1);
   }).map(({ claim }) => nameOf(claim));
 }
 
+/** Returns the names of the claims that one of the objects' free volumes satisfies. */
+export function claimsWithFreeVolume(claims: readonly Claim[], objects: readonly KubeObject[]): string[] {
+  const free = freeVolumesOf(objects);
+  return claims.filter((claim) => bestVolume(claim, free, null) !== undefined).map(nameOf);
+}
+
+function placeOf({ metadata, spec }: PersistentVolume): unknown[] {
+  return [spec?.nodeAffinity, ...volumeZoneLabels.map((key) => metadata?.labels?.[key])];
+}
+
 /** Returns what decides where a volume can be mounted. The names of the spec's fields show the volume's type. */
-function usageOf({ metadata, spec = {} }: PersistentVolume): unknown[] {
-  const zones = volumeZoneLabels.map((key) => metadata?.labels?.[key]);
-  return [zones, spec.nodeAffinity, spec.accessModes?.toSorted(), spec.csi?.driver, Object.keys(spec).sort()];
+function usageOf(volume: PersistentVolume): unknown[] {
+  const { spec = {} } = volume;
+  return [placeOf(volume), spec.accessModes?.toSorted(), spec.csi?.driver, Object.keys(spec).sort()];
 }

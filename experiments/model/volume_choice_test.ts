@@ -65,3 +65,28 @@ Deno.test("a refusal is doubted if another workload's pending claim is taken to 
   assert.equal(await verdictFor(cluster, [volume("v"), volume("w"), claim("a")]), "fits");
   assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
 });
+
+Deno.test("a claim that waits for its pod is doubted if another claim needs one of its equal volumes", async () => {
+  const fast = { ...volume("v"), metadata: { name: "v", labels: { speed: "fast" } } };
+  const selecting = claim("b", { selector: { matchLabels: { speed: "fast" } } });
+  assert.equal(await verdictFor([waiting, volume("w"), fast], [claim("a"), selecting]), "unknown");
+  assert.equal(await verdictFor([waiting, volume("w"), fast], [claim("a"), claim("b")]), "fits");
+});
+
+Deno.test("two pending claims that wait for their pods are doubted if the manifests bring a volume", async () => {
+  const pending = ["a", "old"].map((name) => ({ ...claim(name), status: { phase: "Pending" } }));
+  assert.equal(await verdictFor([waiting, ...pending, user("old")], [volume("v")]), "unknown");
+});
+
+Deno.test("a pending claim without a class chooses among the volumes without one, despite a new default class", async () => {
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const pending = { ...claim("a", { storageClassName: undefined }), status: { phase: "Pending" } };
+  const volumes = ["n0", "n1"].map((name) => volume(name, { ...on(name), storageClassName: "" }));
+  assert.equal(
+    await verdictFor([{ ...atOnce, metadata: { name: "other" } }, pending], [{
+      ...waiting,
+      metadata: { name: "own", annotations },
+    }, ...volumes]),
+    "unknown",
+  );
+});

@@ -157,7 +157,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "volume-choice-uncertain": withAdvice(
     listing("Kubernetes may give these claims a volume that their pods cannot use, or that another claim needs"),
-    "Give each of them a volumeName.",
+    "Give each of them a volume of its own, and name it in volumeName.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),

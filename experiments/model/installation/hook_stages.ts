@@ -1,4 +1,5 @@
 /** Adds a release to a cluster's contents in Helm's stages: the first hooks meet the cluster as it is. */
+import type { PersistentVolumeClaim } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
@@ -6,6 +7,7 @@ import { ownerText } from "../../objects/owners.ts";
 import type { ClusterContents } from "../contents.ts";
 import { isDeletedOnSuccess, runsToCompletion, type Steps } from "../helm/hooks.ts";
 import type { FinishedPods } from "../placement/quotas.ts";
+import { claimsWithFreeVolume } from "../volume_choice.ts";
 import { type Manifests, podsIn, withManifests, type WithObjects } from "../writes/application.ts";
 import { outgrowingQuotas, podsLeftBy } from "./finished_jobs.ts";
 import { refusedByDelayedQuotas } from "./quota_delay.ts";
@@ -66,6 +68,10 @@ export async function withSteps(
   const hookPods = first.contents.pods.filter(({ hook }) => hook !== undefined);
   const replaced = new Set([...first.contents.replaced, ...later.contents.replaced]);
   const names = new Set(later.contents.objects.map(nameOf));
+  // The later steps start from the cluster as it is, and so do not see that a deleted claim has used up a volume.
+  const deletedClaims = ofKind<PersistentVolumeClaim>(first.contents.objects, "PersistentVolumeClaim")
+    .filter((each) => !names.has(nameOf(each)));
+  const usingUp = claimsWithFreeVolume(deletedClaims, [...contents.objects, ...lasting]);
   return {
     ...later,
     finished,
@@ -73,7 +79,7 @@ export async function withSteps(
     racingQuotas,
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
-    uncertainClaims: [...first.uncertainClaims, ...later.uncertainClaims],
+    uncertainClaims: [...first.uncertainClaims, ...later.uncertainClaims, ...usingUp],
     contents: {
       ...later.contents,
       pods: [

@@ -18,8 +18,12 @@ function job(name: string, pod: object = {}): KubeObject {
   return objectOf("batch/v1", "Job", name, { metadata, spec: { template } });
 }
 
-async function install(given: readonly KubeObject[], isPrepared = false): Promise<WithSteps> {
-  const contents = contentsOf(uncheckedInput([node("n")]));
+async function install(
+  given: readonly KubeObject[],
+  isPrepared = false,
+  present: readonly KubeObject[] = [],
+): Promise<WithSteps> {
+  const contents = contentsOf(uncheckedInput([node("n"), ...present]));
   await using api = await ClusterApi.start(defaultFeatures, contents.objects, given);
   const none = {
     refused: new Map(),
@@ -59,4 +63,18 @@ Deno.test("a hook that is not deleted leaves a finished pod, and so does a new J
     const workloads = result.contents.objects.filter(({ kind }) => kind === "Job" || kind === "Deployment");
     equal(workloads.map(nameOf).sort(), given.map(nameOf).sort());
   }
+});
+
+Deno.test("a first hook's claim is uncertain if it may use up a volume that the later steps take to be free", async () => {
+  const common = { accessModes: ["ReadWriteOnce"], storageClassName: "own" };
+  const storage = { storage: "1Gi" };
+  const spec = { ...common, resources: { requests: storage } };
+  const claim = asHook(objectOf("v1", "PersistentVolumeClaim", "scratch", { metadata, spec }), "hook-succeeded");
+  const volume = objectOf("v1", "PersistentVolume", "v", {
+    spec: { ...common, capacity: storage, hostPath: { path: "/v" } },
+    status: { phase: "Available" },
+  });
+  const given = [claim, asHook(job("migrate"), "hook-succeeded"), web];
+  equal((await install(given, false, [volume])).uncertainClaims, [nameOf(claim)]);
+  equal((await install(given)).uncertainClaims, []);
 });

@@ -57,8 +57,8 @@ function claimsWantingNewVolumes(
     if (claim.spec?.volumeName) return names.has(claim.spec.volumeName);
     if (reserved.has(keyOf(claim))) return true;
     const name = storageClassNameOf(claim);
-    // A claim without a class may still get any. The scheduler, which does run, serves one that waits for its pod.
-    return name === undefined || offered.has(name) && !waitsForConsumer(classes.get(name));
+    // A claim without a class may still get any.
+    return name === undefined || offered.has(name);
   }
 
   const stated = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
@@ -69,10 +69,12 @@ function claimsWantingNewVolumes(
   // A new claim that comes before its volume waits for the controller's next sync, as a pending one does.
   const before = given.slice(0, given.findLastIndex(({ kind }) => kind === "PersistentVolume"));
   const early = ofKind<PersistentVolumeClaim>(before, "PersistentVolumeClaim").filter(isNew).filter(mayWantOne);
-  // `createClaims` binds a lone claim only if it names its volume, or if the cluster lacks its class.
+  // `createClaims` binds a lone claim only if it names its volume, or if the cluster lacks its class. The scheduler,
+  // which does run, serves one that waits for its pod.
   const known = new Set<string | undefined>(ofKind(cluster, "StorageClass").map(keyOf));
   const isUnmodelled = (claim: PersistentVolumeClaim) =>
-    !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) && bestVolume(claim, volumes, null) !== undefined;
+    !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) &&
+    !waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined;
   const { "": unnamed = [], ...byVolume } = Object.groupBy(
     [...pending, ...early],
     ({ spec }) => spec?.volumeName ?? "",
