@@ -16,11 +16,14 @@ export function claimsWithUncertainVolume(unbound: readonly Claim[], objects: re
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
   const withClass = classDefaulterOf(objects);
   const named = new Set(unbound.flatMap(({ spec }) => spec?.volumeName ?? []));
-  // The controller offers the volumes without a class to a pending claim before it gives it the default class.
-  const withEffectiveClass = (claim: Claim) =>
-    claim.status?.phase === "Pending" && bestVolume(claim, free, null) !== undefined ? claim : withClass(claim);
+  // The controller offers the volumes without a class to a pending claim first. If another claim takes them, it gets
+  // the default class.
+  const formsOf = (claim: Claim) =>
+    claim.status?.phase === "Pending" && storageClassNameOf(claim) === undefined
+      ? [claim, withClass(claim)]
+      : [withClass(claim)];
   // A claim takes a volume that is reserved for it, and so has no choice.
-  const choosing = unbound.map(withEffectiveClass)
+  const choosing = unbound.flatMap(formsOf)
     .filter((claim) => !claim.spec?.volumeName && bestVolume(claim, free, "later") === undefined)
     .map((claim) => ({ claim, options: free.filter((each) => bestVolume(claim, [each], null) !== undefined) }));
   const takers = new Map<PersistentVolume, number[]>();
@@ -30,7 +33,7 @@ export function claimsWithUncertainVolume(unbound: readonly Claim[], objects: re
   const numberOf = new Map(Array.from(takers, ([volume, claims]) => {
     return [volume, numbers.getOrInsert(JSON.stringify([claims, usageOf(volume)]), numbers.size)];
   }));
-  const placeAndSize = new Map(free.map((each) => [each, JSON.stringify([placeOf(each), `${sizeOf(each)}`])]));
+  const placeAndSize = new Map(takers.keys().map((each) => [each, JSON.stringify([placeOf(each), `${sizeOf(each)}`])]));
   return choosing.filter(({ claim, options }) => {
     if (options.some((each) => named.has(keyOf(each)))) return true;
     // The volume controller ignores the pod, whereas the scheduler takes any of the smallest volumes on the pod's node.

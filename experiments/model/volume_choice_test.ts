@@ -90,3 +90,15 @@ Deno.test("a pending claim without a class chooses among the volumes without one
     "unknown",
   );
 });
+
+Deno.test("a pending claim without a class chooses among the default class's volumes if a new claim takes its own", async () => {
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const pending = { ...claim("a", { storageClassName: undefined }), status: { phase: "Pending" } };
+  const manifests = [
+    { ...atOnce, metadata: { name: "own", annotations } },
+    volume("classless", { storageClassName: "" }),
+    ...["n0", "n1"].map((name) => volume(name, on(name))),
+    claim("b", { storageClassName: "" }),
+  ];
+  assert.equal(await verdictFor([{ ...atOnce, metadata: { name: "other" } }, pending], manifests), "unknown");
+});
