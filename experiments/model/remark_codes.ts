@@ -37,7 +37,6 @@ export type PlainCode =
   | "storage-may-change"
   | "storage-changes"
   | "pending-claim-may-bind"
-  | "pending-claim-comes-first"
   | "volume-choice-uncertain"
   | "expansion-assumed"
   | "rollout-may-stick"

@@ -1,47 +1,111 @@
 /** Kubernetes chooses among a claim's volumes in no fixed order, whereas a simulation makes only one choice. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
-import { bestVolume, sizeOf, storageClassNameOf, waitsForConsumer } from "../../api/volume_binding.ts";
+import {
+  bestVolume,
+  claimKeysOf,
+  isReservedFor,
+  sizeOf,
+  storageClassNameOf,
+  waitsForConsumer,
+} from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import { volumeZoneLabels } from "../../scheduler/plugins/volume_zone.ts";
+import { noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
+import { ownerText } from "../objects/owners.ts";
+import type { ClusterPod } from "./contents.ts";
 import { byKey, classDefaulterOf, freeVolumesOf } from "./volumes.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
 
-/** Returns the names of the unbound claims for which another choice of a free volume could change the outcome. */
-export function claimsWithUncertainVolume(unbound: readonly Claim[], objects: readonly KubeObject[]): string[] {
-  if (unbound.length === 0) return [];
+export interface UnboundClaims {
+  /** These are the application's: its manifests have them, or its pods mount them. */
+  readonly own: readonly Claim[];
+  /** These pending claims of the cluster may take a volume at any time, because they have a pod or name that volume. */
+  readonly others: readonly Claim[];
+}
+
+/**
+ * Returns the names of the application's claims that Kubernetes may give another volume, with another outcome.
+ * @param isNew says whether the manifests bring a volume
+ */
+export function claimsWithUncertainVolume(
+  { own, others }: UnboundClaims,
+  objects: readonly KubeObject[],
+  isNew: (volume: PersistentVolume) => boolean,
+): string[] {
+  if (own.length === 0) return [];
   const free = freeVolumesOf(objects);
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
   const withClass = classDefaulterOf(objects);
-  const named = new Set(unbound.flatMap(({ spec }) => spec?.volumeName ?? []));
   // The controller offers the volumes without a class to a pending claim first. If another claim takes them, it gets
   // the default class.
   const formsOf = (claim: Claim) =>
     claim.status?.phase === "Pending" && storageClassNameOf(claim) === undefined
       ? [claim, withClass(claim)]
       : [withClass(claim)];
-  // A claim takes a volume that is reserved for it, and so has no choice.
-  const choosing = unbound.flatMap(formsOf)
-    .filter((claim) => !claim.spec?.volumeName && bestVolume(claim, free, "later") === undefined)
-    .map((claim) => ({ claim, options: free.filter((each) => bestVolume(claim, [each], null) !== undefined) }));
-  const takers = new Map<PersistentVolume, number[]>();
-  for (const [i, { options }] of choosing.entries()) for (const each of options) takers.getOrInsert(each, []).push(i);
+  const choicesOf = (claims: readonly Claim[]) =>
+    claims.flatMap(formsOf).map((claim) => ({ claim, name: nameOf(claim), options: optionsOf(claim, free) }));
+  const choices = choicesOf(own);
+  const wantedByOthers = new Set(choicesOf(others).flatMap(({ options }) => options));
+  const named = new Set(choices.flatMap(({ claim }) => claim.spec?.volumeName ?? []));
+  const takers = new Map<PersistentVolume, Set<string>>();
+  for (const { name, options } of choices) for (const each of options) takers.getOrInsert(each, new Set()).add(name);
   // Volumes with the same number serve the same claims and the same nodes.
   const numbers = new Map<string, number>();
   const numberOf = new Map(Array.from(takers, ([volume, claims]) => {
-    return [volume, numbers.getOrInsert(JSON.stringify([claims, usageOf(volume)]), numbers.size)];
+    return [volume, numbers.getOrInsert(JSON.stringify([[...claims], usageOf(volume)]), numbers.size)];
   }));
   const placeAndSize = new Map(takers.keys().map((each) => [each, JSON.stringify([placeOf(each), `${sizeOf(each)}`])]));
-  return choosing.filter(({ claim, options }) => {
-    if (options.some((each) => named.has(keyOf(each)))) return true;
+  const isContested = (volume: PersistentVolume) =>
+    wantedByOthers.has(volume) || named.has(keyOf(volume)) && (takers.get(volume)?.size ?? 0) > 1;
+
+  return choices.filter(({ claim, options }) => {
+    if (options.some(isContested)) return true;
+    if (claim.spec?.volumeName) return false;
+    const storageClass = classes.get(storageClassNameOf(claim) ?? "");
+    // A claim goes to its provisioner if Kubernetes looks at it before the new volume is available.
+    if ((storageClass?.provisioner ?? noProvisioner) !== noProvisioner && options.some(isNew)) return true;
     // The volume controller ignores the pod, whereas the scheduler takes any of the smallest volumes on the pod's node.
-    const groups = waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""))
+    const groups = waitsForConsumer(storageClass)
       ? [...Map.groupBy(options, (each) => placeAndSize.get(each)).values()]
       : [options];
     return groups.some((group) => new Set(group.map((each) => numberOf.get(each))).size > 1);
-  }).map(({ claim }) => nameOf(claim));
+  }).map(({ name }) => name);
+}
+
+/** Returns the volume that a claim names, or else those that are reserved for it, or else all that satisfy it. */
+function optionsOf(claim: Claim, free: readonly PersistentVolume[]): PersistentVolume[] {
+  const { volumeName } = claim.spec ?? {};
+  if (volumeName) {
+    return free.filter((each) =>
+      keyOf(each) === volumeName && (each.spec?.claimRef === undefined || isReservedFor(each, claim))
+    );
+  }
+  const reserved = free.filter((each) => bestVolume(claim, [each], "later") !== undefined);
+  return reserved.length > 0 ? reserved : free.filter((each) => bestVolume(claim, [each], null) !== undefined);
+}
+
+/** Sorts the unbound claims into the application's and the others. */
+export function unboundClaimsOf(
+  created: readonly Claim[],
+  pending: readonly Claim[],
+  given: readonly KubeObject[],
+  pods: readonly ClusterPod[],
+): UnboundClaims {
+  const names = new Set(given.map(nameOf));
+  const mountedBy = (all: readonly ClusterPod[]) => new Set(all.flatMap(({ pod }) => claimKeysOf(pod)));
+  const mounted = mountedBy(pods);
+  const mountedByOwn = mountedBy(pods.filter(({ owner }) => names.has(ownerText(owner))));
+  const { own = [], others = [] } = Object.groupBy(
+    pending,
+    (each) => names.has(nameOf(each)) || mountedByOwn.has(keyOf(each)) ? "own" : "others",
+  );
+  return {
+    own: [...created, ...own],
+    others: others.filter((each) => each.spec?.volumeName || mounted.has(keyOf(each))),
+  };
 }
 
 /** Returns the names of the claims that one of the objects' free volumes satisfies. */

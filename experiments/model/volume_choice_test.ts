@@ -26,11 +26,11 @@ const classOf = (volumeBindingMode: string) =>
   });
 const atOnce = classOf("Immediate");
 const waiting = classOf("WaitForFirstConsumer");
-const user = (name: string) =>
-  workload("Deployment", name, 1, requesting(1, { volumes: [{ name, persistentVolumeClaim: { claimName: name } }] }));
+const mounting = (name: string) => requesting(1, { volumes: [{ name, persistentVolumeClaim: { claimName: name } }] });
+const waitingPod = objectOf("v1", "Pod", "old", { spec: mounting("old"), status: { phase: "Pending" } });
 
 async function verdictFor(cluster: readonly object[], manifests: readonly object[]): Promise<string> {
-  const files = { "app.yaml": [...manifests, user("a")] };
+  const files = { "app.yaml": [...manifests, workload("Deployment", "a", 1, mounting("a"))] };
   const objects = [node("n0"), node("n1"), ...cluster];
   return answerIn(await benchOn(objects, (at) => ({ add: [`${at}/app.yaml`] }), files)).verdict;
 }
@@ -59,11 +59,39 @@ Deno.test("a claim is doubted if it could get a volume that another claim names"
   assert.equal(await verdictFor([atOnce], [own, volume("w"), ...claims]), "fits");
 });
 
-Deno.test("a refusal is doubted if another workload's pending claim is taken to get the new volume first", async () => {
-  const cluster = [waiting, { ...claim("old"), status: { phase: "Pending" } }, user("old")];
+Deno.test("a claim is doubted if another workload's pending claim could get its volume", async () => {
+  const unused = { ...claim("old"), status: { phase: "Pending" } };
+  const cluster = [waiting, unused, waitingPod];
   assert.equal(await verdictFor(cluster, [volume("v"), claim("a")]), "unknown");
-  assert.equal(await verdictFor(cluster, [volume("v"), volume("w"), claim("a")]), "fits");
+  assert.equal(await verdictFor(cluster, [volume("v"), claim("a", { volumeName: "v" })]), "unknown");
+  assert.equal(await verdictFor([...cluster, volume("v")], [claim("a")]), "unknown");
+  assert.equal(await verdictFor([...cluster, volume("v"), { ...unused, metadata: { name: "a" } }], []), "unknown");
+  const reserved = volume("v", { claimRef: { namespace: "default", name: "a" } });
+  assert.equal(await verdictFor(cluster, [reserved, claim("a", { volumeName: "v" })]), "fits");
+  assert.equal(await verdictFor([waiting, unused, volume("v")], [claim("a")]), "fits");
   assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
+});
+
+Deno.test("a claim is doubted if its provisioner may be faster than a new volume", async () => {
+  const dynamic = { ...atOnce, provisioner: "example.org/files" };
+  assert.equal(await verdictFor([dynamic], [claim("a"), volume("v", on("gone"))]), "unknown");
+  assert.equal(await verdictFor([dynamic], [claim("a", { volumeName: "v" }), volume("v")]), "fits");
+  assert.equal(await verdictFor([dynamic, volume("v")], [claim("a")]), "fits");
+  assert.equal(await verdictFor([atOnce], [claim("a"), volume("v")]), "fits");
+});
+
+Deno.test("two claims that name one volume are doubted, whether they are pending or new", async () => {
+  const [a = {}, b = {}] = ["a", "b"].map((name) => claim(name, { volumeName: "v" }));
+  const pending = (each: object) => ({ ...each, status: { phase: "Pending" } });
+  // The dump has some volume, because its claims are otherwise taken to be bound.
+  const cluster = [atOnce, volume("other", { storageClassName: "other" })];
+  assert.equal(await verdictFor(cluster, [a, b, volume("v")]), "unknown");
+  assert.equal(await verdictFor([...cluster, pending(b)], [a, volume("v")]), "unknown");
+  assert.equal(await verdictFor([...cluster, pending(a), pending(b)], [volume("v")]), "unknown");
+  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
+  const classless = claim("a", { storageClassName: undefined });
+  const byDefault = { ...atOnce, metadata: { name: "own", annotations } };
+  assert.equal(await verdictFor([byDefault], [classless, b, volume("v")]), "unknown");
 });
 
 Deno.test("a claim that waits for its pod is doubted if another claim needs one of its equal volumes", async () => {
@@ -75,7 +103,7 @@ Deno.test("a claim that waits for its pod is doubted if another claim needs one 
 
 Deno.test("two pending claims that wait for their pods are doubted if the manifests bring a volume", async () => {
   const pending = ["a", "old"].map((name) => ({ ...claim(name), status: { phase: "Pending" } }));
-  assert.equal(await verdictFor([waiting, ...pending, user("old")], [volume("v")]), "unknown");
+  assert.equal(await verdictFor([waiting, ...pending, waitingPod], [volume("v")]), "unknown");
 });
 
 Deno.test("a pending claim without a class chooses among the volumes without one, despite a new default class", async () => {

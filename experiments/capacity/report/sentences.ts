@@ -152,12 +152,9 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("These waiting claims may get a volume that the manifests bring or name, which is not modelled"),
     "Apply the volumes and claims first, and ask again with a new dump.",
   ),
-  "pending-claim-comes-first": listing(
-    "These pending claims are taken to get a new volume first, although a claim of the manifests may get it",
-  ),
   "volume-choice-uncertain": withAdvice(
-    listing("Kubernetes may give these claims a volume that their pods cannot use, or that another claim needs"),
-    "Give each of them a volume of its own, and name it in volumeName.",
+    listing("Which volumes these claims get depends on an order that Kubernetes does not guarantee"),
+    "Give each of them a volumeName, and reserve that volume with a claimRef.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),

@@ -22,7 +22,7 @@ import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
-import { claimsWithUncertainVolume } from "../volume_choice.ts";
+import { claimsWithUncertainVolume, unboundClaimsOf } from "../volume_choice.ts";
 import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -231,12 +231,15 @@ function carryOut(
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
   const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
   const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
-  const unbound = [...writes.claims, ...waiting];
-  const storage = createClaims(unbound, { objects, listedKinds });
+  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
+  const pending = [...byKey(ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")).values()]
+    .filter(({ metadata, status }) => status?.phase === "Pending" && metadata?.deletionTimestamp === undefined)
+    .map((each) => updated.get(keyOf(each)) ?? each);
+  const unbound = unboundClaimsOf(writes.claims, pending, given, [...staying, ...added]);
   return {
     refusals,
     unsure,
-    uncertainClaims: claimsWithUncertainVolume(unbound, objects),
+    uncertainClaims: claimsWithUncertainVolume(unbound, objects, (each) => !present.has(nameOf(each))),
     successors: writes.successors,
     quotas,
     contents: {

@@ -3,9 +3,9 @@ import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../.
 import type { KubeObject } from "../../../api/meta.ts";
 import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
+import { nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey, classDefaulterOf, withStatedAccess } from "../volumes.ts";
+import { byKey, withStatedAccess } from "../volumes.ts";
 
 /** Doubts the waiting claims that may get a volume of the manifests, and those for which the manifests name one. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
@@ -16,28 +16,13 @@ export function pendingClaimRemarks(given: readonly KubeObject[], cluster: reado
   const redirected = ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim")
     .filter((each) => each.status?.phase === "Pending" && !each.spec?.volumeName && naming.has(keyOf(each)));
   const doubted = new Set([...redirected, ...claimsWantingNewVolumes(given, cluster)].map(nameOf));
-  return [
-    ...remarkOn("unknown", "pending-claim-may-bind", doubted),
-    ...remarkOn("fits", "pending-claim-comes-first", claimsServedFirst(given, cluster).map(nameOf)),
-  ].map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+  return remarkOn("unknown", "pending-claim-may-bind", doubted).map((each) => ({ ...each, doubtsRefusal: "of pods" }));
 }
 
 function newVolumesOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): PersistentVolume[] {
   const present = new Set(ofKind(cluster, "PersistentVolume").map(keyOf));
   return ofKind<PersistentVolume>(given, "PersistentVolume").filter((each) => !present.has(keyOf(each)))
     .map((each) => ({ ...each, status: { phase: "Available" } }));
-}
-
-/** A simulation places pending pods before added ones, but the scheduler may retry a pending pod minutes later. */
-function claimsServedFirst(given: readonly KubeObject[], cluster: readonly KubeObject[]): PersistentVolumeClaim[] {
-  const volumes = newVolumesOf(given, cluster);
-  if (volumes.length === 0 || given.flatMap(claimsOf).length === 0) return [];
-  const classes = byKey(ofKind<StorageClass>([...cluster, ...given], "StorageClass"));
-  const stated = new Set(given.map(nameOf));
-  return ofKind<PersistentVolumeClaim>(cluster, "PersistentVolumeClaim").filter((claim) =>
-    claim.status?.phase === "Pending" && !claim.spec?.volumeName && !stated.has(nameOf(claim)) &&
-    waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined
-  );
 }
 
 function claimsWantingNewVolumes(
@@ -75,17 +60,7 @@ function claimsWantingNewVolumes(
   const isUnmodelled = (claim: PersistentVolumeClaim) =>
     !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) &&
     !waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined;
-  const { "": unnamed = [], ...byVolume } = Object.groupBy(
-    [...pending, ...early],
-    ({ spec }) => spec?.volumeName ?? "",
-  );
-  const rivals = Object.values(byVolume).flatMap((claims = []) => claims.length > 1 ? claims : []);
-  const compete = unnamed.length > 0 && pending.length + early.length > 1;
-  const named = volumes.filter((each) => Object.hasOwn(byVolume, keyOf(each)));
-  // A volume that one claim names is still free for another one, which may have got the default class.
-  const withClass = classDefaulterOf([...cluster, ...given]);
-  const takers = unnamed.filter((claim) =>
-    [claim, withClass(claim)].some((each) => bestVolume(each, named, null) !== undefined)
-  );
-  return [...rivals, ...takers, ...compete ? pending : pending.filter(isUnmodelled)];
+  const candidates = [...pending, ...early];
+  const compete = candidates.length > 1 && candidates.some(({ spec }) => !spec?.volumeName);
+  return compete ? pending : pending.filter(isUnmodelled);
 }

@@ -19,22 +19,14 @@ const volume = (name: string, spec: object = {}) =>
 Deno.test("a pending claim is doubted if it competes for a new volume, or the model would not give it that volume", () => {
   const own = { storageClassName: "own" };
   const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "own", { provisioner: "example.com" });
-  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const naming = (name: string, volumeName: string) => pending(name, { ...own, volumeName });
   const reserved = volume("v", { storageClassName: "other", claimRef: { namespace: "default", name: "a" } });
   const cases: [given: KubeObject[], cluster: KubeObject[], expected: boolean][] = [
-    [[volume("v")], [naming("a", "v"), naming("b", "v")], true],
+    [[volume("v")], [pending("a", own), naming("b", "v")], true],
     [[volume("v"), volume("w")], [naming("a", "v"), naming("b", "w")], false],
-    [[naming("a", "v"), naming("b", "v"), volume("v")], [], true],
     [[naming("a", "v"), volume("v")], [pending("a", { storageClassName: "other" }), naming("b", "v")], true],
     [[naming("a", "absent")], [pending("a", own)], true],
     [[naming("a", "v"), volume("v")], [pending("a", own)], true],
-    [[pending("a", own), naming("b", "v"), volume("v")], [], true],
-    [
-      [pending("a"), naming("b", "v"), volume("v")],
-      [{ ...storageClass, metadata: { name: "own", annotations } }],
-      true,
-    ],
     [[naming("a", "v")], [naming("a", "v")], false],
     [[reserved], [storageClass, pending("a", own)], true],
     [[pending("a", own), volume("v")], [storageClass, pending("a")], true],

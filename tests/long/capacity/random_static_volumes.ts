@@ -59,9 +59,15 @@ function contestedVolume(draft: Draft): Installation {
   const neighbour = JSON.stringify(draft.objectsOf({ ...draft.shape, app: "old" }, {}))
     .replaceAll('"name":"app"', '"name":"old"').replaceAll('"data"', '"old"');
   draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...JSON.parse(neighbour));
-  draft.others.push(volumeOf(draft));
+  const form = pick(draft.random, ["new", "named", "present"]);
+  // A volume of the cluster comes after the waiting pod, which the scheduler may not have retried when the dump is made.
+  (form === "present" ? draft.rules : draft.others).push(volumeOf(draft));
   draft.mayBeUnknown = true;
-  return installationOf(draft);
+  const installation = installationOf(draft);
+  for (const claim of ofKind<PersistentVolumeClaim>(installation.application, "PersistentVolumeClaim")) {
+    if (form === "named") claim.spec = { ...claim.spec, volumeName: draft.namespace };
+  }
+  return installation;
 }
 
 /** A claim binds at once to one of two equal volumes, and its pod may use only the zone of one. */
