@@ -5,7 +5,6 @@ import {
   bestVolume,
   claimKeysOf,
   isReservedFor,
-  sizeOf,
   storageClassNameOf,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
@@ -22,7 +21,7 @@ type Claim = Readonly<PersistentVolumeClaim>;
 export interface UnboundClaims {
   /** These are the application's: its manifests have them, or its pods mount them. */
   readonly own: readonly Claim[];
-  /** These pending claims of the cluster may take a volume at any time, because they have a pod or name that volume. */
+  /** These pending claims of the cluster may take a volume at any time, because they have a pod or need none. */
   readonly others: readonly Claim[];
 }
 
@@ -57,7 +56,7 @@ export function claimsWithUncertainVolume(
   const numberOf = new Map(Array.from(takers, ([volume, claims]) => {
     return [volume, numbers.getOrInsert(JSON.stringify([[...claims], usageOf(volume)]), numbers.size)];
   }));
-  const placeAndSize = new Map(takers.keys().map((each) => [each, JSON.stringify([placeOf(each), `${sizeOf(each)}`])]));
+  const places = new Map(takers.keys().map((each) => [each, JSON.stringify(placeOf(each))]));
   const isContested = (volume: PersistentVolume) =>
     wantedByOthers.has(volume) || named.has(keyOf(volume)) && (takers.get(volume)?.size ?? 0) > 1;
 
@@ -67,9 +66,9 @@ export function claimsWithUncertainVolume(
     const storageClass = classes.get(storageClassNameOf(claim) ?? "");
     // A claim goes to its provisioner if Kubernetes looks at it before the new volume is available.
     if ((storageClass?.provisioner ?? noProvisioner) !== noProvisioner && options.some(isNew)) return true;
-    // The volume controller ignores the pod, whereas the scheduler takes any of the smallest volumes on the pod's node.
+    // The volume controller ignores the pod, whereas the scheduler chooses among the volumes of the pod's node.
     const groups = waitsForConsumer(storageClass)
-      ? [...Map.groupBy(options, (each) => placeAndSize.get(each)).values()]
+      ? [...Map.groupBy(options, (each) => places.get(each)).values()]
       : [options];
     return groups.some((group) => new Set(group.map((each) => numberOf.get(each))).size > 1);
   }).map(({ name }) => name);
@@ -93,6 +92,7 @@ export function unboundClaimsOf(
   pending: readonly Claim[],
   given: readonly KubeObject[],
   pods: readonly ClusterPod[],
+  needingNoPod: readonly Claim[],
 ): UnboundClaims {
   const names = new Set(given.map(nameOf));
   const mountedBy = (all: readonly ClusterPod[]) => new Set(all.flatMap(({ pod }) => claimKeysOf(pod)));
@@ -102,10 +102,8 @@ export function unboundClaimsOf(
     pending,
     (each) => names.has(nameOf(each)) || mountedByOwn.has(keyOf(each)) ? "own" : "others",
   );
-  return {
-    own: [...created, ...own],
-    others: others.filter((each) => each.spec?.volumeName || mounted.has(keyOf(each))),
-  };
+  const active = mounted.union(new Set(needingNoPod.map(keyOf)));
+  return { own: [...created, ...own], others: others.filter((each) => active.has(keyOf(each))) };
 }
 
 /** Returns the names of the claims that one of the objects' free volumes satisfies. */

@@ -130,3 +130,15 @@ Deno.test("a pending claim without a class chooses among the default class's vol
   ];
   assert.equal(await verdictFor([{ ...atOnce, metadata: { name: "other" } }, pending], manifests), "unknown");
 });
+
+Deno.test("a pending claim that binds at once competes for a volume without having a pod", async () => {
+  const cluster = [{ ...atOnce, metadata: { name: "other" } }, { ...claim("old"), status: { phase: "Pending" } }];
+  assert.equal(await verdictFor(cluster, [volume("v"), claim("a", { volumeName: "v" })]), "unknown");
+});
+
+Deno.test("a claim that waits for its pod may get a larger volume, if another claim takes the smaller one first", async () => {
+  const fast = { ...volume("v"), metadata: { name: "v", labels: { speed: "fast" } } };
+  const selecting = claim("b", { selector: { matchLabels: { speed: "fast" } } });
+  const large = volume("w", { capacity: { storage: "2Gi" } });
+  assert.equal(await verdictFor([waiting, fast, large], [claim("a"), selecting]), "unknown");
+});

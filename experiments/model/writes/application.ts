@@ -235,7 +235,7 @@ function carryOut(
   const pending = [...byKey(ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")).values()]
     .filter(({ metadata, status }) => status?.phase === "Pending" && metadata?.deletionTimestamp === undefined)
     .map((each) => updated.get(keyOf(each)) ?? each);
-  const unbound = unboundClaimsOf(writes.claims, pending, given, [...staying, ...added]);
+  const unbound = unboundClaimsOf(writes.claims, pending, given, [...staying, ...added], waiting);
   return {
     refusals,
     unsure,
