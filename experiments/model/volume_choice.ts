@@ -23,6 +23,8 @@ export interface UnboundClaims {
   readonly own: readonly Claim[];
   /** These pending claims of the cluster may take a volume at any time, because they have a pod or need none. */
   readonly others: readonly Claim[];
+  /** These are those of the others for which a pod waits. */
+  readonly awaited: readonly Claim[];
 }
 
 /**
@@ -37,13 +39,7 @@ export function claimsWithUncertainVolume(
   if (own.length === 0) return [];
   const free = freeVolumesOf(objects);
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
-  const withClass = classDefaulterOf(objects);
-  // The controller offers the volumes without a class to a pending claim first. If another claim takes them, it gets
-  // the default class.
-  const formsOf = (claim: Claim) =>
-    claim.status?.phase === "Pending" && storageClassNameOf(claim) === undefined
-      ? [claim, withClass(claim)]
-      : [withClass(claim)];
+  const formsOf = possibleFormsIn(objects);
   const choicesOf = (claims: readonly Claim[]) =>
     claims.flatMap(formsOf).map((claim) => ({ claim, name: nameOf(claim), options: optionsOf(claim, free) }));
   const choices = choicesOf(own);
@@ -72,6 +68,36 @@ export function claimsWithUncertainVolume(
       : [options];
     return groups.some((group) => new Set(group.map((each) => numberOf.get(each))).size > 1);
   }).map(({ name }) => name);
+}
+
+/**
+ * Returns the names of the other workloads' claims that may get a volume at any time, so that their pods start before or
+ * after the application's. A claim that waits for its pod and could get only the cluster's volumes is left to the simulation.
+ */
+export function claimsAboutToBind(
+  { awaited }: UnboundClaims,
+  objects: readonly KubeObject[],
+  isNew: (volume: PersistentVolume) => boolean,
+): string[] {
+  if (awaited.length === 0) return [];
+  const free = freeVolumesOf(objects);
+  const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
+  return awaited.flatMap(possibleFormsIn(objects)).filter((claim) => {
+    const waits = !claim.spec?.volumeName && waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""));
+    return optionsOf(claim, free).some((each) => !waits || isNew(each) || isReservedFor(each, claim));
+  }).map(nameOf);
+}
+
+/**
+ * Returns a function that gives a claim each class that it may have when it binds. The controller offers the volumes
+ * without a class to a pending claim first. If another claim takes them, it gets the default class.
+ */
+function possibleFormsIn(objects: readonly KubeObject[]): (claim: Claim) => Claim[] {
+  const withClass = classDefaulterOf(objects);
+  return (claim) =>
+    claim.status?.phase === "Pending" && storageClassNameOf(claim) === undefined
+      ? [claim, withClass(claim)]
+      : [withClass(claim)];
 }
 
 /** Returns the volume that a claim names, or else those that are reserved for it, or else all that satisfy it. */
@@ -103,7 +129,11 @@ export function unboundClaimsOf(
     (each) => names.has(nameOf(each)) || mountedByOwn.has(keyOf(each)) ? "own" : "others",
   );
   const active = mounted.union(new Set(needingNoPod.map(keyOf)));
-  return { own: [...created, ...own], others: others.filter((each) => active.has(keyOf(each))) };
+  return {
+    own: [...created, ...own],
+    others: others.filter((each) => active.has(keyOf(each))),
+    awaited: others.filter((each) => mounted.has(keyOf(each))),
+  };
 }
 
 /** Returns the names of the claims that one of the objects' free volumes satisfies. */

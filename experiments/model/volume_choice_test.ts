@@ -142,3 +142,13 @@ Deno.test("a claim that waits for its pod may get a larger volume, if another cl
   const large = volume("w", { capacity: { storage: "2Gi" } });
   assert.equal(await verdictFor([waiting, fast, large], [claim("a"), selecting]), "unknown");
 });
+
+Deno.test("the answer is doubted if another workload's pending pod is about to get its volume", async () => {
+  const pending = [{ ...claim("old"), status: { phase: "Pending" } }, waitingPod];
+  const own = [volume("w", { storageClassName: "" }), claim("a", { storageClassName: "", volumeName: "w" })];
+  assert.equal(await verdictFor([atOnce, ...pending, volume("v")], own), "unknown");
+  assert.equal(await verdictFor([waiting, ...pending], [volume("v"), ...own]), "unknown");
+  assert.equal(await verdictFor([atOnce, ...pending], own), "fits");
+  // The simulation places this pod before the added one.
+  assert.equal(await verdictFor([waiting, ...pending, volume("v")], own), "fits");
+});

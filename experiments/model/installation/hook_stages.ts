@@ -80,6 +80,7 @@ export async function withSteps(
     refusals: new Map([...first.refusals, ...later.refusals]),
     unsure: [...first.unsure, ...later.unsure],
     uncertainClaims: [...first.uncertainClaims, ...later.uncertainClaims, ...usingUp],
+    bindingClaims: [...first.bindingClaims, ...later.bindingClaims],
     contents: {
       ...later.contents,
       pods: [

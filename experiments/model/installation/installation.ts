@@ -235,8 +235,10 @@ export async function installApplication(
         ...[...whole.successors].map(([each, pod]) => ({ ...each, pod })),
       ]),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
-      ...remarkOn("unknown", "volume-choice-uncertain", new Set(whole.uncertainClaims))
-        .map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
+      ...[
+        ...remarkOn("unknown", "volume-choice-uncertain", new Set(whole.uncertainClaims)),
+        ...remarkOn("unknown", "neighbour-may-get-volume", new Set(whole.bindingClaims)),
+      ].map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "refused-without-helm", needingHelm),
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),

@@ -22,7 +22,7 @@ import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
-import { claimsWithUncertainVolume, unboundClaimsOf } from "../volume_choice.ts";
+import { claimsAboutToBind, claimsWithUncertainVolume, unboundClaimsOf } from "../volume_choice.ts";
 import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -56,6 +56,8 @@ export interface WithObjects {
   readonly unsure: readonly string[];
   /** The names of the claims that Kubernetes may give another volume, with another outcome. */
   readonly uncertainClaims: readonly string[];
+  /** The names of the other workloads' claims that may get a volume at any time, and so let their pods start. */
+  readonly bindingClaims: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The usage of the quotas afterwards. */
@@ -236,10 +238,12 @@ function carryOut(
     .filter(({ metadata, status }) => status?.phase === "Pending" && metadata?.deletionTimestamp === undefined)
     .map((each) => updated.get(keyOf(each)) ?? each);
   const unbound = unboundClaimsOf(writes.claims, pending, given, [...staying, ...added], waiting);
+  const isNew = (object: KubeObject) => !present.has(nameOf(object));
   return {
     refusals,
     unsure,
-    uncertainClaims: claimsWithUncertainVolume(unbound, objects, (each) => !present.has(nameOf(each))),
+    uncertainClaims: claimsWithUncertainVolume(unbound, objects, isNew),
+    bindingClaims: claimsAboutToBind(unbound, objects, isNew),
     successors: writes.successors,
     quotas,
     contents: {

@@ -1,5 +1,6 @@
 /** Generates manifests that bring or change a static volume, and claims that already wait for their provisioner. */
 import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { ofKind } from "../../../experiments/objects/objects.ts";
@@ -53,12 +54,28 @@ function claimOnOtherNode(draft: Draft): Installation {
   return installation;
 }
 
+/** Returns a copy of the draft's workload and claim under the name `old`. */
+function neighbourOf(draft: Draft): KubeObject[] {
+  const text = JSON.stringify(draft.objectsOf({ ...draft.shape, app: "old" }, {}));
+  return JSON.parse(text.replaceAll('"name":"app"', '"name":"old"').replaceAll('"data"', '"old"'));
+}
+
+/** The manifests bring the volume for which another workload's pod waits, and the node has room for only one pod. */
+function unblockedNeighbour(draft: Draft): Installation {
+  draft.pod.nodeSelector = { [hostLabel]: `${draft.namespace}-0` };
+  draft.shape = { ...draft.shape, cpu: "2500m" };
+  draft.claim = "own";
+  draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...neighbourOf(draft));
+  draft.claim = undefined;
+  draft.mayBeUnknown = true;
+  draft.others.push(volumeOf(draft));
+  return installationOf(draft);
+}
+
 /** Another workload's pod waits for a volume. Either it or the application gets the only one. */
 function contestedVolume(draft: Draft): Installation {
   draft.claim = "own";
-  const neighbour = JSON.stringify(draft.objectsOf({ ...draft.shape, app: "old" }, {}))
-    .replaceAll('"name":"app"', '"name":"old"').replaceAll('"data"', '"old"');
-  draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...JSON.parse(neighbour));
+  draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...neighbourOf(draft));
   const form = pick(draft.random, ["new", "named", "present"]);
   // A volume of the cluster comes after the waiting pod, which the scheduler may not have retried when the dump is made.
   (form === "present" ? draft.rules : draft.others).push(volumeOf(draft));
@@ -102,6 +119,6 @@ function relabelledVolume(draft: Draft): Installation {
 export function randomStaticVolume(seed: number): Installation {
   const draft = new Draft(seed, undefined, "Deployment");
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
-  const kinds = [claimOnOtherNode, equalVolumes, stuckClaim, contestedVolume, relabelledVolume];
+  const kinds = [claimOnOtherNode, equalVolumes, stuckClaim, contestedVolume, relabelledVolume, unblockedNeighbour];
   return must(kinds[seed % kinds.length], "the index is in range")(draft);
 }
