@@ -82,9 +82,15 @@ export function claimsAboutToBind(
   if (awaited.length === 0) return [];
   const free = freeVolumesOf(objects);
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
+  // The controller binds the volume before the claim, so a dump may show a pending claim whose volume is not free.
+  const byClaim = Map.groupBy(
+    ofKind<PersistentVolume>(objects, "PersistentVolume"),
+    ({ spec }) => `${spec?.claimRef?.namespace}/${spec?.claimRef?.name}`,
+  );
   return awaited.flatMap(possibleFormsIn(objects)).filter((claim) => {
+    if (byClaim.get(keyOf(claim))?.some((each) => isReservedFor(each, claim))) return true;
     const waits = !claim.spec?.volumeName && waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""));
-    return optionsOf(claim, free).some((each) => !waits || isNew(each) || isReservedFor(each, claim));
+    return optionsOf(claim, free).some((each) => !waits || isNew(each));
   }).map(nameOf);
 }
 

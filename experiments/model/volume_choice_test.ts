@@ -149,6 +149,8 @@ Deno.test("the answer is doubted if another workload's pending pod is about to g
   assert.equal(await verdictFor([atOnce, ...pending, volume("v")], own), "unknown");
   assert.equal(await verdictFor([waiting, ...pending], [volume("v"), ...own]), "unknown");
   assert.equal(await verdictFor([atOnce, ...pending], own), "fits");
+  const halfBound = { ...volume("v", { claimRef: { namespace: "default", name: "old" } }), status: { phase: "Bound" } };
+  assert.equal(await verdictFor([atOnce, ...pending, halfBound], own), "unknown");
   // The simulation places this pod before the added one.
   assert.equal(await verdictFor([waiting, ...pending, volume("v")], own), "fits");
 });
