@@ -64,6 +64,16 @@ function waitingPodsOf({ added, applied }: CapacityScenario, pods: readonly Judg
     .map(({ source }) => source).filter((each) => !added.has(each) && isOfApplication(each));
 }
 
+/** The simulation places these pods before the application's, but the scheduler may retry them only minutes later. */
+function unblockedPodRemarks({ applied }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
+  const unblocked = pods.filter(({ outcome, source: { pod, owner } }) =>
+    outcome === "placed" && !applied.has(ownerText(owner)) && claimKeysOf(pod).length > 0 &&
+    pod.status?.conditions?.some(({ type, status }) => type === "PodScheduled" && status === "False")
+  );
+  return remarkOn("fits", "neighbour-placed-first", new Set(unblocked.map(({ source }) => ownerText(source.owner))))
+    .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+}
+
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
   // The cast is safe, because every outcome is mapped.
   const counts = Object.fromEntries(outcomes.map((outcome) => [outcome, 0])) as Record<PodOutcome, number>;
@@ -142,6 +152,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ),
     result.neighbours === undefined ? [] : neighbourRemarks(result.neighbours),
     counts.unfit > 0 && scenario.added.size > 0 ? temporaryUseRemarks(scenario) : [],
+    counts.unfit > 0 && scenario.applied.size > 0 ? unblockedPodRemarks(scenario, pods) : [],
   ].flat();
   const hasRefusedPod = pods.some(({ outcome, heldBy }) => outcome === "unfit" && heldBy === "admission");
   const remarks = withoutDeniers(allRemarks, hasRefusedPod);

@@ -41,6 +41,7 @@ export type PlainCode =
   | "expansion-assumed"
   | "rollout-may-stick"
   | "neighbour-may-start"
+  | "neighbour-placed-first"
   | "neighbour-may-get-volume"
   | "may-free-room"
   | "neighbour-lacks-pods"

@@ -154,3 +154,23 @@ Deno.test("the answer is doubted if another workload's pending pod is about to g
   // The simulation places this pod before the added one.
   assert.equal(await verdictFor([waiting, ...pending, volume("v")], own), "fits");
 });
+
+Deno.test("a volume that the controller has not looked at yet counts as available", async () => {
+  const fresh = { ...volume("v"), status: { phase: "Pending" } };
+  assert.equal(await verdictFor([atOnce, fresh], [claim("a")]), "fits");
+  const pending = [{ ...claim("old"), status: { phase: "Pending" } }, waitingPod];
+  const own = [volume("w", { storageClassName: "" }), claim("a", { storageClassName: "", volumeName: "w" })];
+  assert.equal(await verdictFor([atOnce, ...pending, fresh], own), "unknown");
+});
+
+Deno.test("a refusal is doubted if another workload's unschedulable pods with claims are placed first", async () => {
+  const status = { phase: "Pending", conditions: [{ type: "PodScheduled", status: "False" }] };
+  const filling = ["n0", "n1"].flatMap((name) => [
+    volume(name, on(name)),
+    { ...claim(name), status: { phase: "Pending" } },
+    objectOf("v1", "Pod", name, { spec: { ...mounting(name), ...requesting(8) }, status }),
+  ]);
+  const own = [volume("w", { storageClassName: "" }), claim("a", { storageClassName: "", volumeName: "w" })];
+  assert.equal(await verdictFor([waiting, ...filling], own), "unknown");
+  assert.equal(await verdictFor([waiting, ...filling.slice(0, 3)], own), "fits");
+});

@@ -107,7 +107,10 @@ export function standInsForStorage(
     const node = nodesByName.get(pod.spec?.nodeName ?? "");
     for (const key of claimKeysOf(pod)) users.getOrInsert(key, []).push(...node ? [node] : []);
   }
-  const objects: KubeObject[] = [standInClass];
+  // The controller makes a new volume available within moments.
+  const fresh = [...volumes.values()].filter(({ status }) => status?.phase === "Pending")
+    .map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
+  const objects: KubeObject[] = [standInClass, ...fresh];
   const assumptions: Assumption[] = [];
   for (const [key, [node, ...others]] of users) {
     const known = claims.get(key);

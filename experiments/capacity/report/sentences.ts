@@ -172,11 +172,15 @@ const plainSentences: Record<PlainCode, Sentence> = {
     ),
     "Let those pods start or scale their workloads down, and ask again with a new dump.",
   ),
+  "neighbour-placed-first": withAdvice(
+    listing("The pending pods of these other workloads now get their volumes, and may start before or after yours"),
+    "Ask again with a new dump when they have started, which can take five minutes.",
+  ),
   "neighbour-may-get-volume": withAdvice(
     listing(
       "These claims of other workloads may get a volume at any time, and their pods may then take the room that yours need",
     ),
-    "Apply any volumes first, and ask again with a new dump when those pods have started.",
+    "Apply any volumes first, and ask again with a new dump when those pods have started, which can take five minutes.",
   ),
   "may-free-room": listing(
     "These terminating pods and unfinished rollouts count as they are, but may soon free room or quota",
