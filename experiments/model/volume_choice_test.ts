@@ -174,3 +174,10 @@ Deno.test("a refusal is doubted if another workload's unschedulable pods with cl
   assert.equal(await verdictFor([waiting, ...filling], own), "unknown");
   assert.equal(await verdictFor([waiting, ...filling.slice(0, 3)], own), "fits");
 });
+
+Deno.test("a hand-written claim that a running pod uses has taken a volume that satisfies it", async () => {
+  const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
+  const cluster = [atOnce, claim("old"), running, { ...volume("v"), status: {} }];
+  assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
+  assert.equal(await verdictFor([...cluster, volume("w")], [claim("a")]), "fits");
+});

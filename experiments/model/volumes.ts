@@ -111,6 +111,17 @@ export function standInsForStorage(
   const fresh = [...volumes.values()].filter(({ status }) => status?.phase === "Pending")
     .map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
   const objects: KubeObject[] = [standInClass, ...fresh];
+  const named = new Set(claims.values().map(({ spec }) => spec?.volumeName));
+  const free = new Set(freeVolumesOf([...given, ...fresh]).filter((each) => !named.has(keyOf(each))));
+  const withClass = classDefaulterOf(given);
+
+  /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
+  function takeVolume(claim: Claim, node: Node): Readonly<PersistentVolume> | undefined {
+    const volume = bestVolume(claim, free, node) ?? bestVolume(withClass(claim), free, node);
+    if (volume !== undefined) free.delete(volume);
+    return volume;
+  }
+
   const assumptions: Assumption[] = [];
   for (const [key, [node, ...others]] of users) {
     const known = claims.get(key);
@@ -118,7 +129,8 @@ export function standInsForStorage(
     if (known === undefined && node === undefined && listedKinds.has("PersistentVolumeClaim")) continue;
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
     if (claim.status?.phase === "Lost") continue;
-    const volume = volumes.get(claim.spec?.volumeName ?? "");
+    const volumeName = claim.spec?.volumeName;
+    const volume = volumeName ? volumes.get(volumeName) : known && node && takeVolume(known, node);
     // A hand-written claim is Pending by default, so a pod that runs with it shows better that it is bound.
     const isWaiting = claim.status?.phase === "Pending" && node === undefined;
     if (volume !== undefined) {
