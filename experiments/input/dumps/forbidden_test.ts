@@ -240,12 +240,13 @@ Deno.test("a pending claim of the cluster gets a volume or a default class that 
   }
 });
 
-Deno.test("a pending claim of the cluster takes no volume from an added claim, and none if it is deleted", async () => {
+Deno.test("a pending claim of the cluster may take a volume from an added claim, and gets none if it is deleted", async () => {
   const waiting = (metadata: object) =>
     objectOf("v1 PersistentVolumeClaim", { ...inDefault, ...metadata }, { spec: claim });
   const spec = { accessModes: claim.accessModes, capacity: claim.resources.requests, nfs: { server: "a", path: "/" } };
   const add = [deployment("web", withClaim), objectOf("v1 PersistentVolume", {}, { spec }), waiting({})];
-  assert.match(await verdictOf(1, { objects: [waiting({ name: "0-stale" })], add }), /^fits/);
+  assert.match(await verdictOf(1, { objects: [waiting({ name: "0-stale" })], add }), /^unknown: Which volumes/);
+  assert.match(await verdictOf(1, { objects: [], add }), /^fits/);
   const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
   const defaultClass = objectOf("storage.k8s.io/v1 StorageClass", { annotations }, { provisioner: driver });
   const objects = [waiting({ deletionTimestamp: "2026-01-01T00:00:00Z" })];
