@@ -94,7 +94,9 @@ Deno.test("Jobs complete, fail, run indexed, suspend, and are deleted after thei
     assert.match(described, /SawCompletedJob .*condition: Complete/);
     await test.ok("create", "job", "by-hand", "--from=cronjob/tick");
     await test.ok("wait", "--for=condition=complete", "job/by-hand", "--timeout=60s");
-    assert.match(await test.ok("get", "cronjob", "tick"), /tick +@every 1s +<none> +False +0 /);
+    // Jobs are named after their minute, so the CronJob starts another one whenever a new minute begins.
+    await test.until("no run is active", async () =>
+      /tick +@every 1s +<none> +False +0 /.test(await test.ok("get", "cronjob", "tick")));
     await test.ok("delete", "cronjob", "tick", "--timeout=60s");
     await test.until("its Jobs are gone", async () => !/tick|by-hand/.test(await test.ok("get", "jobs", "-o", "name")));
     const wrong = ["create", "cronjob", "wrong", "--image=i", "--schedule=61 * * * *"];
