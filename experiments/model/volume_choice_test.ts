@@ -1,7 +1,7 @@
 /** `tests/soak/installation_test.ts` compares such choices with Kubernetes's. */
 import assert from "node:assert/strict";
 import { node, objectOf, requesting, workload } from "../../tests/kit/objects.ts";
-import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { answerIn, benchOn, type BenchOutcome } from "../bench/test_cluster.ts";
 import { hostLabel } from "../objects/shapes.ts";
 
 const common = { accessModes: ["ReadWriteOnce"], storageClassName: "own" };
@@ -29,10 +29,14 @@ const waiting = classOf("WaitForFirstConsumer");
 const mounting = (name: string) => requesting(1, { volumes: [{ name, persistentVolumeClaim: { claimName: name } }] });
 const waitingPod = objectOf("v1", "Pod", "old", { spec: mounting("old"), status: { phase: "Pending" } });
 
-async function verdictFor(cluster: readonly object[], manifests: readonly object[]): Promise<string> {
+function outcomeFor(cluster: readonly object[], manifests: readonly object[]): Promise<BenchOutcome> {
   const files = { "app.yaml": [...manifests, workload("Deployment", "a", 1, mounting("a"))] };
   const objects = [node("n0"), node("n1"), ...cluster];
-  return answerIn(await benchOn(objects, (at) => ({ add: [`${at}/app.yaml`] }), files)).verdict;
+  return benchOn(objects, (at) => ({ add: [`${at}/app.yaml`] }), files);
+}
+
+async function verdictFor(cluster: readonly object[], manifests: readonly object[]): Promise<string> {
+  return answerIn(await outcomeFor(cluster, manifests)).verdict;
 }
 
 Deno.test("a claim that binds at once is doubted if it matters which of several volumes it gets", async () => {
@@ -179,5 +183,8 @@ Deno.test("a hand-written claim that a running pod uses has taken a volume that 
   const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
   const cluster = [atOnce, claim("old"), running, { ...volume("v"), status: {} }];
   assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
-  assert.equal(await verdictFor([...cluster, volume("w")], [claim("a")]), "fits");
+  const outcome = await outcomeFor([...cluster, volume("w")], [claim("a")]);
+  assert.equal(answerIn(outcome).verdict, "fits");
+  const assumed = outcome.report.assumptions.find(({ object }) => object === "persistentvolumeclaim/old")?.assumed;
+  assert.match(assumed ?? "", /taken to have the volume v\./);
 });

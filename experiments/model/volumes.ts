@@ -114,15 +114,18 @@ export function standInsForStorage(
   const named = new Set(claims.values().map(({ spec }) => spec?.volumeName));
   const free = new Set(freeVolumesOf([...given, ...fresh]).filter((each) => !named.has(keyOf(each))));
   const withClass = classDefaulterOf(given);
+  const assumptions: Assumption[] = [];
 
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
   function takeVolume(claim: Claim, node: Node): Readonly<PersistentVolume> | undefined {
     const volume = bestVolume(claim, free, node) ?? bestVolume(withClass(claim), free, node);
-    if (volume !== undefined) free.delete(volume);
+    if (volume === undefined) return undefined;
+    free.delete(volume);
+    const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
+    assumptions.push(assumption(claim, "", assumed));
     return volume;
   }
 
-  const assumptions: Assumption[] = [];
   for (const [key, [node, ...others]] of users) {
     const known = claims.get(key);
     // If the dump has claims, one that a pending pod lacks is the reason why it is pending.
