@@ -173,7 +173,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Let those pods start or scale their workloads down, and ask again with a new dump.",
   ),
   "neighbour-placed-first": withAdvice(
-    listing("These other workloads have pending pods with claims that now find a node, before or after yours"),
+    listing("These other workloads have pending pods that use claims and now find a node, before or after yours"),
     "Ask again with a new dump when they have started, which can take five minutes.",
   ),
   "neighbour-may-get-volume": withAdvice(
