@@ -188,3 +188,17 @@ Deno.test("a hand-written claim that a running pod uses has taken a volume that 
   const assumed = outcome.report.assumptions.find(({ object }) => object === "persistentvolumeclaim/old")?.assumed;
   assert.match(assumed ?? "", /taken to have the volume v\./);
 });
+
+Deno.test("a hand-written claim that a running pod uses keeps the volume that is bound to it", async () => {
+  const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
+  const own = { ...volume("v", { claimRef: { namespace: "default", name: "old" } }), status: { phase: "Bound" } };
+  assert.equal(await verdictFor([atOnce, claim("old"), running, volume("w"), own], [claim("a")]), "fits");
+  assert.equal(await verdictFor([atOnce, claim("old"), running, own], [claim("a")]), "does not fit");
+});
+
+Deno.test("a running pod's claim that no volume satisfies is not said to lack its class", async () => {
+  const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
+  const { report } = await outcomeFor([atOnce, claim("old"), running, volume("v", on("n1"))], [claim("a")]);
+  const assumed = report.assumptions.find(({ object }) => object === "persistentvolumeclaim/old")?.assumed;
+  assert.match(assumed ?? "", /^The input lacks a free volume for it, /);
+});

@@ -112,15 +112,19 @@ export function standInsForStorage(
     .map((each): PersistentVolume => ({ ...each, status: { phase: "Available" } }));
   const objects: KubeObject[] = [standInClass, ...fresh];
   const named = new Set(claims.values().map(({ spec }) => spec?.volumeName));
-  const free = new Set(freeVolumesOf([...given, ...fresh]).filter((each) => !named.has(keyOf(each))));
+  // Bound volumes are offered too, because `bestVolume` gives such a volume only to the claim in its `claimRef`.
+  const boundVolumes = volumes.values().filter(({ status }) => status?.phase === "Bound");
+  const offered = new Set(
+    [...freeVolumesOf([...given, ...fresh]), ...boundVolumes].filter((each) => !named.has(keyOf(each))),
+  );
   const withClass = classDefaulterOf(given);
   const assumptions: Assumption[] = [];
 
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
   function takeVolume(claim: Claim, node: Node): Readonly<PersistentVolume> | undefined {
-    const volume = bestVolume(claim, free, node) ?? bestVolume(withClass(claim), free, node);
+    const volume = bestVolume(claim, offered, node) ?? bestVolume(withClass(claim), offered, node);
     if (volume === undefined) return undefined;
-    free.delete(volume);
+    offered.delete(volume);
     const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
     assumptions.push(assumption(claim, "", assumed));
     return volume;
@@ -144,9 +148,8 @@ export function standInsForStorage(
     if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
       continue;
     }
-    const lacks = `The input lacks ${
-      known === undefined ? "the claim" : claim.spec?.volumeName ? "its volume" : "its class"
-    }`;
+    const ofUnbound = node === undefined ? "its class" : "a free volume for it";
+    const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : ofUnbound}`;
     if (node === undefined) {
       objects.push(ofClass(claim, standInClass));
       assumptions.push(assumption(claim, "", `${lacks}, so its volume is taken to be in the zone of its first pod.`));
