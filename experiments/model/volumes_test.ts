@@ -58,7 +58,7 @@ Deno.test("standInsForStorage() supplies only what the dump may have left out, a
     [suppliedFor(["n0"], [], ["PersistentVolumeClaim"]), ["bound pv-default.data"], "the claim"],
     [suppliedFor([""], [claim()], ["PersistentVolumeClaim"]), [`waits ${standIn}`], "its class"],
     [suppliedFor([""], [claim()], ["StorageClass"]), []],
-    [suppliedFor(["n0"], [claim()], ["StorageClass"]), ["bound pv-default.data"], "its class"],
+    [suppliedFor(["n0"], [claim()], ["StorageClass"]), ["bound pv-default.data"], "a free volume for it"],
     [suppliedFor([""], [named], ["StorageClass"]), [`waits ${standIn}`], "its volume"],
     [suppliedFor(["n0"], [named]), ["bound v"], "its volume"],
     [suppliedFor(["n0"], [named, volume()]), ["bound v"]],
