@@ -38,6 +38,7 @@ export type PlainCode =
   | "storage-changes"
   | "pending-claim-may-bind"
   | "volume-choice-uncertain"
+  | "volume-guessed"
   | "expansion-assumed"
   | "rollout-may-stick"
   | "neighbour-may-start"

@@ -14,7 +14,7 @@ import { noProvisioner } from "../objects/attachment.ts";
 import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import type { ClusterPod } from "./contents.ts";
-import { byKey, classDefaulterOf, freeVolumesOf } from "./volumes.ts";
+import { byKey, classDefaulterOf, freeVolumesOf, type VolumeGuess } from "./volumes.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
 
@@ -92,6 +92,20 @@ export function claimsAboutToBind(
     const waits = !claim.spec?.volumeName && waitsForConsumer(classes.get(storageClassNameOf(claim) ?? ""));
     return optionsOf(claim, free).some((each) => !waits || isNew(each));
   }).map(nameOf);
+}
+
+/** Returns the names of the running pods' claims that may or may not have a volume that an unbound claim could get. */
+export function claimsWithContestedGuess(
+  { own, awaited }: UnboundClaims,
+  objects: readonly KubeObject[],
+  guesses: readonly VolumeGuess[],
+): string[] {
+  if (guesses.length === 0) return [];
+  const maybeFree = [...freeVolumesOf(objects), ...new Set(guesses.flatMap(({ candidates }) => candidates))];
+  const unbound = [...own, ...awaited].flatMap(possibleFormsIn(objects));
+  const wanted = new Set(unbound.flatMap((claim) => optionsOf(claim, maybeFree)));
+  return guesses.filter(({ candidates }) => candidates.some((each) => wanted.has(each)))
+    .map(({ claim }) => nameOf(claim));
 }
 
 /**

@@ -1,6 +1,8 @@
 /** `tests/soak/installation_test.ts` compares such choices with Kubernetes's. */
 import assert from "node:assert/strict";
 import { node, objectOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { chooser } from "../../tests/kit/random.ts";
+import { seedRange } from "../../tests/kit/seeds.ts";
 import { answerIn, benchOn, type BenchOutcome } from "../bench/test_cluster.ts";
 import { hostLabel } from "../objects/shapes.ts";
 
@@ -182,9 +184,9 @@ Deno.test("a refusal is doubted if another workload's unschedulable pods with cl
 Deno.test("a hand-written claim that a running pod uses has taken a volume that satisfies it", async () => {
   const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
   const cluster = [atOnce, claim("old"), running, { ...volume("v"), status: {} }];
-  assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
+  assert.equal(await verdictFor(cluster, [claim("a")]), "unknown");
   const outcome = await outcomeFor([...cluster, volume("w")], [claim("a")]);
-  assert.equal(answerIn(outcome).verdict, "fits");
+  assert.equal(answerIn(outcome).verdict, "unknown");
   const assumed = outcome.report.assumptions.find(({ object }) => object === "persistentvolumeclaim/old")?.assumed;
   assert.match(assumed ?? "", /taken to have the volume v\./);
 });
@@ -201,4 +203,44 @@ Deno.test("a running pod's claim that no volume satisfies is not said to lack it
   const { report } = await outcomeFor([atOnce, claim("old"), running, volume("v", on("n1"))], [claim("a")]);
   const assumed = report.assumptions.find(({ object }) => object === "persistentvolumeclaim/old")?.assumed;
   assert.match(assumed ?? "", /^The input lacks a free volume for it, /);
+});
+
+Deno.test("a firm verdict holds whichever volumes the hand-written claims of running pods have", async () => {
+  const sized = (size: number) => ({ storage: `${size}Gi` });
+  const seen = { firm: 0, dependent: 0 };
+  for (const seed of seedRange(1, 40)) {
+    const choose = chooser(seed);
+    const volumes = ["u", "v", "w"].slice(choose(0, 0, 1))
+      .map((name) => ({ name, size: choose(1, 5), host: choose(undefined, undefined, "n0", "n1") }));
+    const users = ["old", "older"].slice(choose(0, 1))
+      .map((name) => ({ name, size: choose(1, 1, 5), host: choose("n0", "n1") }));
+    const storageClass = choose(atOnce, waiting);
+    const added = claim("a", { resources: { requests: sized(choose(1, 5)) } });
+    /** @param volumeNames has the volume of each user, or is empty */
+    const verdictWith = (volumeNames: readonly string[]) =>
+      verdictFor([
+        storageClass,
+        ...volumes.map(({ name, size, host }) => volume(name, { capacity: sized(size), ...host && on(host) })),
+        ...users.flatMap(({ name, size, host }, i) => [
+          claim(name, { resources: { requests: sized(size) }, volumeName: volumeNames[i] }),
+          objectOf("v1", "Pod", name, { spec: { ...mounting(name), nodeName: host } }),
+        ]),
+      ], [added]);
+
+    let assignments: string[][] = [[]];
+    for (const user of users) {
+      const suitable = volumes.filter(({ size, host = user.host }) => size >= user.size && host === user.host);
+      assignments = assignments.flatMap((taken) =>
+        suitable.filter(({ name }) => !taken.includes(name)).map(({ name }) => [...taken, name])
+      );
+    }
+    const possible = new Set<string>();
+    for (const each of assignments) possible.add(await verdictWith(each));
+    if (possible.size > 1) seen.dependent++;
+    const verdict = await verdictWith([]);
+    if (verdict === "unknown" || possible.size === 0) continue;
+    assert.deepEqual([...possible], [verdict], `seed ${seed}`);
+    seen.firm++;
+  }
+  assert.ok(seen.firm >= 3 && seen.dependent >= 3, JSON.stringify(seen));
 });

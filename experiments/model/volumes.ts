@@ -7,6 +7,7 @@ import {
   bindingRefusalOf,
   claimKeysOf,
   isDefaultClass,
+  isReservedFor,
   storageClassNameOf,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
@@ -33,6 +34,13 @@ export interface KnownObjects {
 export interface StandIns {
   readonly objects: readonly KubeObject[];
   readonly assumptions: readonly Assumption[];
+}
+
+/** The dump does not say which volume a running pod's claim has. */
+export interface VolumeGuess {
+  readonly claim: Claim;
+  /** The volumes that it may have, which are free according to the dump. */
+  readonly candidates: readonly Readonly<PersistentVolume>[];
 }
 
 /** The class of the claims whose own is unknown, or binds at once. Its volumes are made in the zone of their first pod. */
@@ -98,7 +106,7 @@ export function standInsForStorage(
   nodes: readonly Node[],
   given: readonly KubeObject[],
   listedKinds: ReadonlySet<string>,
-): StandIns {
+): StandIns & { readonly guesses: readonly VolumeGuess[] } {
   const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
   const nodesByName = byKey(nodes);
@@ -114,17 +122,22 @@ export function standInsForStorage(
   const named = new Set(claims.values().map(({ spec }) => spec?.volumeName));
   // Bound volumes are offered too, because `bestVolume` gives such a volume only to the claim in its `claimRef`.
   const boundVolumes = volumes.values().filter(({ status }) => status?.phase === "Bound");
-  const offered = new Set(
-    [...freeVolumesOf([...given, ...fresh]), ...boundVolumes].filter((each) => !named.has(keyOf(each))),
-  );
+  const unnamed = [...freeVolumesOf([...given, ...fresh]), ...boundVolumes].filter((each) => !named.has(keyOf(each)));
+  const taken = new Set<Readonly<PersistentVolume>>();
   const withClass = classDefaulterOf(given);
   const assumptions: Assumption[] = [];
+  const guesses: VolumeGuess[] = [];
 
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
   function takeVolume(claim: Claim, node: Node): Readonly<PersistentVolume> | undefined {
-    const volume = bestVolume(claim, offered, node) ?? bestVolume(withClass(claim), offered, node);
+    const defaulted = withClass(claim);
+    const bestOf = (offered: readonly PersistentVolume[]) =>
+      bestVolume(claim, offered, node) ?? bestVolume(defaulted, offered, node);
+    const candidates = unnamed.filter((each) => bestOf([each]) !== undefined);
+    if (!candidates.some((each) => isReservedFor(each, claim))) guesses.push({ claim, candidates });
+    const volume = bestOf(candidates.filter((each) => !taken.has(each)));
     if (volume === undefined) return undefined;
-    offered.delete(volume);
+    taken.add(volume);
     const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
     assumptions.push(assumption(claim, "", assumed));
     return volume;
@@ -148,8 +161,8 @@ export function standInsForStorage(
     if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
       continue;
     }
-    const ofUnbound = node === undefined ? "its class" : "a free volume for it";
-    const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : ofUnbound}`;
+    const neededToBind = node === undefined ? "its class" : "a free volume for it";
+    const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : neededToBind}`;
     if (node === undefined) {
       objects.push(ofClass(claim, standInClass));
       assumptions.push(assumption(claim, "", `${lacks}, so its volume is taken to be in the zone of its first pod.`));
@@ -161,7 +174,7 @@ export function standInsForStorage(
     const place = isZonal ? `in ${zone}, where its pod runs` : "accessible from every node";
     assumptions.push(assumption(claim, "", `${lacks}, so the volume is taken to be ${place}.`));
   }
-  return { objects, assumptions };
+  return { objects, assumptions, guesses };
 }
 
 /** A manifest gives its class to a claim that has none, and its access modes to the stand-in for a missing claim. */

@@ -156,6 +156,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("Which volumes these claims get depends on an order that Kubernetes does not guarantee"),
     "Give each of them a volumeName, and reserve that volume with a claimRef.",
   ),
+  "volume-guessed": withAdvice(
+    listing("Pods run with these claims, but the dump does not say if they hold volumes that other claims could get"),
+    "Write the volumeName of each in the dump.",
+  ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
     "To check that, add storageclasses to the dump.",

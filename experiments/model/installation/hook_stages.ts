@@ -81,6 +81,7 @@ export async function withSteps(
     unsure: [...first.unsure, ...later.unsure],
     uncertainClaims: [...first.uncertainClaims, ...later.uncertainClaims, ...usingUp],
     bindingClaims: [...first.bindingClaims, ...later.bindingClaims],
+    guessedClaims: [...first.guessedClaims, ...later.guessedClaims],
     contents: {
       ...later.contents,
       pods: [

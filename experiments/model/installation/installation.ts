@@ -238,6 +238,7 @@ export async function installApplication(
       ...[
         ...remarkOn("unknown", "volume-choice-uncertain", new Set(whole.uncertainClaims)),
         ...remarkOn("unknown", "neighbour-may-get-volume", new Set(whole.bindingClaims)),
+        ...remarkOn("unknown", "volume-guessed", new Set(whole.guessedClaims)),
       ].map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
       ...remarkOn("unknown", "quota-counts-finished", whole.outgrowing),
       ...remarkOn("unknown", "refused-without-helm", needingHelm),

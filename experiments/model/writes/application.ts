@@ -22,7 +22,12 @@ import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
 import { type FinishedPods, Quotas } from "../placement/quotas.ts";
 import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
-import { claimsAboutToBind, claimsWithUncertainVolume, unboundClaimsOf } from "../volume_choice.ts";
+import {
+  claimsAboutToBind,
+  claimsWithContestedGuess,
+  claimsWithUncertainVolume,
+  unboundClaimsOf,
+} from "../volume_choice.ts";
 import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -58,6 +63,8 @@ export interface WithObjects {
   readonly uncertainClaims: readonly string[];
   /** The names of the other workloads' claims that may get a volume at any time, and so let their pods start. */
   readonly bindingClaims: readonly string[];
+  /** The names of the running pods' claims whose volume was guessed, if another guess may have another outcome. */
+  readonly guessedClaims: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
   /** The usage of the quotas afterwards. */
@@ -244,6 +251,7 @@ function carryOut(
     unsure,
     uncertainClaims: claimsWithUncertainVolume(unbound, objects, isNew),
     bindingClaims: claimsAboutToBind(unbound, objects, isNew),
+    guessedClaims: claimsWithContestedGuess(unbound, objects, contents.volumeGuesses),
     successors: writes.successors,
     quotas,
     contents: {
