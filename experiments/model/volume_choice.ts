@@ -94,17 +94,24 @@ export function claimsAboutToBind(
   }).map(nameOf);
 }
 
-/** Returns the names of the running pods' claims that may or may not have a volume that an unbound claim could get. */
-export function claimsWithContestedGuess(
+/**
+ * Returns the names of the guessed claims that an added pod mounts, or that may have a volume that an unbound claim could
+ * get.
+ */
+export function claimsWithRelevantGuess(
+  guesses: readonly VolumeGuess[],
   { own, awaited }: UnboundClaims,
   objects: readonly KubeObject[],
-  guesses: readonly VolumeGuess[],
+  added: readonly ClusterPod[],
 ): string[] {
   if (guesses.length === 0) return [];
   const maybeFree = [...freeVolumesOf(objects), ...new Set(guesses.flatMap(({ candidates }) => candidates))];
   const unbound = [...own, ...awaited].flatMap(possibleFormsIn(objects));
   const wanted = new Set(unbound.flatMap((claim) => optionsOf(claim, maybeFree)));
-  return guesses.filter(({ candidates }) => candidates.some((each) => wanted.has(each)))
+  const mounted = new Set(added.flatMap(({ pod }) => claimKeysOf(pod)));
+  return guesses.filter(({ claim, candidates }) =>
+    mounted.has(keyOf(claim)) || candidates.some((each) => wanted.has(each))
+  )
     .map(({ claim }) => nameOf(claim));
 }
 

@@ -205,25 +205,56 @@ Deno.test("a running pod's claim that no volume satisfies is not said to lack it
   assert.match(assumed ?? "", /^The input lacks a free volume for it, /);
 });
 
-Deno.test("a firm verdict holds whichever volumes the hand-written claims of running pods have", async () => {
+Deno.test("a hand-written volume is not taken to be free if a claim without a running pod may have it", async () => {
+  const handWritten = { ...volume("v"), status: {} };
+  const outcome = await outcomeFor([atOnce, claim("old"), handWritten], [claim("a")]);
+  assert.equal(answerIn(outcome).verdict, "unknown");
+  assert.match(JSON.stringify(answerIn(outcome)), /which volumes these claims have.*persistentvolumeclaim\/old/);
+  assert.equal(
+    await verdictFor([atOnce, claim("old", { storageClassName: "other" }), handWritten], [claim("a")]),
+    "fits",
+  );
+});
+
+Deno.test("a dump whose volumes have no class does not say that a new claim gets a new volume", async () => {
+  const classless = { storageClassName: undefined };
+  const used = [claim("old", { ...classless, volumeName: "v" }), volume("v", classless)];
+  assert.equal(await verdictFor(used, [claim("a", classless)]), "unknown");
+  assert.equal(await verdictFor(used, [claim("a", { storageClassName: "" })]), "does not fit");
+});
+
+Deno.test("a firm verdict holds whichever volumes the claims of a hand-written dump have", async () => {
   const sized = (size: number) => ({ storage: `${size}Gi` });
-  const seen = { firm: 0, dependent: 0 };
-  for (const seed of seedRange(1, 40)) {
+  const seen = { fits: 0, dependent: 0 };
+  for (const seed of seedRange(1, 100)) {
     const choose = chooser(seed);
     const volumes = ["u", "v", "w"].slice(choose(0, 0, 1))
       .map((name) => ({ name, size: choose(1, 5), host: choose(undefined, undefined, "n0", "n1") }));
-    const users = ["old", "older"].slice(choose(0, 1))
-      .map((name) => ({ name, size: choose(1, 1, 5), host: choose("n0", "n1") }));
+    const users = ["old", "older"].slice(choose(0, 1)).map((name) => ({
+      name,
+      size: choose(1, 1, 5),
+      host: choose("n0", "n1"),
+      omitted: choose("nothing", "nothing", "pod", "claim"),
+    }));
     const storageClass = choose(atOnce, waiting);
     const added = claim("a", { resources: { requests: sized(choose(1, 5)) } });
-    /** @param volumeNames has the volume of each user, or is empty */
+    const reserved = choose([], [], [
+      volume("own", { capacity: sized(5), claimRef: { namespace: "default", name: "a" } }),
+    ]);
+    /** @param volumeNames has the volume of each user, or is empty for the dump as it was written */
     const verdictWith = (volumeNames: readonly string[]) =>
       verdictFor([
         storageClass,
-        ...volumes.map(({ name, size, host }) => volume(name, { capacity: sized(size), ...host && on(host) })),
-        ...users.flatMap(({ name, size, host }, i) => [
-          claim(name, { resources: { requests: sized(size) }, volumeName: volumeNames[i] }),
-          objectOf("v1", "Pod", name, { spec: { ...mounting(name), nodeName: host } }),
+        ...reserved,
+        ...volumes.map(({ name, size, host }) => ({
+          ...volume(name, { capacity: sized(size), ...host && on(host) }),
+          status: {},
+        })),
+        ...users.flatMap(({ name, size, host, omitted }, i) => [
+          ...omitted === "claim" && volumeNames.length === 0
+            ? []
+            : [claim(name, { resources: { requests: sized(size) }, volumeName: volumeNames[i] })],
+          ...omitted === "pod" ? [] : [objectOf("v1", "Pod", name, { spec: { ...mounting(name), nodeName: host } })],
         ]),
       ], [added]);
 
@@ -236,11 +267,19 @@ Deno.test("a firm verdict holds whichever volumes the hand-written claims of run
     }
     const possible = new Set<string>();
     for (const each of assignments) possible.add(await verdictWith(each));
-    if (possible.size > 1) seen.dependent++;
+    if (possible.has("fits") && possible.has("does not fit")) seen.dependent++;
     const verdict = await verdictWith([]);
     if (verdict === "unknown" || possible.size === 0) continue;
     assert.deepEqual([...possible], [verdict], `seed ${seed}`);
-    seen.firm++;
+    if (verdict === "fits") seen.fits++;
   }
-  assert.ok(seen.firm >= 3 && seen.dependent >= 3, JSON.stringify(seen));
+  assert.ok(seen.fits >= 3 && seen.dependent >= 3, JSON.stringify(seen));
+});
+
+Deno.test("an added pod is doubted if it mounts a hand-written claim whose volume was guessed", async () => {
+  const shared = { accessModes: ["ReadWriteMany"] };
+  const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("a"), nodeName: "n0" } });
+  const cluster = [atOnce, running, volume("v", { ...shared, ...on("n0") }), volume("w", shared)];
+  assert.equal(await verdictFor([...cluster, claim("a", shared)], []), "unknown");
+  assert.equal(await verdictFor([...cluster, claim("a", { ...shared, volumeName: "w" })], []), "fits");
 });

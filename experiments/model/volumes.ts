@@ -6,6 +6,7 @@ import {
   bestVolume,
   bindingRefusalOf,
   claimKeysOf,
+  isAccessibleFromNode,
   isDefaultClass,
   isReservedFor,
   storageClassNameOf,
@@ -36,10 +37,10 @@ export interface StandIns {
   readonly assumptions: readonly Assumption[];
 }
 
-/** The dump does not say which volume a running pod's claim has. */
+/** A hand-written dump does not say which volume a claim has, or whether it has one. */
 export interface VolumeGuess {
   readonly claim: Claim;
-  /** The volumes that it may have, which are free according to the dump. */
+  /** The volumes of the dump that it may have. */
   readonly candidates: readonly Readonly<PersistentVolume>[];
 }
 
@@ -128,14 +129,22 @@ export function standInsForStorage(
   const assumptions: Assumption[] = [];
   const guesses: VolumeGuess[] = [];
 
+  const bestOf = (claim: Claim, offered: readonly PersistentVolume[], node: Node | null) =>
+    bestVolume(claim, offered, node) ?? bestVolume(withClass(claim), offered, node);
+  // A hand-written volume is Pending by default, so its phase does not show whether it is free.
+  const handWritten = unnamed.filter((each) => volumes.get(keyOf(each))?.status?.phase === "Pending");
+
+  /** Returns the volumes that a claim without a `volumeName` may have. A claim that the dump lacks may ask for anything. */
+  function candidatesOf(known: Claim | undefined, node: Node | undefined): PersistentVolume[] {
+    if (known === undefined) {
+      return handWritten.filter((each) => node && !each.spec?.claimRef && isAccessibleFromNode(each, node));
+    }
+    return (node ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
+  }
+
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
-  function takeVolume(claim: Claim, node: Node): Readonly<PersistentVolume> | undefined {
-    const defaulted = withClass(claim);
-    const bestOf = (offered: readonly PersistentVolume[]) =>
-      bestVolume(claim, offered, node) ?? bestVolume(defaulted, offered, node);
-    const candidates = unnamed.filter((each) => bestOf([each]) !== undefined);
-    if (!candidates.some((each) => isReservedFor(each, claim))) guesses.push({ claim, candidates });
-    const volume = bestOf(candidates.filter((each) => !taken.has(each)));
+  function takeVolume(claim: Claim, candidates: readonly PersistentVolume[], node: Node): PersistentVolume | undefined {
+    const volume = bestOf(claim, candidates.filter((each) => !taken.has(each)), node);
     if (volume === undefined) return undefined;
     taken.add(volume);
     const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
@@ -150,7 +159,11 @@ export function standInsForStorage(
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
     if (claim.status?.phase === "Lost") continue;
     const volumeName = claim.spec?.volumeName;
-    const volume = volumeName ? volumes.get(volumeName) : known && node && takeVolume(known, node);
+    const candidates = volumeName ? [] : candidatesOf(known, node);
+    if (candidates.length > 0 && !candidates.some((each) => isReservedFor(each, claim))) {
+      guesses.push({ claim, candidates });
+    }
+    const volume = volumeName ? volumes.get(volumeName) : known && node && takeVolume(known, candidates, node);
     // A hand-written claim is Pending by default, so a pod that runs with it shows better that it is bound.
     const isWaiting = claim.status?.phase === "Pending" && node === undefined;
     if (volume !== undefined) {
@@ -245,7 +258,7 @@ export function createClaims(
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
-    } else if (volumeName) {
+    } else if (volumeName || storageClassNameOf(given) === "" && listedKinds.has("PersistentVolume")) {
       created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {

@@ -157,8 +157,8 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Give each of them a volumeName, and reserve that volume with a claimRef.",
   ),
   "volume-guessed": withAdvice(
-    listing("Pods run with these claims, but the dump does not say if they hold volumes that other claims could get"),
-    "Write the volumeName of each in the dump.",
+    listing("The dump does not say which volumes these claims have, and the answer may depend on that"),
+    "Write each claim in the dump with its volumeName. If one has no volume yet, give the free volumes the phase Available.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),

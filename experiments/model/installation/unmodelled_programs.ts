@@ -1,5 +1,5 @@
 /** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
-import type { PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -9,7 +9,7 @@ import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { isStorageObject, standInClass } from "../volumes.ts";
+import { isStandIn, isStorageObject, standInClass } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
@@ -59,7 +59,8 @@ export function storageRemarks(
     ofKind<PersistentVolumeClaim>(after, "PersistentVolumeClaim")
       .filter((each) => each.spec?.volumeName && !needsDefault(each)).map(nameOf),
   );
-  const withoutClass = hasClasses ? [] : ofKind(after, "PersistentVolumeClaim").map(nameOf)
+  const withoutClass = hasClasses ? [] : ofKind<PersistentVolumeClaim>(after, "PersistentVolumeClaim")
+    .filter((each) => storageClassNameOf(each) !== "").map(nameOf)
     .filter((name) => !present.has(name) && !bound.has(name));
   const hasVolumes = listedKinds.has("PersistentVolume") || ofKind(given, "PersistentVolume").length > 0;
   const withoutVolume = hasVolumes ? [] : given.filter((each) =>
@@ -68,7 +69,11 @@ export function storageRemarks(
   );
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
-  const verdict = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount") ? "unknown" : "fits";
+  const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
+  // If no volume has a class, the cluster may well have none.
+  const volumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !isStandIn(each));
+  const mayLackClasses = volumes.length > 0 && !volumes.some(storageClassNameOf);
+  const verdict = isThorough || mayLackClasses ? "unknown" : "fits";
   return [
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),

@@ -24,7 +24,7 @@ import { isUpdatedByHand } from "../placement/rollouts.ts";
 import { placesAlike } from "../same_place.ts";
 import {
   claimsAboutToBind,
-  claimsWithContestedGuess,
+  claimsWithRelevantGuess,
   claimsWithUncertainVolume,
   unboundClaimsOf,
 } from "../volume_choice.ts";
@@ -63,7 +63,7 @@ export interface WithObjects {
   readonly uncertainClaims: readonly string[];
   /** The names of the other workloads' claims that may get a volume at any time, and so let their pods start. */
   readonly bindingClaims: readonly string[];
-  /** The names of the running pods' claims whose volume was guessed, if another guess may have another outcome. */
+  /** The names of the dump's claims whose volume is not known, and on which the outcome may depend. */
   readonly guessedClaims: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
@@ -251,7 +251,7 @@ function carryOut(
     unsure,
     uncertainClaims: claimsWithUncertainVolume(unbound, objects, isNew),
     bindingClaims: claimsAboutToBind(unbound, objects, isNew),
-    guessedClaims: claimsWithContestedGuess(unbound, objects, contents.volumeGuesses),
+    guessedClaims: claimsWithRelevantGuess(contents.volumeGuesses, unbound, objects, added),
     successors: writes.successors,
     quotas,
     contents: {
