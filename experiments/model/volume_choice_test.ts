@@ -223,6 +223,18 @@ Deno.test("a dump whose volumes have no class does not say that a new claim gets
   assert.equal(await verdictFor(used, [claim("a", { storageClassName: "" })]), "does not fit");
 });
 
+Deno.test("a pending claim with an empty class gets no made-up volume if the dump has volumes", async () => {
+  const pending = { ...claim("a", { storageClassName: "" }), status: { phase: "Pending" } };
+  assert.equal(await verdictFor([volume("v"), pending], []), "does not fit");
+  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending], []), "fits");
+});
+
+Deno.test("a hand-written volume is not taken to be free if a running pod's claim is missing", async () => {
+  const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
+  assert.equal(await verdictFor([atOnce, running, { ...volume("v"), status: {} }], [claim("a")]), "unknown");
+  assert.equal(await verdictFor([atOnce, running, volume("v")], [claim("a")]), "fits");
+});
+
 Deno.test("a firm verdict holds whichever volumes the claims of a hand-written dump have", async () => {
   const sized = (size: number) => ({ storage: `${size}Gi` });
   const seen = { fits: 0, dependent: 0 };

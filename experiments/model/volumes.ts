@@ -101,6 +101,11 @@ function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   return { ...claim, metadata, spec: { ...spec, storageClassName: storageClass.metadata?.name ?? "" }, status: {} };
 }
 
+/** No provisioner serves a claim whose class is empty, so a dump with volumes shows all that such a claim can get. */
+function takesOnlyListedVolumes(claim: Claim, listedKinds: ReadonlySet<string>): boolean {
+  return storageClassNameOf(claim) === "" && listedKinds.has("PersistentVolume");
+}
+
 /** Returns the claims, volumes and classes that a dump of only some kinds lacks for its pods. */
 export function standInsForStorage(
   pods: readonly Pod[],
@@ -171,9 +176,8 @@ export function standInsForStorage(
       continue;
     }
     if (isWaiting && claim.spec?.volumeName && listedKinds.has("PersistentVolume")) continue;
-    if (node === undefined && known !== undefined && !claim.spec?.volumeName && listedKinds.has("StorageClass")) {
-      continue;
-    }
+    const canBeJudged = listedKinds.has("StorageClass") || takesOnlyListedVolumes(claim, listedKinds);
+    if (node === undefined && known !== undefined && !volumeName && canBeJudged) continue;
     const neededToBind = node === undefined ? "its class" : "a free volume for it";
     const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : neededToBind}`;
     if (node === undefined) {
@@ -258,7 +262,7 @@ export function createClaims(
     if (volume !== undefined) {
       for (const each of free) if (each === volume) free.delete(each);
       created.push(...bound(claim, volume));
-    } else if (volumeName || storageClassNameOf(given) === "" && listedKinds.has("PersistentVolume")) {
+    } else if (volumeName || takesOnlyListedVolumes(given, listedKinds)) {
       created.push(claim);
     } else if (storageClass !== undefined && isProvisioned && !waitsForConsumer(storageClass)) {
       const waiting = {
