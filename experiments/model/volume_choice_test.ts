@@ -226,7 +226,7 @@ Deno.test("a dump whose volumes have no class does not say that a new claim gets
 Deno.test("a pending claim with an empty class gets no made-up volume if the dump has volumes", async () => {
   const pending = { ...claim("a", { storageClassName: "" }), status: { phase: "Pending" } };
   assert.equal(await verdictFor([volume("v"), pending], []), "does not fit");
-  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending], []), "fits");
+  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending], []), "unknown");
 });
 
 Deno.test("a hand-written volume is not taken to be free if a running pod's claim is missing", async () => {
@@ -253,6 +253,11 @@ Deno.test("a firm verdict holds whichever volumes the claims of a hand-written d
     const reserved = choose([], [], [
       volume("own", { capacity: sized(5), claimRef: { namespace: "default", name: "a" } }),
     ]);
+    // The phase is believed, unless the dump has a claim that must have taken a volume.
+    const mustBind = users.every(({ omitted }) =>
+      omitted === "nothing" || omitted === "pod" && storageClass === atOnce
+    );
+    const status = mustBind ? choose({}, { phase: "Available" }) : {};
     /** @param volumeNames has the volume of each user, or is empty for the dump as it was written */
     const verdictWith = (volumeNames: readonly string[]) =>
       verdictFor([
@@ -260,7 +265,7 @@ Deno.test("a firm verdict holds whichever volumes the claims of a hand-written d
         ...reserved,
         ...volumes.map(({ name, size, host }) => ({
           ...volume(name, { capacity: sized(size), ...host && on(host) }),
-          status: {},
+          status,
         })),
         ...users.flatMap(({ name, size, host, omitted }, i) => [
           ...omitted === "claim" && volumeNames.length === 0
@@ -294,4 +299,17 @@ Deno.test("an added pod is doubted if it mounts a hand-written claim whose volum
   const cluster = [atOnce, running, volume("v", { ...shared, ...on("n0") }), volume("w", shared)];
   assert.equal(await verdictFor([...cluster, claim("a", shared)], []), "unknown");
   assert.equal(await verdictFor([...cluster, claim("a", { ...shared, volumeName: "w" })], []), "fits");
+});
+
+Deno.test("a claim that no pod mounts may take an available volume first if it binds at once", async () => {
+  assert.equal(await verdictFor([atOnce, claim("old"), volume("v")], [claim("a")]), "unknown");
+  assert.equal(await verdictFor([claim("old"), volume("v")], [claim("a")]), "unknown");
+  assert.equal(await verdictFor([waiting, claim("old"), volume("v")], [claim("a")]), "fits");
+});
+
+Deno.test("a class that the dump lacks is not taken to have a provisioner if it has static volumes", async () => {
+  const user = claim("old", { volumeName: "v" });
+  assert.equal(await verdictFor([user, volume("v")], [claim("a")]), "unknown");
+  const metadata = { name: "v", annotations: { "pv.kubernetes.io/provisioned-by": "example.com/disks" } };
+  assert.equal(await verdictFor([user, { ...volume("v"), metadata }], [claim("a")]), "fits");
 });

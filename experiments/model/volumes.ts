@@ -115,6 +115,8 @@ export function standInsForStorage(
 ): StandIns & { readonly guesses: readonly VolumeGuess[] } {
   const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
+  const classes = byKey(ofKind<StorageClass>(given, "StorageClass"));
+  const mounted = new Set(pods.flatMap(claimKeysOf));
   const nodesByName = byKey(nodes);
   const users = new Map<string, Node[]>([...claims.keys()].map((key) => [key, []]));
   for (const pod of pods) {
@@ -144,7 +146,10 @@ export function standInsForStorage(
     if (known === undefined) {
       return handWritten.filter((each) => node && !each.spec?.claimRef && isAccessibleFromNode(each, node));
     }
-    return (node ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
+    const bindsAtOnce = !waitsForConsumer(classes.get(storageClassNameOf(withClass(known)) ?? ""));
+    // A claim that binds at once needs no pod, so it may take an available volume at any time.
+    const mayHaveAny = node !== undefined || bindsAtOnce && !mounted.has(keyOf(known));
+    return (mayHaveAny ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
   }
 
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */

@@ -1,7 +1,7 @@
 /** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
 import type { PersistentVolume, PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { bindingAnnotations, claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
@@ -70,10 +70,7 @@ export function storageRemarks(
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
-  // If no volume has a class, the cluster may well have none.
-  const volumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !isStandIn(each));
-  const mayLackClasses = volumes.length > 0 && !volumes.some(storageClassNameOf);
-  const verdict = isThorough || mayLackClasses ? "unknown" : "fits";
+  const verdict = isThorough || mayLackProvisioner(given, objects) ? "unknown" : "fits";
   return [
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
@@ -83,6 +80,15 @@ export function storageRemarks(
       withoutVolume.map(nameOf),
     ),
   ];
+}
+
+/** A claim may well lack a provisioner if no volume has a class, or if its class has a volume that none has made. */
+function mayLackProvisioner(given: readonly KubeObject[], objects: readonly KubeObject[]): boolean {
+  const volumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !isStandIn(each));
+  const wanted = new Set(given.flatMap(claimsOf).flatMap((each) => storageClassNameOf(each) || []));
+  const isStatic = ({ metadata }: PersistentVolume) => !metadata?.annotations?.[bindingAnnotations.provisionedBy];
+  return volumes.length > 0 && !volumes.some(storageClassNameOf) ||
+    volumes.some((each) => isStatic(each) && wanted.has(storageClassNameOf(each) ?? ""));
 }
 
 /** Returns the application's claims that are pending in a dump without any class, and so have got the stand-in class. */
