@@ -331,9 +331,11 @@ Deno.test("a claim gets the volume that it names only if Kubernetes would bind t
 
 Deno.test("a named volume is not refused for what the input leaves out", async () => {
   const spec = { accessModes, capacity: storage, storageClassName: "gp", hostPath: { path: "/a" } };
-  const classed = objectOf("v1", "PersistentVolume", "disk", { spec });
+  const metadata = { annotations: { "pv.kubernetes.io/provisioned-by": "example.com/disks" } };
+  const classed = objectOf("v1", "PersistentVolume", "disk", { metadata, spec });
   const named = claim({ volumeName: "disk" });
   // Without any StorageClass, the default one is unknown.
+  assert.match(await answerFor([objectOf("v1", "PersistentVolume", "disk", { spec })], mounting, named), /^unknown/);
   assert.match(await answerFor([classed], mounting, named), /^fits/);
   const alwaysPresent = [
     objectOf("v1", "ServiceAccount", "default"),

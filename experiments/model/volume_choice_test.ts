@@ -226,7 +226,8 @@ Deno.test("a dump whose volumes have no class does not say that a new claim gets
 Deno.test("a pending claim with an empty class gets no made-up volume if the dump has volumes", async () => {
   const pending = { ...claim("a", { storageClassName: "" }), status: { phase: "Pending" } };
   assert.equal(await verdictFor([volume("v"), pending], []), "does not fit");
-  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending], []), "unknown");
+  const pod = objectOf("v1", "Pod", "old", { spec: mounting("a"), status: { phase: "Pending" } });
+  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending, pod], []), "fits");
 });
 
 Deno.test("a hand-written volume is not taken to be free if a running pod's claim is missing", async () => {
@@ -312,4 +313,11 @@ Deno.test("a class that the dump lacks is not taken to have a provisioner if it 
   assert.equal(await verdictFor([user, volume("v")], [claim("a")]), "unknown");
   const metadata = { name: "v", annotations: { "pv.kubernetes.io/provisioned-by": "example.com/disks" } };
   assert.equal(await verdictFor([user, { ...volume("v"), metadata }], [claim("a")]), "fits");
+});
+
+Deno.test("a pending claim is doubted if the dump has static volumes, but no class", async () => {
+  const pending = (name: string) => ({ ...claim(name), status: { phase: "Pending" } });
+  assert.equal(await verdictFor([pending("old"), waitingPod, volume("v")], [claim("a")]), "unknown");
+  assert.equal(await verdictFor([claim("old", { volumeName: "v" }), volume("v"), pending("a")], []), "unknown");
+  assert.equal(await verdictFor([volume("v")], [claim("a")]), "fits");
 });

@@ -141,6 +141,8 @@ export function standInsForStorage(
   // A hand-written volume is Pending by default, so its phase does not show whether it is free.
   const handWritten = unnamed.filter((each) => volumes.get(keyOf(each))?.status?.phase === "Pending");
 
+  const keepsClass = (claim: Claim) => listedKinds.has("StorageClass") || takesOnlyListedVolumes(claim, listedKinds);
+
   /** Returns the volumes that a claim without a `volumeName` may have. A claim that the dump lacks may ask for anything. */
   function candidatesOf(known: Claim | undefined, node: Node | undefined): PersistentVolume[] {
     if (known === undefined) {
@@ -148,7 +150,8 @@ export function standInsForStorage(
     }
     const bindsAtOnce = !waitsForConsumer(classes.get(storageClassNameOf(withClass(known)) ?? ""));
     // A claim that binds at once needs no pod, so it may take an available volume at any time.
-    const mayHaveAny = node !== undefined || bindsAtOnce && !mounted.has(keyOf(known));
+    // So may a claim that gets the stand-in class, which hides that it competes for the dump's volumes.
+    const mayHaveAny = node !== undefined || bindsAtOnce && !mounted.has(keyOf(known)) || !keepsClass(known);
     return (mayHaveAny ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
   }
 
@@ -181,8 +184,7 @@ export function standInsForStorage(
       continue;
     }
     if (isWaiting && claim.spec?.volumeName && listedKinds.has("PersistentVolume")) continue;
-    const canBeJudged = listedKinds.has("StorageClass") || takesOnlyListedVolumes(claim, listedKinds);
-    if (node === undefined && known !== undefined && !volumeName && canBeJudged) continue;
+    if (node === undefined && known !== undefined && !volumeName && keepsClass(claim)) continue;
     const neededToBind = node === undefined ? "its class" : "a free volume for it";
     const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : neededToBind}`;
     if (node === undefined) {

@@ -70,7 +70,8 @@ export function storageRemarks(
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
-  const verdict = isThorough || mayLackProvisioner(given, objects) ? "unknown" : "fits";
+  const mayLackProvisioner = ofKind<PersistentVolume>(objects, "PersistentVolume").some(isStatic);
+  const verdict = isThorough || mayLackProvisioner ? "unknown" : "fits";
   return [
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
@@ -82,13 +83,9 @@ export function storageRemarks(
   ];
 }
 
-/** A claim may well lack a provisioner if no volume has a class, or if its class has a volume that none has made. */
-function mayLackProvisioner(given: readonly KubeObject[], objects: readonly KubeObject[]): boolean {
-  const volumes = ofKind<PersistentVolume>(objects, "PersistentVolume").filter((each) => !isStandIn(each));
-  const wanted = new Set(given.flatMap(claimsOf).flatMap((each) => storageClassNameOf(each) || []));
-  const isStatic = ({ metadata }: PersistentVolume) => !metadata?.annotations?.[bindingAnnotations.provisionedBy];
-  return volumes.length > 0 && !volumes.some(storageClassNameOf) ||
-    volumes.some((each) => isStatic(each) && wanted.has(storageClassNameOf(each) ?? ""));
+/** Returns whether a volume of the dump was made by hand, and not by a provisioner. */
+function isStatic(volume: Readonly<PersistentVolume>): boolean {
+  return !isStandIn(volume) && volume.metadata?.annotations?.[bindingAnnotations.provisionedBy] === undefined;
 }
 
 /** Returns the application's claims that are pending in a dump without any class, and so have got the stand-in class. */
