@@ -226,6 +226,7 @@ Deno.test("a dump whose volumes have no class does not say that a new claim gets
 Deno.test("a pending claim with an empty class gets no made-up volume if the dump has volumes", async () => {
   const pending = { ...claim("a", { storageClassName: "" }), status: { phase: "Pending" } };
   assert.equal(await verdictFor([volume("v"), pending], []), "does not fit");
+  assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending], []), "unknown");
   const pod = objectOf("v1", "Pod", "old", { spec: mounting("a"), status: { phase: "Pending" } });
   assert.equal(await verdictFor([volume("v", { storageClassName: "" }), pending, pod], []), "fits");
 });
@@ -319,5 +320,8 @@ Deno.test("a pending claim is doubted if the dump has static volumes, but no cla
   const pending = (name: string) => ({ ...claim(name), status: { phase: "Pending" } });
   assert.equal(await verdictFor([pending("old"), waitingPod, volume("v")], [claim("a")]), "unknown");
   assert.equal(await verdictFor([claim("old", { volumeName: "v" }), volume("v"), pending("a")], []), "unknown");
+  assert.equal(await verdictFor([pending("old"), waitingPod], [volume("v"), claim("a")]), "unknown");
+  assert.equal(await verdictFor([pending("old"), waitingPod], [atOnce, volume("v"), claim("a")]), "unknown");
+  // Without a pending claim, nothing competes for the volume.
   assert.equal(await verdictFor([volume("v")], [claim("a")]), "fits");
 });

@@ -149,8 +149,8 @@ export function standInsForStorage(
       return handWritten.filter((each) => node && !each.spec?.claimRef && isAccessibleFromNode(each, node));
     }
     const bindsAtOnce = !waitsForConsumer(classes.get(storageClassNameOf(withClass(known)) ?? ""));
-    // A claim that binds at once needs no pod, so it may take an available volume at any time.
-    // So may a claim that gets the stand-in class, which hides that it competes for the dump's volumes.
+    // A claim that binds at once needs no pod, so it may take an available volume at any time. A claim that gets the
+    // stand-in class counts too, because the simulation never offers it a volume of the dump.
     const mayHaveAny = node !== undefined || bindsAtOnce && !mounted.has(keyOf(known)) || !keepsClass(known);
     return (mayHaveAny ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
   }

@@ -158,7 +158,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "volume-guessed": withAdvice(
     listing("The dump does not say which volumes these claims have, and the answer may depend on that"),
-    "Add each claim's volumeName to the dump. If one has no volume yet, dump again with storageclasses, or once it is bound.",
+    "Add each claim's volumeName to the dump. If one has no volume yet, add its class, or dump again when it is bound.",
   ),
   "expansion-assumed": withAdvice(
     listing("These claims grow, which their StorageClass is taken to allow"),
