@@ -323,5 +323,7 @@ Deno.test("a pending claim is doubted if the dump has static volumes, but no cla
   assert.equal(await verdictFor([pending("old"), waitingPod], [volume("v"), claim("a")]), "unknown");
   assert.equal(await verdictFor([pending("old"), waitingPod], [atOnce, volume("v"), claim("a")]), "unknown");
   // Without a pending claim, nothing competes for the volume.
+  const used = { ...claim("old", { volumeName: "absent" }), status: { phase: "Bound" } };
+  assert.equal(await verdictFor([atOnce, used], [volume("v"), claim("a")]), "fits");
   assert.equal(await verdictFor([volume("v")], [claim("a")]), "fits");
 });

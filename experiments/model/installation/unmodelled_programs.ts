@@ -72,15 +72,9 @@ export function storageRemarks(
   const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
   const mayLackProvisioner = ofKind<PersistentVolume>(objects, "PersistentVolume").some(isStatic);
   const verdict = isThorough || mayLackProvisioner ? "unknown" : "fits";
-  // The simulation offers no volume to a claim with the stand-in class, but the real claim may take one of the manifests.
-  const rivals = ofKind(given, "PersistentVolume").length > 0 ? withStandInClass(objects).map(nameOf) : [];
   return [
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
-    ...remarkOn(
-      rivals.length > 0 ? "unknown" : verdict,
-      "storage-class-lacking",
-      new Set([...withoutClass, ...pendingClaimsOf(given, contents), ...rivals]),
-    ),
+    ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
     ...remarkOn(
       verdict,
       "volume-lacking",
@@ -94,11 +88,6 @@ function isStatic(volume: Readonly<PersistentVolume>): boolean {
   return !isStandIn(volume) && volume.metadata?.annotations?.[bindingAnnotations.provisionedBy] === undefined;
 }
 
-function withStandInClass(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
-  return ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")
-    .filter((each) => storageClassNameOf(each) === keyOf(standInClass));
-}
-
 /** Returns the application's claims that are pending in a dump without any class, and so have got the stand-in class. */
 function pendingClaimsOf(given: readonly KubeObject[], { objects, pods, listedKinds }: ClusterContents): string[] {
   if (listedKinds.has("StorageClass")) return [];
@@ -110,7 +99,7 @@ function pendingClaimsOf(given: readonly KubeObject[], { objects, pods, listedKi
   const own = pods.filter(({ owner }) => names.has(ownerText(owner))).map(({ pod }) => pod);
   const used = new Set([...templates, ...own].flatMap(claimKeysOf));
   const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
-  const replaced = new Set(withStandInClass(claims).map(keyOf));
+  const replaced = new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));
   return claims.filter((each) =>
     each.status?.phase === "Pending" && !each.spec?.volumeName && replaced.has(keyOf(each)) && used.has(keyOf(each))
   ).map(nameOf);

@@ -3,9 +3,9 @@ import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../.
 import type { KubeObject } from "../../../api/meta.ts";
 import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { nameOf, ofKind } from "../../objects/objects.ts";
+import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey, withStatedAccess } from "../volumes.ts";
+import { byKey, standInClass, withStatedAccess } from "../volumes.ts";
 
 /** Doubts the waiting claims that may get a volume of the manifests, and those for which the manifests name one. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
@@ -60,7 +60,10 @@ function claimsWantingNewVolumes(
   const isUnmodelled = (claim: PersistentVolumeClaim) =>
     !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) &&
     !waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined;
-  const candidates = [...pending, ...early];
+  // In a dump without classes a pending claim gets the stand-in class, so the simulation never lets it race a later claim.
+  const hasClasses = ofKind(cluster, "StorageClass").some((each) => each !== standInClass);
+  const added = given.filter((each) => each.kind !== "PersistentVolumeClaim" || isNew(each)).flatMap(claimsOf);
+  const candidates = [...pending, ...hasClasses ? early : added.filter(mayWantOne)];
   const compete = candidates.length > 1 && candidates.some(({ spec }) => !spec?.volumeName);
   return compete ? pending : pending.filter(isUnmodelled);
 }
