@@ -5,15 +5,7 @@ import { applyAddOns } from "../../host/addons/mod.ts";
 import { adminClient } from "../../host/access/mod.ts";
 import { finishDataSwap, removeRestoreLeftovers } from "./exchange.ts";
 import { applyBootstrap } from "./bootstrap.ts";
-import {
-  CliError,
-  exitCode,
-  failedError,
-  type FileLock,
-  isDiskFull,
-  notReadyError,
-  scaleDeadlines,
-} from "../../system/mod.ts";
+import { CliError, exitCode, type FileLock, isDiskFull, notReadyError, scaleDeadlines } from "../../system/mod.ts";
 import {
   adoptOrphans,
   applySpec,
@@ -62,6 +54,7 @@ import {
   writeCreationProgress,
 } from "../../directory/mod.ts";
 import { withPodFacingEndpoints } from "./advertised_addresses.ts";
+import { confirmMembership, refreshRosterBeforeStart, requireMembership } from "./membership.ts";
 import { publishWellKnownObjects, removePlaceholderPods } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../../host/kubeconfig/mod.ts";
 import {
@@ -255,29 +248,6 @@ async function publish(
   await (await import("../machines/mod.ts")).finishJoin(spec, waitMs, platform);
 }
 
-/** Refreshes the roster before starting, so that members and kubelets do not act on a stale one. */
-async function withCurrentRoster(spec: ClusterSpec, options: BringUpOptions, platform: Platform): Promise<ClusterSpec> {
-  if (otherMachines(spec).length === 0) return spec;
-  const { refreshRoster } = await import("../machines/mod.ts");
-  if (!await refreshRoster(createLiveControl(spec.name, platform))) {
-    const line = "No other machine serves the API: it needs a majority of the store's voters to be started";
-    options.onProgress({ kind: "log", line });
-  }
-  return await requireSpec(spec.name, platform.disk);
-}
-
-/** @throws CliError if this machine has been removed from the cluster */
-export function requireMembership({ name, isRemoved }: ClusterSpec): void {
-  if (!isRemoved) return;
-  throw failedError(
-    `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
-    {
-      hint: `deno task cluster down --name ${name} deletes its data, after which it can join again; ` +
-        `first save what is in ${dataDirectory(name)}/${clusterPaths.volumes}, the only copy of its local volumes`,
-    },
-  );
-}
-
 /** Applies the bootstrap objects. A rejected manifest is not retried, because the user reapplies it by hand. */
 async function finishCreation(
   spec: ClusterSpec,
@@ -367,6 +337,7 @@ export async function resumeClusterLocked(
     await adoptOrphans(spec, orphans, platform);
   }
   const isColdStart = !isSupervised && orphans === null;
+  let mayHaveStaleRoster = false;
   if (isColdStart) {
     if (runningClustersOf(name).own.length > 0) warn("Stopping what is left of the cluster's processes and containers");
     await stopProcesses(name, platform, containerGraceMs);
@@ -375,7 +346,10 @@ export async function resumeClusterLocked(
     if (isPortable(spec)) spec = await withPortBlock(spec, held.use(reservePortBlock(spec)).firstPort, options);
     // The certificates may have expired while the cluster was stopped.
     await renewCertificates(`${dataDirectory(name)}/${clusterPaths.pki}`, platform.clock.now());
-    spec = await withCurrentRoster(spec, options, platform);
+    if (otherMachines(spec).length > 0) {
+      mayHaveStaleRoster = !await refreshRosterBeforeStart(name, warn, platform);
+      spec = await requireSpec(name, platform.disk);
+    }
     requireMembership(spec);
     spec = await withPodFacingEndpoints(spec, platform);
     const { port } = spec;
@@ -406,6 +380,7 @@ export async function resumeClusterLocked(
     async () => {
       if (!isColdStart) await applySpec(createLiveControl(name, platform), options.waitMs);
       await waitReadyOrAlarmed(spec, startedAt, options, withClient);
+      if (mayHaveStaleRoster) await confirmMembership(spec, platform);
       // An interrupted `port add` or `port remove` may have changed only the spec.
       if (!isColdStart && spec.ports !== undefined) await reapplyPortMappings(spec, warn, platform);
     },

@@ -2,6 +2,7 @@
 export { filesAt, readManifests } from "./bootstrap.ts";
 export * from "./bring_up.ts";
 export * from "./exchange.ts";
+export { requireMembership } from "./membership.ts";
 export {
   checkListenAddress,
   checkNodeCounts,

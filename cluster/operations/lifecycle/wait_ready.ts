@@ -11,6 +11,7 @@ import { requireSpec } from "../../directory/mod.ts";
 import { failureDetails, queryStatus, storeAlarmProblems } from "../control/mod.ts";
 import { memberProblems } from "../../host/store/mod.ts";
 import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import { requireMembership } from "./membership.ts";
 
 export type Progress =
   | { readonly kind: "ready"; readonly name: string; readonly detail: string; readonly elapsedMs: number }
@@ -96,6 +97,7 @@ export async function waitReady(
 /**
  * Like {@linkcode waitReady}, for a cluster with data, whose store may have an alarm. A full store counts as started
  * once the API serves deletions, since nodes and leaders cannot become ready without writing.
+ * @throws CliError also if this machine turns out to have been removed from the cluster
  */
 export async function waitReadyOrAlarmed(
   spec: ClusterSpec,
@@ -103,26 +105,25 @@ export async function waitReadyOrAlarmed(
   options: BringUpOptions,
   platform: PlatformWithClient,
 ): Promise<void> {
-  const stop = new AbortController();
+  using cleanUp = new DisposableStack();
+  const stop = cleanUp.adopt(new AbortController(), (controller) => controller.abort());
   const ready = waitReady(spec, startedAt, options, platform, stop.signal);
   const settled = ready.then(() => true, () => true);
   const isServing = () => platform.client.list(nodeResource, { limit: 1 }).then(() => true, () => false);
   for (let earlier = false;;) {
     const isSettled = await raceTimeout(platform.timers, alarmCheckMs, settled, () => false);
+    // A removed machine that could not reach the others before its start stops its components once it does.
+    requireMembership(await requireSpec(spec.name, platform.disk));
     const problems = await storeAlarmProblems(spec, platform);
     const [first] = problems;
     if (first === undefined && isSettled) return await ready;
-    if (first?.kind === "Corrupt") {
-      stop.abort();
-      throw notReadyError(first.cause, { hint: first.cure });
-    }
+    if (first?.kind === "Corrupt") throw notReadyError(first.cause, { hint: first.cure });
     // An alarm that only history caused ends within seconds, so it is reported if a later check finds it too.
     if (first !== undefined && earlier) {
       if (!await isServing()) {
         if (isSettled) return await ready;
         continue;
       }
-      stop.abort();
       return options.onProgress({
         kind: "notReady",
         name: "store:",

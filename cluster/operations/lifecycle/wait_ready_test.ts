@@ -2,9 +2,10 @@ import assert from "node:assert/strict";
 import type { Node } from "../../../api/gen/types.ts";
 import { nodes, serviceAccounts } from "../../../api/resources.ts";
 import type { ComponentStatus } from "../../host/supervisor/mod.ts";
+import { writeSpec } from "../../directory/mod.ts";
 import { processesOf } from "../../model/mod.ts";
 import { withStore } from "../reshape/mod.ts";
-import { componentOf, FakeCluster, nodeOf, operationTest } from "../testing.ts";
+import { componentOf, FakeCluster, nodeOf, operationTest, threeMachines } from "../testing.ts";
 import { type BringUpOptions, isLastingProblem, waitReady, waitReadyOrAlarmed } from "./wait_ready.ts";
 
 async function supervise(cluster: FakeCluster) {
@@ -18,6 +19,7 @@ async function supervise(cluster: FakeCluster) {
     );
   }
   setScheduler({});
+  await writeSpec(cluster.directory, cluster.spec, cluster.platform.disk);
   await cluster.startSupervisor();
   return {
     events,
@@ -86,3 +88,24 @@ operationTest(
     await assert.rejects(waitReadyOrAlarmed(...args), { message: /Corrupt alarm/, hint: /then recover/ });
   },
 );
+
+for (const awaited of ["components", "nodes"]) {
+  operationTest(
+    `a start ends early if the machine learns of its removal while it waits for the ${awaited}`,
+    threeMachines,
+    async (cluster) => {
+      const { args: [spec, startedAt, options, platform], setScheduler } = await supervise(cluster);
+      setScheduler({ ready: awaited === "nodes" });
+      const waitMs = 60_000;
+      const outcome = assert.rejects(waitReadyOrAlarmed(spec, startedAt, { ...options, waitMs }, platform), {
+        code: 1,
+        message: /no longer belongs to cluster "a"/,
+      });
+      await cluster.sleep(1_000);
+      await writeSpec(cluster.directory, { ...spec, isRemoved: true }, platform.disk);
+      cluster.setComponents();
+      await outcome;
+      assert.ok(platform.clock.monotonic() < waitMs);
+    },
+  );
+}

@@ -86,17 +86,22 @@ function clientOf(server: string, spec: ClusterSpec, platform: Platform): RestCl
   return directClient([server], { tls: adminTls(spec), requestTimeoutMs: responseMs }, platform);
 }
 
-/** Asks each of the other machines once, and adopts the newest roster. @returns whether any responded */
-export async function refreshRoster(control: MachineControl): Promise<boolean> {
-  const spec = await control.readSpec();
+/** Asks each of the other machines once. @returns the rosters of those that responded */
+export async function fetchOtherRosters(spec: ClusterSpec, platform: Platform): Promise<PublishedRoster[]> {
   const responses = await Promise.all(
     otherMachines(spec).map(apiAddressOf).map(async (server) => {
-      using client = clientOf(server, spec, control.platform);
+      using client = clientOf(server, spec, platform);
       return await fetchRosterFrom(server, client).catch(() => null);
     }),
   );
-  for (const published of responses) if (published !== null) await adoptRoster(control, published);
-  return responses.some((published) => published !== null);
+  return responses.filter((published) => published !== null);
+}
+
+/** Adopts the newest roster of the other machines. @returns whether any responded */
+export async function refreshRoster(control: MachineControl): Promise<boolean> {
+  const rosters = await fetchOtherRosters(await control.readSpec(), control.platform);
+  for (const published of rosters) await adoptRoster(control, published);
+  return rosters.length > 0;
 }
 
 /** Polls every control plane, because after `recover` abandoned machines may have a quorum and serve an old roster. */

@@ -2,7 +2,14 @@
 export { caCertHash } from "./authority_hash.ts";
 export { finishJoin, freeMemberPort } from "./control_plane_join.ts";
 export { signaturePrefix } from "./discovery.ts";
-export { adoptRoster, changeSettings, controlPlaneAddresses, refreshRoster } from "./follower.ts";
+export {
+  adoptRoster,
+  changeSettings,
+  controlPlaneAddresses,
+  fetchOtherRosters,
+  refreshRoster,
+  withRoster,
+} from "./follower.ts";
 export { type JoinRequest, provisionJoiningMachine } from "./join.ts";
 export {
   clusterInfoConfigMap,

@@ -1,0 +1,43 @@
+/** Keeps a machine that has been removed from its cluster from being reported as running. */
+import type { Platform } from "../../../platform/mod.ts";
+import { failedError } from "../../system/mod.ts";
+import { createLiveControl } from "../control/mod.ts";
+import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import type { ClusterSpec } from "../../model/mod.ts";
+
+/** @throws CliError if this machine has been removed from the cluster */
+export function requireMembership({ name, isRemoved }: ClusterSpec): void {
+  if (!isRemoved) return;
+  throw failedError(
+    `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
+    {
+      hint: `deno task cluster down --name ${name} deletes its data, after which it can join again; ` +
+        `first save what is in ${dataDirectory(name)}/${clusterPaths.volumes}, the only copy of its local volumes`,
+    },
+  );
+}
+
+/**
+ * Refreshes the roster before starting, so that members and kubelets do not act on a stale one.
+ * @returns whether another machine responded
+ */
+export async function refreshRosterBeforeStart(
+  name: string,
+  warn: (line: string) => void,
+  platform: Platform,
+): Promise<boolean> {
+  const { refreshRoster } = await import("../machines/mod.ts");
+  const hasResponse = await refreshRoster(createLiveControl(name, platform));
+  if (!hasResponse) warn("No other machine serves the API: it needs a majority of the store's voters to be started");
+  return hasResponse;
+}
+
+/**
+ * Asks the other machines again once this one is ready, because its components can become ready before it learns of
+ * its removal. The `machines` component stores the roster and stops them, so this function writes nothing.
+ * @throws CliError if this machine has been removed from the cluster
+ */
+export async function confirmMembership(spec: ClusterSpec, platform: Platform): Promise<void> {
+  const { fetchOtherRosters, withRoster } = await import("../machines/mod.ts");
+  requireMembership((await fetchOtherRosters(spec, platform)).reduce(withRoster, spec));
+}
