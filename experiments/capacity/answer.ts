@@ -30,6 +30,7 @@ import type { CapacityScenario, ScenarioResult } from "../model/placement/scenar
 import type { PodState, Simulation } from "../model/placement/simulation.ts";
 import { objectsOf, type Overcount, type Remark, remarkOn } from "../model/remark.ts";
 import { defaultsRemarks } from "../model/uncertain_defaults.ts";
+import { claimKeysWithStandInClass } from "../model/volumes.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
@@ -64,11 +65,19 @@ function waitingPodsOf({ added, applied }: CapacityScenario, pods: readonly Judg
     .map(({ source }) => source).filter((each) => !added.has(each) && isOfApplication(each));
 }
 
-/** The simulation places these pods before the application's, but the scheduler may retry them only minutes later. */
-function unblockedPodRemarks({ applied }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
-  const unblocked = pods.filter(({ outcome, source: { pod, owner } }) =>
-    outcome === "placed" && !applied.has(ownerText(owner)) && claimKeysOf(pod).length > 0 &&
-    pod.status?.conditions?.some(({ type, status }) => type === "PodScheduled" && status === "False")
+/**
+ * The simulation places these pods before the application's. The scheduler may retry an unschedulable one only minutes
+ * later, and a claim whose class the dump lacks may never get its volume.
+ */
+function unblockedPodRemarks({ applied, contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
+  const withoutClass = claimKeysWithStandInClass(contents.objects);
+  function mayStillWait({ pod }: ClusterPod): boolean {
+    const isUnschedulable = pod.status?.conditions
+      ?.some(({ type, status }) => type === "PodScheduled" && status === "False");
+    return claimKeysOf(pod).some((key) => isUnschedulable || withoutClass.has(key));
+  }
+  const unblocked = pods.filter(({ outcome, source }) =>
+    outcome === "placed" && !applied.has(ownerText(source.owner)) && mayStillWait(source)
   );
   return remarkOn("fits", "neighbour-placed-first", new Set(unblocked.map(({ source }) => ownerText(source.owner))))
     .map((each) => ({ ...each, doubtsRefusal: "of pods" }));

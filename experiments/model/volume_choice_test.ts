@@ -181,6 +181,18 @@ Deno.test("a refusal is doubted if another workload's unschedulable pods with cl
   assert.equal(await verdictFor([waiting, ...filling.slice(0, 3)], own), "fits");
 });
 
+Deno.test("a refusal is doubted if another workload's pods take the room only because the dump lacks their class", async () => {
+  const filling = ["n0", "n1"].flatMap((name) => [
+    { ...claim(name), status: { phase: "Pending" } },
+    objectOf("v1", "Pod", name, { spec: { ...mounting(name), ...requesting(8) }, status: { phase: "Pending" } }),
+  ]);
+  const own = [volume("w", { storageClassName: "" }), claim("a", { storageClassName: "", volumeName: "w" })];
+  assert.equal(await verdictFor([atOnce, ...filling], own), "fits");
+  assert.equal(await verdictFor(filling, own), "unknown");
+  // With their volumes, the scheduler places these pods as soon as it sees them.
+  assert.equal(await verdictFor([waiting, volume("u"), volume("v"), ...filling], own), "does not fit");
+});
+
 Deno.test("a hand-written claim that a running pod uses has taken a volume that satisfies it", async () => {
   const running = objectOf("v1", "Pod", "old", { spec: { ...mounting("old"), nodeName: "n0" } });
   const cluster = [atOnce, claim("old"), running, { ...volume("v"), status: {} }];

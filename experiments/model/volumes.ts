@@ -95,6 +95,12 @@ export function isStandIn({ spec }: Readonly<PersistentVolume>): boolean {
   return spec?.csi?.driver === standInClass.provisioner;
 }
 
+/** Returns the keys of the claims that have got the stand-in class, because the input lacks their own. */
+export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<string> {
+  const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
+  return new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));
+}
+
 function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
   const metadata = { ...splitKey(keyOf(claim)) };

@@ -9,7 +9,7 @@ import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { isStandIn, isStorageObject, standInClass } from "../volumes.ts";
+import { claimKeysWithStandInClass, isStandIn, isStorageObject, standInClass } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
@@ -98,9 +98,8 @@ function pendingClaimsOf(given: readonly KubeObject[], { objects, pods, listedKi
   });
   const own = pods.filter(({ owner }) => names.has(ownerText(owner))).map(({ pod }) => pod);
   const used = new Set([...templates, ...own].flatMap(claimKeysOf));
-  const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
-  const replaced = new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));
-  return claims.filter((each) =>
+  const replaced = claimKeysWithStandInClass(objects);
+  return ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim").filter((each) =>
     each.status?.phase === "Pending" && !each.spec?.volumeName && replaced.has(keyOf(each)) && used.has(keyOf(each))
   ).map(nameOf);
 }
