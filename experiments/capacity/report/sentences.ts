@@ -481,7 +481,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Claims whose driver chooses a zone before the pod is scheduled, which is taken to suit the pod",
     itemAlone,
   ),
-  "storage-class-lacking": listing("Unbound claims that need a StorageClass, of which the input has none"),
+  "storage-class-lacking": withAdvice(
+    listing("Unbound claims that need a StorageClass, of which the input has none"),
+    "Add storageclasses to the dump.",
+  ),
   "volume-lacking": listing("These need a PersistentVolume that exists, of which the input has none"),
 
   // Scheduling

@@ -5,7 +5,7 @@ import { bestVolume, storageClassNameOf, waitsForConsumer } from "../../../api/v
 import { keyOf } from "../../../client/cache.ts";
 import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { byKey, standInClass, withStatedAccess } from "../volumes.ts";
+import { byKey, withStatedAccess } from "../volumes.ts";
 
 /** Doubts the waiting claims that may get a volume of the manifests, and those for which the manifests name one. */
 export function pendingClaimRemarks(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
@@ -60,8 +60,8 @@ function claimsWantingNewVolumes(
   const isUnmodelled = (claim: PersistentVolumeClaim) =>
     !claim.spec?.volumeName && known.has(storageClassNameOf(claim)) &&
     !waitsForConsumer(classes.get(storageClassNameOf(claim) ?? "")) && bestVolume(claim, volumes, null) !== undefined;
-  // In a dump without classes a pending claim gets the stand-in class, so the simulation never lets it race a later claim.
-  const hasClasses = ofKind(cluster, "StorageClass").some((each) => each !== standInClass);
+  // In a dump without classes, a pending claim gets the stand-in class and so never races a later claim.
+  const hasClasses = known.size > 0;
   const added = given.filter((each) => each.kind !== "PersistentVolumeClaim" || isNew(each)).flatMap(claimsOf);
   const candidates = [...pending, ...hasClasses ? early : added.filter(mayWantOne)];
   const compete = candidates.length > 1 && candidates.some(({ spec }) => !spec?.volumeName);
