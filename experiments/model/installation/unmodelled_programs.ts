@@ -9,7 +9,7 @@ import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { claimKeysWithStandInClass, isStandIn, isStorageObject, standInClass } from "../volumes.ts";
+import { claimKeysWithStandInClass, isStandIn, isStorageObject } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
