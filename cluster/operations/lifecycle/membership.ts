@@ -2,7 +2,7 @@
 import type { Platform } from "../../../platform/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { createLiveControl } from "../control/mod.ts";
-import { clusterPaths, dataDirectory } from "../../directory/mod.ts";
+import { clusterPaths, dataDirectory, requireSpec } from "../../directory/mod.ts";
 import type { ClusterSpec } from "../../model/mod.ts";
 
 /** @throws CliError if this machine has been removed from the cluster */
@@ -39,5 +39,7 @@ export async function refreshRosterBeforeStart(
  */
 export async function confirmMembership(spec: ClusterSpec, platform: Platform): Promise<void> {
   const { fetchOtherRosters, withRoster } = await import("../machines/mod.ts");
-  requireMembership((await fetchOtherRosters(spec, platform)).reduce(withRoster, spec));
+  const rosters = await fetchOtherRosters(spec, platform);
+  const current = await requireSpec(spec.name, platform.disk);
+  requireMembership(rosters.reduce(withRoster, current));
 }

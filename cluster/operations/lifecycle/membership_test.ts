@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import { requireSpec, writeSpec } from "../../directory/mod.ts";
 import { changeRoster } from "../machines/mod.ts";
 import { operationTest, threeMachines } from "../testing.ts";
 import { confirmMembership } from "./membership.ts";
@@ -7,13 +8,23 @@ operationTest(
   "a ready machine is refused if any machine that responds has a roster without it",
   threeMachines,
   async (cluster) => {
+    await writeSpec(cluster.directory, cluster.spec, cluster.platform.disk);
     await confirmMembership(cluster.spec, cluster.platform);
     await changeRoster(cluster.api.client, ({ roster }) => ({
       roster: { ...roster, machines: roster.machines.filter(({ id }) => id !== "a") },
     }));
     cluster.unreachable.add("b");
-    const files = cluster.home.files();
     await assert.rejects(confirmMembership(cluster.spec, cluster.platform), /no longer belongs to cluster "a"/);
-    assert.deepEqual(cluster.home.files(), files);
+    assert.equal((await requireSpec("a", cluster.platform.disk)).isRemoved, undefined);
+  },
+);
+
+operationTest(
+  "a ready machine that has stored its removal is refused although no machine responds",
+  threeMachines,
+  async (cluster) => {
+    cluster.unreachable.add("b").add("c");
+    await writeSpec(cluster.directory, { ...cluster.spec, isRemoved: true }, cluster.platform.disk);
+    await assert.rejects(confirmMembership(cluster.spec, cluster.platform), /no longer belongs to cluster "a"/);
   },
 );

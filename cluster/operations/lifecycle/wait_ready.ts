@@ -112,7 +112,7 @@ export async function waitReadyOrAlarmed(
   const isServing = () => platform.client.list(nodeResource, { limit: 1 }).then(() => true, () => false);
   for (let earlier = false;;) {
     const isSettled = await raceTimeout(platform.timers, alarmCheckMs, settled, () => false);
-    // A removed machine that could not reach the others before its start stops its components once it does.
+    // A machine may learn of its removal only after its start, and then stops the components that are awaited here.
     requireMembership(await requireSpec(spec.name, platform.disk));
     const problems = await storeAlarmProblems(spec, platform);
     const [first] = problems;
