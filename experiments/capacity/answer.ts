@@ -66,21 +66,25 @@ function waitingPodsOf({ added, applied }: CapacityScenario, pods: readonly Judg
 }
 
 /**
- * The simulation places these pods before the application's. The scheduler may retry an unschedulable one only minutes
- * later, and a claim whose class the dump lacks may never get its volume.
+ * The simulation places other workloads' pending pods before the application's. The scheduler may retry an
+ * unschedulable one only minutes later, and a pod with a claim of the stand-in class may start elsewhere or never.
  */
 function unblockedPodRemarks({ applied, contents }: CapacityScenario, pods: readonly JudgedPod[]): Remark[] {
-  const withoutClass = claimKeysWithStandInClass(contents.objects);
-  function mayStillWait({ pod }: ClusterPod): boolean {
-    const isUnschedulable = pod.status?.conditions
-      ?.some(({ type, status }) => type === "PodScheduled" && status === "False");
-    return claimKeysOf(pod).some((key) => isUnschedulable || withoutClass.has(key));
-  }
-  const unblocked = pods.filter(({ outcome, source }) =>
-    outcome === "placed" && !applied.has(ownerText(source.owner)) && mayStillWait(source)
+  const withStandInClass = claimKeysWithStandInClass(contents.objects);
+  const placed = pods.filter(({ outcome }) => outcome === "placed").map(({ source }) => source)
+    .filter(({ pod, owner }) => !applied.has(ownerText(owner)) && claimKeysOf(pod).length > 0);
+  const { guessed = [], known = [] } = Object.groupBy(
+    placed,
+    ({ pod }) => claimKeysOf(pod).some((key) => withStandInClass.has(key)) ? "guessed" : "known",
   );
-  return remarkOn("fits", "neighbour-placed-first", new Set(unblocked.map(({ source }) => ownerText(source.owner))))
-    .map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+  const unschedulable = known.filter(({ pod }) =>
+    pod.status?.conditions?.some(({ type, status }) => type === "PodScheduled" && status === "False")
+  );
+  const ownersOf = (all: readonly ClusterPod[]) => new Set(all.map(({ owner }) => ownerText(owner)));
+  return [
+    ...remarkOn("fits", "neighbour-placed-first", ownersOf(unschedulable)),
+    ...remarkOn("fits", "neighbour-storage-lacking", ownersOf(guessed)),
+  ].map((each) => ({ ...each, doubtsRefusal: "of pods" }));
 }
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {

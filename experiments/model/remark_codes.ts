@@ -43,6 +43,7 @@ export type PlainCode =
   | "rollout-may-stick"
   | "neighbour-may-start"
   | "neighbour-placed-first"
+  | "neighbour-storage-lacking"
   | "neighbour-may-get-volume"
   | "may-free-room"
   | "neighbour-lacks-pods"

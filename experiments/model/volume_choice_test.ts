@@ -188,7 +188,9 @@ Deno.test("a refusal is doubted if another workload's pods take the room only be
   ]);
   const own = [volume("w", { storageClassName: "" }), claim("a", { storageClassName: "", volumeName: "w" })];
   assert.equal(await verdictFor([atOnce, ...filling], own), "fits");
-  assert.equal(await verdictFor(filling, own), "unknown");
+  const { verdict, remarks = [] } = answerIn(await outcomeFor(filling, own));
+  assert.equal(verdict, "unknown");
+  assert.deepEqual(remarks.find(({ code }) => code === "neighbour-storage-lacking")?.objects, ["pod/n0", "pod/n1"]);
   // With their volumes, the scheduler places these pods as soon as it sees them.
   assert.equal(await verdictFor([waiting, volume("u"), volume("v"), ...filling], own), "does not fit");
 });

@@ -95,7 +95,7 @@ export function isStandIn({ spec }: Readonly<PersistentVolume>): boolean {
   return spec?.csi?.driver === standInClass.provisioner;
 }
 
-/** Returns the keys of the claims that have got the stand-in class, because the input lacks their own. */
+/** A claim gets the stand-in class if the input lacks the claim, its class or its volume. */
 export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<string> {
   const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
   return new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));

@@ -180,6 +180,12 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("These other workloads have pending pods that use claims and now find a node, before or after yours"),
     "Ask again with a new dump when they have started, which can take five minutes.",
   ),
+  "neighbour-storage-lacking": withAdvice(
+    listing(
+      "The pending pods of these other workloads take room, but the dump does not show whether they get a volume",
+    ),
+    "Add pvc, pv and storageclasses to the dump.",
+  ),
   "neighbour-may-get-volume": withAdvice(
     listing(
       "These claims of other workloads may get a volume at any time, and their pods may then take the room that yours need",
