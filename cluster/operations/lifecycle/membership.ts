@@ -40,6 +40,7 @@ export async function refreshRosterBeforeStart(
 export async function confirmMembership(spec: ClusterSpec, platform: Platform): Promise<void> {
   const { fetchOtherRosters, withRoster } = await import("../machines/mod.ts");
   const rosters = await fetchOtherRosters(spec, platform);
+  // The spec is read after the requests, so that a removal that was stored meanwhile counts.
   const current = await requireSpec(spec.name, platform.disk);
   requireMembership(rosters.reduce(withRoster, current));
 }

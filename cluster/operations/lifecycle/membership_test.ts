@@ -14,8 +14,11 @@ operationTest(
       roster: { ...roster, machines: roster.machines.filter(({ id }) => id !== "a") },
     }));
     cluster.unreachable.add("b");
+    const files = cluster.home.files();
+    const stored = await requireSpec("a", cluster.platform.disk);
     await assert.rejects(confirmMembership(cluster.spec, cluster.platform), /no longer belongs to cluster "a"/);
-    assert.equal((await requireSpec("a", cluster.platform.disk)).isRemoved, undefined);
+    assert.deepEqual(cluster.home.files(), files);
+    assert.deepEqual(await requireSpec("a", cluster.platform.disk), stored);
   },
 );
 
