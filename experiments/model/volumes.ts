@@ -95,7 +95,7 @@ export function isStandIn({ spec }: Readonly<PersistentVolume>): boolean {
   return spec?.csi?.driver === standInClass.provisioner;
 }
 
-/** A claim gets the stand-in class if the input lacks the claim, its class or its volume. */
+/** Returns the keys of the claims that have {@linkcode standInClass}, and so get a volume that the input lacks. */
 export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<string> {
   const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
   return new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));

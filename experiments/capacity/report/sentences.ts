@@ -184,7 +184,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing(
       "The pending pods of these other workloads take room, but the dump does not show whether they get a volume",
     ),
-    "Add pvc, pv and storageclasses to the dump.",
+    "Add their claims, volumes and StorageClasses to the dump.",
   ),
   "neighbour-may-get-volume": withAdvice(
     listing(
