@@ -46,7 +46,7 @@ export class Quotas {
 
   constructor(objects: readonly KubeObject[], { present, reported, ended }: QuotaUsers) {
     const statuses = new Map(reported.map((each) => [keyOf(each), each.status?.used]));
-    const presentBy = Map.groupBy(present, namespaceOf);
+    const presentBy = Map.groupBy(withoutRepeatedClaims(present), namespaceOf);
     const endedBy = Map.groupBy(ended, namespaceOf);
     const quotas = ofKind<ResourceQuota>(objects, "ResourceQuota").map((quota) => {
       const counted = usageIn(quota, presentBy.get(namespaceOf(quota)));
@@ -124,6 +124,14 @@ export class Quotas {
       this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));
     });
   }
+}
+
+/** A cluster's contents have a claim as the input states it, and may have it again as the simulation binds it. */
+function withoutRepeatedClaims(objects: readonly KubeObject[]): KubeObject[] {
+  const first = new Map<string, KubeObject>();
+  return objects.filter((each) =>
+    each.kind !== "PersistentVolumeClaim" || first.getOrInsert(keyOf(each), each) === each
+  );
 }
 
 export function usageIn(quota: ResourceQuota, objects: readonly KubeObject[] = []): Map<string, Quantity> {
