@@ -149,6 +149,7 @@ export async function installApplication(
     },
   );
   const conflicts = conflictsOf({ given, updates: [...objectUpdates.values()], immutable }, cluster, rules, release);
+  const replaced = new Set(whole.contents.replaced);
   const added = whole.contents.pods.filter((each) => each.isNew && names.has(ownerText(each.owner)));
   const newPods = new Map<string, Pod[]>();
   for (const [{ owner }, pod] of whole.successors) newPods.getOrInsert(ownerText(owner), []).push(pod);
@@ -232,7 +233,8 @@ export async function installApplication(
       ...injectionRemarks(given, contents.pods),
       ...injectedFieldRemarks(contents.pods, [
         ...added,
-        ...[...whole.successors].map(([each, pod]) => ({ ...each, pod })),
+        // The successor of a replaced pod is among the added pods, which show whether the API refuses it.
+        ...[...whole.successors].flatMap(([each, pod]) => replaced.has(each) ? [] : { ...each, pod }),
       ]),
       ...remarkOn("unknown", "quota-full-if-new", whole.unsure),
       ...[
