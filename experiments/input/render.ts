@@ -10,7 +10,11 @@ import type { RenderOptions, SourceObjects } from "./types.ts";
 import { helmValuesOf } from "./values_files.ts";
 
 /** A hint leaves out the `details` of a command, which are too long to type or may hold a password. */
-type Renderer = Command & { readonly details?: readonly string[] };
+type Renderer = Command & {
+  readonly details?: readonly string[];
+  /** A hint shows this in place of the details that the user has given, and must add again. */
+  readonly placeholder?: string;
+};
 
 /** Kubernetes 1.26 removed the last beta version of a workload or an autoscaler. */
 const firstMinorWithoutBetas = 26;
@@ -37,7 +41,8 @@ export async function renderChart(path: string, options: RenderOptions): Promise
     const what = `${path} is a Helm chart${
       version === clusterVersion ? ` for a cluster whose kubelets run ${version}` : ""
     }`;
-    return render(what, [{ program: "helm", args, details, input }]);
+    const hasAssignments = set.length + setString.length > 0;
+    return render(what, [{ program: "helm", args, details, input, ...hasAssignments && { placeholder: "--set ..." } }]);
   }
   let text = await renderFor(clusterVersion ?? defaultKubernetesVersion);
   // An old cluster must still meet the chart's `kubeVersion`, but it would get versions of kinds that cannot be read.
@@ -96,7 +101,8 @@ function neutralEnvironment(): Record<string, string> {
 
 /** Runs the first command whose program is installed. @param what a sentence that says why it is needed */
 async function render(what: string, commands: readonly [Renderer, ...Renderer[]]): Promise<string> {
-  for (const { program, args, details = [], input } of commands) {
+  for (const renderer of commands) {
+    const { program, args, details = [], input } = renderer;
     const found = await findOnPath(program);
     if (found === null) continue;
     const command = { program: found, args: [...args, ...details], env: neutralEnvironment(), input };
@@ -106,7 +112,7 @@ async function render(what: string, commands: readonly [Renderer, ...Renderer[]]
     throw usageError(`${what}, and ${program} ${args[0]} fails: ${withoutQuotedValues(stderr.trim())}`, {
       hint: /requires kubeVersion/.test(stderr)
         ? "choose a version of the chart that supports this version of Kubernetes"
-        : `${flags}, pipe it in and give - as the file: ${commandText({ program, args })} | ...`,
+        : `${flags}, pipe it in and give - as the file: ${commandText(renderer)} | ...`,
     });
   }
   const [first] = commands;
@@ -125,6 +131,6 @@ function withoutQuotedValues(error: string): string {
     .replace(/(?<=failed parsing --set data: ).*/s, "it is not KEY=VALUE; a comma within a value needs a backslash");
 }
 
-function commandText({ program, args }: Command): string {
-  return [program, ...args.map(shownWord)].join(" ");
+function commandText({ program, args, placeholder }: Renderer): string {
+  return [program, ...args.map(shownWord), ...placeholder === undefined ? [] : [placeholder]].join(" ");
 }
