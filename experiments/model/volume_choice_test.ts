@@ -30,6 +30,11 @@ const atOnce = classOf("Immediate");
 const waiting = classOf("WaitForFirstConsumer");
 const mounting = (name: string) => requesting(1, { volumes: [{ name, persistentVolumeClaim: { claimName: name } }] });
 const waitingPod = objectOf("v1", "Pod", "old", { spec: mounting("old"), status: { phase: "Pending" } });
+/** A dump with these kinds is taken to have asked for the volumes too. */
+const inEveryCluster = [
+  objectOf("v1", "ServiceAccount", "default"),
+  objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
+];
 
 function outcomeFor(cluster: readonly object[], manifests: readonly object[]): Promise<BenchOutcome> {
   const files = { "app.yaml": [...manifests, workload("Deployment", "a", 1, mounting("a"))] };
@@ -75,7 +80,7 @@ Deno.test("a claim is doubted if another workload's pending claim could get its 
   const reserved = volume("v", { claimRef: { namespace: "default", name: "a" } });
   assert.equal(await verdictFor(cluster, [reserved, claim("a", { volumeName: "v" })]), "fits");
   assert.equal(await verdictFor([waiting, unused, volume("v")], [claim("a")]), "fits");
-  assert.equal(await verdictFor(cluster, [claim("a")]), "does not fit");
+  assert.equal(await verdictFor([...cluster, ...inEveryCluster], [claim("a")]), "does not fit");
 });
 
 Deno.test("a claim is doubted if its provisioner may be faster than a new volume", async () => {
@@ -340,4 +345,20 @@ Deno.test("a pending claim is doubted if the dump has static volumes, but no cla
   const used = { ...claim("old", { volumeName: "absent" }), status: { phase: "Bound" } };
   assert.equal(await verdictFor([atOnce, used], [volume("v"), claim("a")]), "fits");
   assert.equal(await verdictFor([volume("v")], [claim("a")]), "fits");
+});
+
+Deno.test("a dump that leaves out its static volumes gives no firm verdict that the whole dump contradicts", async () => {
+  const seen = new Set<string>();
+  for (const seed of seedRange(1, 20)) {
+    const choose = chooser(seed);
+    const storageClass = choose(atOnce, waiting);
+    const storageClassName = choose("own", "own", "");
+    const volumes = choose([], ["v"], ["v"]).map((name) => volume(name, { storageClassName }));
+    const added = [claim("a", { storageClassName, volumeName: choose(undefined, undefined, "v") })];
+    const whole = await verdictFor([storageClass, ...volumes, ...inEveryCluster], added);
+    assert.equal(whole, volumes.length > 0 ? "fits" : "does not fit", `seed ${seed}`);
+    assert.equal(await verdictFor([storageClass], added), "unknown", `seed ${seed}`);
+    seen.add(whole);
+  }
+  assert.equal(seen.size, 2);
 });

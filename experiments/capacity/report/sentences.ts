@@ -31,7 +31,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "quota-full-if-new": withAdvice(
     listing("A quota has no room for these, unless the cluster has them already"),
-    "Look for them with kubectl get. A Secret named sh.helm.release is Helm's record of a revision, and always new.",
+    "Look for them with kubectl get, or add their kinds to the dump. A Secret named sh.helm.release is Helm's record of a revision, and always new.",
   ),
   "quota-counts-finished": withAdvice(
     listing("A quota may refuse pods or Jobs later, because it also counts the finished ones of these"),
@@ -489,9 +489,12 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "storage-class-lacking": withAdvice(
     listing("Unbound claims that need a StorageClass, of which the input has none"),
-    "Add storageclasses to the dump.",
+    "Add storageclasses and persistentvolumes to the dump.",
   ),
-  "volume-lacking": listing("These need a PersistentVolume that exists, of which the input has none"),
+  "volume-lacking": withAdvice(
+    listing("These need a PersistentVolume that exists, of which the input has none"),
+    "Add persistentvolumes to the dump, or create the volumes first if the cluster has none.",
+  ),
 
   // Scheduling
   "scheduler-unseen": listing("Schedulers that have placed no pod of the cluster, and may not run", itemAlone),

@@ -1,15 +1,16 @@
 /** Names what the application needs from programs that a simulation replaces: schedulers, gates and provisioners. */
-import type { PersistentVolume, PersistentVolumeClaim, RoleBinding } from "../../../api/gen/types.ts";
+import type { PersistentVolume, PersistentVolumeClaim, RoleBinding, StorageClass } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { bindingAnnotations, claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
+import { noProvisioner } from "../../objects/attachment.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { grants } from "../../objects/rights.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { claimKeysWithStandInClass, isStandIn, isStorageObject } from "../volumes.ts";
+import { byKey, claimKeysWithStandInClass, isStandIn, isStorageObject } from "../volumes.ts";
 
 /** @param known the names of the profiles that are asked */
 export function schedulerRemarks(
@@ -70,17 +71,24 @@ export function storageRemarks(
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
+  const unprovisioned = hasVolumes || isThorough
+    ? []
+    : claimsWithoutProvisioner(after).filter((each) => !present.has(nameOf(each)));
   const mayLackProvisioner = ofKind<PersistentVolume>(objects, "PersistentVolume").some(isStatic);
   const verdict = isThorough || mayLackProvisioner ? "unknown" : "fits";
   return [
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
-    ...remarkOn(
-      verdict,
-      "volume-lacking",
-      withoutVolume.map(nameOf),
-    ),
+    ...remarkOn(verdict, "volume-lacking", new Set([...withoutVolume, ...unprovisioned].map(nameOf)))
+      .map((each): Remark => isThorough ? each : { ...each, doubtsRefusal: "of pods" }),
   ];
+}
+
+/** Returns the claims whose class has no provisioner, so that they need a static volume. */
+function claimsWithoutProvisioner(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
+  const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
+  return ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")
+    .filter((each) => classes.get(storageClassNameOf(each) ?? "")?.provisioner === noProvisioner);
 }
 
 /** Returns whether a volume of the dump was made by hand, and not by a provisioner. */
