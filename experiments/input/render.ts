@@ -12,8 +12,8 @@ import { helmValuesOf } from "./values_files.ts";
 /** A hint leaves out the `details` of a command, which are too long to type or may hold a password. */
 type Renderer = Command & {
   readonly details?: readonly string[];
-  /** A hint shows this in place of the details that the user has given, and must add again. */
-  readonly placeholder?: string;
+  /** A hint shows these in place of the details that the user has given, and must add again. */
+  readonly placeholders?: readonly string[];
 };
 
 /** Kubernetes 1.26 removed the last beta version of a workload or an autoscaler. */
@@ -41,8 +41,8 @@ export async function renderChart(path: string, options: RenderOptions): Promise
     const what = `${path} is a Helm chart${
       version === clusterVersion ? ` for a cluster whose kubelets run ${version}` : ""
     }`;
-    const hasAssignments = set.length + setString.length > 0;
-    return render(what, [{ program: "helm", args, details, input, ...hasAssignments && { placeholder: "--set ..." } }]);
+    const placeholders = [...set.length > 0 ? ["--set ..."] : [], ...setString.length > 0 ? ["--set-string ..."] : []];
+    return render(what, [{ program: "helm", args, details, input, placeholders }]);
   }
   let text = await renderFor(clusterVersion ?? defaultKubernetesVersion);
   // An old cluster must still meet the chart's `kubeVersion`, but it would get versions of kinds that cannot be read.
@@ -131,6 +131,6 @@ function withoutQuotedValues(error: string): string {
     .replace(/(?<=failed parsing --set data: ).*/s, "it is not KEY=VALUE; a comma within a value needs a backslash");
 }
 
-function commandText({ program, args, placeholder }: Renderer): string {
-  return [program, ...args.map(shownWord), ...placeholder === undefined ? [] : [placeholder]].join(" ");
+function commandText({ program, args, placeholders = [] }: Renderer): string {
+  return [program, ...args.map(shownWord), ...placeholders].join(" ");
 }

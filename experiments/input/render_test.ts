@@ -14,5 +14,6 @@ Deno.test("the command in a hint shows that it needs the assignments of --set, b
   const hint = await hintFor({ set: ["password=hunter2"] });
   assert.match(hint, /helm template .* --set \.\.\. [|>]/);
   assert.doesNotMatch(hint, /hunter2/);
+  assert.match(await hintFor({ setString: ["tag=1"] }), /--namespace=default --set-string \.\.\. [|>]/);
   assert.match(await hintFor({}), /helm template .* --namespace=default [|>]/);
 });
