@@ -1,6 +1,6 @@
 /** `tests/soak/installation_test.ts` compares such choices with Kubernetes's. */
 import assert from "node:assert/strict";
-import { node, objectOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { chooser } from "../../tests/kit/random.ts";
 import { seedRange } from "../../tests/kit/seeds.ts";
 import { answerIn, benchOn, type BenchOutcome } from "../bench/test_cluster.ts";
@@ -347,18 +347,30 @@ Deno.test("a pending claim is doubted if the dump has static volumes, but no cla
   assert.equal(await verdictFor([volume("v")], [claim("a")]), "fits");
 });
 
-Deno.test("a dump that leaves out its static volumes gives no firm verdict that the whole dump contradicts", async () => {
-  const seen = new Set<string>();
-  for (const seed of seedRange(1, 20)) {
-    const choose = chooser(seed);
-    const storageClass = choose(atOnce, waiting);
-    const storageClassName = choose("own", "own", "");
-    const volumes = choose([], ["v"], ["v"]).map((name) => volume(name, { storageClassName }));
-    const added = [claim("a", { storageClassName, volumeName: choose(undefined, undefined, "v") })];
-    const whole = await verdictFor([storageClass, ...volumes, ...inEveryCluster], added);
-    assert.equal(whole, volumes.length > 0 ? "fits" : "does not fit", `seed ${seed}`);
-    assert.equal(await verdictFor([storageClass], added), "unknown", `seed ${seed}`);
-    seen.add(whole);
+Deno.test("a dump that may have left out its static volumes gives no firm refusal", async () => {
+  for (const storageClassName of ["own", "", "without-object"]) {
+    for (const added of [claim("a", { storageClassName }), claim("a", { storageClassName, volumeName: "v" })]) {
+      const verdicts = [];
+      for (const others of [[volume("v", { storageClassName })], inEveryCluster, []]) {
+        verdicts.push(await verdictFor([waiting, ...others], [added]));
+      }
+      assert.deepEqual(verdicts, ["fits", "does not fit", "unknown"], JSON.stringify(added));
+    }
   }
-  assert.equal(seen.size, 2);
+});
+
+Deno.test("a StatefulSet that grows gets no firm refusal if the dump may have left out its static volumes", async () => {
+  for (const storageClassName of ["own", ""]) {
+    const volumeClaimTemplates = [claim("data", { storageClassName })];
+    const sized = (replicas: number) =>
+      workload("StatefulSet", "db", replicas, requesting(1), { volumeClaimTemplates });
+    const cluster = [node("n0"), waiting, sized(1), ...podsOf("StatefulSet", "db", ["n0"], mounting("data-db-0"))];
+    const verdicts = [];
+    for (const others of [[volume("v", { storageClassName })], []]) {
+      const files = { "app.yaml": [sized(2)] };
+      const outcome = await benchOn([...cluster, ...others], (at) => ({ add: [`${at}/app.yaml`] }), files);
+      verdicts.push(answerIn(outcome).verdict);
+    }
+    assert.deepEqual(verdicts, ["fits", "unknown"], `class "${storageClassName}"`);
+  }
 });

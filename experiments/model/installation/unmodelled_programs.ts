@@ -71,7 +71,7 @@ export function storageRemarks(
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
   // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
   const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
-  const unprovisioned = hasVolumes || isThorough
+  const unprovisioned = hasVolumes || isThorough || !hasClasses
     ? []
     : claimsWithoutProvisioner(after).filter((each) => !present.has(nameOf(each)));
   const mayLackProvisioner = ofKind<PersistentVolume>(objects, "PersistentVolume").some(isStatic);
@@ -80,15 +80,15 @@ export function storageRemarks(
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
     ...remarkOn(verdict, "volume-lacking", new Set([...withoutVolume, ...unprovisioned].map(nameOf)))
-      .map((each): Remark => isThorough ? each : { ...each, doubtsRefusal: "of pods" }),
+      .map((each): Remark => unprovisioned.length > 0 ? { ...each, doubtsRefusal: "of pods" } : each),
   ];
 }
 
-/** Returns the claims whose class has no provisioner, so that they need a static volume. */
+/** Returns the claims whose class is empty, missing or without a provisioner, so that they need a static volume. */
 function claimsWithoutProvisioner(objects: readonly KubeObject[]): PersistentVolumeClaim[] {
   const classes = byKey(ofKind<StorageClass>(objects, "StorageClass"));
   return ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")
-    .filter((each) => classes.get(storageClassNameOf(each) ?? "")?.provisioner === noProvisioner);
+    .filter((each) => (classes.get(storageClassNameOf(each) ?? "")?.provisioner ?? noProvisioner) === noProvisioner);
 }
 
 /** Returns whether a volume of the dump was made by hand, and not by a provisioner. */

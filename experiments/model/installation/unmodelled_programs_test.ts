@@ -42,12 +42,15 @@ Deno.test("another scheduler is in doubt unless it is asked, has bound a pod, or
 
 Deno.test("a new claim lacks a class or a volume if the input lists none, which is a doubt in a thorough dump", () => {
   const claim = (spec: object = {}) => objectOf("v1", "PersistentVolumeClaim", "data", { spec });
+  const disks = objectOf("storage.k8s.io/v1", "StorageClass", "a", { provisioner: "example.org/disks" });
   const noClass = ["fits: storage-class-lacking"];
   const noVolume = ["fits: volume-lacking"];
   const cases: [given: KubeObject[], listedKinds: string[], expected: string[]][] = [
     [[claim()], [], noClass],
-    [[claim()], ["StorageClass"], []],
-    [[claim(), objectOf("storage.k8s.io/v1", "StorageClass", "a")], [], ["fits: taken-as-new"]],
+    [[claim()], ["StorageClass"], noVolume],
+    [[claim()], ["StorageClass", "PersistentVolume"], []],
+    [[claim()], ["StorageClass", "PriorityClass", "ServiceAccount"], []],
+    [[claim({ storageClassName: "a" }), disks], [], ["fits: taken-as-new"]],
     [[claim()], ["PriorityClass"], noClass],
     [[claim()], ["PriorityClass", "ServiceAccount"], ["unknown: storage-class-lacking"]],
     [[claim({ volumeName: "a" })], [], noVolume],
