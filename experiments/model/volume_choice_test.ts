@@ -374,3 +374,11 @@ Deno.test("a StatefulSet that grows gets no firm refusal if the dump may have le
     assert.deepEqual(verdicts, ["fits", "unknown"], `class "${storageClassName}"`);
   }
 });
+
+Deno.test("a claim whose volume the dump may have left out is not refused for its class's topology", async () => {
+  const allowedTopologies = [{ matchLabelExpressions: [{ key: hostLabel, values: ["gone"] }] }];
+  const elsewhere = { ...waiting, provisioner: "example.org/disks", allowedTopologies };
+  const added = [claim("a", { volumeName: "v" })];
+  assert.equal(await verdictFor([elsewhere, volume("v")], added), "fits");
+  assert.equal(await verdictFor([elsewhere], added), "unknown");
+});

@@ -80,7 +80,7 @@ export function storageRemarks(
     ...remarkOn("fits", "taken-as-new", unlisted.map(nameOf)),
     ...remarkOn(verdict, "storage-class-lacking", [...withoutClass, ...pendingClaimsOf(given, contents)]),
     ...remarkOn(verdict, "volume-lacking", new Set([...withoutVolume, ...unprovisioned].map(nameOf)))
-      .map((each): Remark => unprovisioned.length > 0 ? { ...each, doubtsRefusal: "of pods" } : each),
+      .map((each): Remark => isThorough ? each : { ...each, doubtsRefusal: "of pods" }),
   ];
 }
 
