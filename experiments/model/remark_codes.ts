@@ -145,6 +145,8 @@ export type PlainCode =
   | "zone-assumed"
   | "storage-class-lacking"
   | "volume-lacking"
+  | "claims-unlisted"
+  | "claims-left-out"
   // Scheduling
   | "scheduler-unseen"
   | "scheduling-gates"

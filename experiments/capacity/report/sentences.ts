@@ -495,6 +495,14 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("These need a PersistentVolume that exists, of which the input has none"),
     "Add persistentvolumes to the dump, or create the volumes first if the cluster has none.",
   ),
+  "claims-unlisted": withAdvice(
+    listing("The input has no claims, so these are taken to be new, although they may exist and have a volume"),
+    "To check that, add pvc to the dump.",
+  ),
+  "claims-left-out": withAdvice(
+    listing("The cluster has claims that the input lacks, which decide the volumes or the quota of these"),
+    "Add pvc to the dump.",
+  ),
 
   // Scheduling
   "scheduler-unseen": listing("Schedulers that have placed no pod of the cluster, and may not run", itemAlone),

@@ -38,6 +38,7 @@ import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
+import { unlistedClaimRemarks } from "./unlisted_claims.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { unservedRemarks } from "./unserved.ts";
@@ -283,6 +284,7 @@ export async function installApplication(
       }, api),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
+      ...unlistedClaimRemarks(given, standIns, contents, whole.contents.objects),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
       ...custom,
       ...onUpdates,

@@ -69,8 +69,7 @@ export function storageRemarks(
     claimsOf(each).some(({ spec }) => spec?.volumeName || spec?.selector || spec?.storageClassName === "")
   );
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
-  // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
-  const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
+  const isThorough = isThoroughDump(listedKinds);
   const unprovisioned = hasVolumes || isThorough || !hasClasses
     ? []
     : claimsWithoutProvisioner(after).filter((each) => !present.has(nameOf(each)));
@@ -82,6 +81,11 @@ export function storageRemarks(
     ...remarkOn(verdict, "volume-lacking", new Set([...withoutVolume, ...unprovisioned].map(nameOf)))
       .map((each): Remark => isThorough ? each : { ...each, doubtsRefusal: "of pods" }),
   ];
+}
+
+/** Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too. */
+export function isThoroughDump(listedKinds: ReadonlySet<string>): boolean {
+  return listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
 }
 
 /** Returns the claims whose class is empty, missing or without a provisioner, so that they need a static volume. */

@@ -1,0 +1,57 @@
+/** A dump without claims does not show which of the application's exist, or what a quota counts beside them. */
+import type { PersistentVolume, ResourceQuota } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import type { ClusterContents } from "../contents.ts";
+import { type Remark, remarkOn } from "../remark.ts";
+import { isStandIn } from "../volumes.ts";
+import { isThoroughDump } from "./unmodelled_programs.ts";
+
+/** The resources of a quota that claims use, in all classes or in one. */
+const claimResource = /(^|\/)(persistentvolumeclaims|requests\.storage)$/;
+
+/** @param after the cluster's objects with those of the application, its claims and its stand-ins */
+export function unlistedClaimRemarks(
+  given: readonly KubeObject[],
+  standIns: readonly KubeObject[],
+  contents: ClusterContents,
+  after: readonly KubeObject[],
+): Remark[] {
+  const { objects, listedKinds } = contents;
+  const claiming = given.filter((each) => claimsOf(each).length > 0);
+  if (listedKinds.has("PersistentVolumeClaim") || claiming.length === 0) return [];
+  const present = new Set([...objects, ...standIns].map(nameOf));
+  const created = ofKind(after, "PersistentVolumeClaim").filter((each) => !present.has(nameOf(each)));
+  const boundClaims = ofKind<PersistentVolume>(objects, "PersistentVolume")
+    .filter((each) => each.status?.phase === "Bound" && !isStandIn(each))
+    .map(({ spec }) => ({
+      metadata: { namespace: spec?.claimRef?.namespace ?? "", name: spec?.claimRef?.name ?? "" },
+    }));
+  const boundKeys = new Set(boundClaims.map(keyOf));
+  const withClaims = namespacesWithClaims(contents).union(new Set(boundClaims.map(namespaceOf)));
+  const limiting = ofKind<ResourceQuota>([...objects, ...given], "ResourceQuota")
+    .filter(({ spec }) => Object.keys(spec?.hard ?? {}).some((name) => claimResource.test(name)));
+  const miscounted = withClaims.intersection(new Set(limiting.map(namespaceOf)));
+  const doubted = [
+    ...[...created, ...ofKind(given, "PersistentVolumeClaim")].filter((each) => boundKeys.has(keyOf(each))),
+    ...claiming.filter((each) => miscounted.has(namespaceOf(each))),
+  ];
+  if (doubted.length === 0) {
+    return isThoroughDump(listedKinds) ? [] : remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
+  }
+  // An ephemeral claim is made anew for its pod, so the missing claims cannot undo its refusal.
+  const doubtsRefusal = doubted.some(({ kind }) => kind === "PersistentVolumeClaim" || kind === "StatefulSet");
+  return remarkOn("unknown", "claims-left-out", new Set(doubted.map(nameOf)))
+    .map((each) => ({ ...each, doubtsRefusal }));
+}
+
+/** Returns the namespaces in which a pod with a node mounts a claim, or a quota counts one. */
+function namespacesWithClaims({ objects, pods }: ClusterContents): Set<string> {
+  const mounting = pods.filter(({ pod, from }) => from !== null && claimKeysOf(pod).length > 0).map(({ pod }) => pod);
+  const counting = ofKind<ResourceQuota>(objects, "ResourceQuota").filter(({ status }) =>
+    Object.entries(status?.used ?? {}).some(([name, amount]) => claimResource.test(name) && amount !== "0")
+  );
+  return new Set([...mounting, ...counting].map(namespaceOf));
+}
