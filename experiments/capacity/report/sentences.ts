@@ -496,12 +496,12 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Add persistentvolumes to the dump, or create the volumes first if the cluster has none.",
   ),
   "claims-unlisted": withAdvice(
-    listing("The input has no claims, so these are taken to be new, although they may exist and have a volume"),
-    "To check that, add pvc to the dump.",
+    listing("The input has no claims, so these are taken to be new, and a new quota is taken to count no others"),
+    "To check that, add pvc and pv to the dump.",
   ),
   "claims-left-out": withAdvice(
     listing("The cluster has claims that the input lacks, which decide the volumes or the quota of these"),
-    "Add pvc to the dump.",
+    "Add pvc and pv to the dump.",
   ),
 
   // Scheduling

@@ -39,7 +39,8 @@ export function unlistedClaimRemarks(
     ...claiming.filter((each) => miscounted.has(namespaceOf(each))),
   ];
   if (doubted.length === 0) {
-    return isThoroughDump(listedKinds) ? [] : remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
+    const seemsWhole = isThoroughDump(listedKinds) && withClaims.size === 0;
+    return seemsWhole ? [] : remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
   }
   // An ephemeral claim is made anew for its pod, so the missing claims cannot undo its refusal.
   const doubtsRefusal = doubted.some(({ kind }) => kind === "PersistentVolumeClaim" || kind === "StatefulSet");

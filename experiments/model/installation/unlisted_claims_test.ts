@@ -62,7 +62,8 @@ Deno.test("a dump without its claims gives no firm verdict that the whole dump c
         const manifests = [...newQuotas, database(2)];
         const whole = await answerFor([...partial, ...claims], manifests);
         const { verdict } = await answerFor(partial, manifests);
-        assert.ok([whole.verdict, "unknown"].includes(verdict), JSON.stringify({ retainedOn, free, manifests }));
+        const description = JSON.stringify({ retainedOn, free, presentQuotas, newQuotas });
+        assert.ok([whole.verdict, "unknown"].includes(verdict), description);
         seen.add(verdict);
       }
     }
@@ -83,4 +84,15 @@ Deno.test("an answer names the claims that it takes to be new because the dump h
   assert.equal(verdict, "fits");
   const named = remarks.find(({ code }) => code === "claims-unlisted")?.objects;
   assert.deepEqual(named, ["persistentvolumeclaim/data-db-1"]);
+});
+
+Deno.test("a dump of many kinds is taken to have all claims, unless its pods mount one that it lacks", async () => {
+  const many = [
+    classOf("example.org/disks"),
+    objectOf("v1", "ServiceAccount", "default"),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
+  ];
+  const namesClaims = async (cluster: readonly object[]) =>
+    (await answerFor([...cluster, ...many], [database(2)])).remarks?.some(({ code }) => code === "claims-unlisted");
+  assert.deepEqual([await namesClaims([node("n")]), await namesClaims(running)], [false, true]);
 });

@@ -83,7 +83,7 @@ export function storageRemarks(
   ];
 }
 
-/** Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too. */
+/** Returns whether a dump has probably asked for storage too, because it has kinds that every cluster has. */
 export function isThoroughDump(listedKinds: ReadonlySet<string>): boolean {
   return listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
 }
