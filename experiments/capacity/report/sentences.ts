@@ -496,8 +496,8 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Add persistentvolumes to the dump, or create the volumes first if the cluster has none.",
   ),
   "claims-unlisted": withAdvice(
-    listing("The input has no claims, so these are taken to be new, and a new quota is taken to count no others"),
-    "To check that, add pvc and pv to the dump.",
+    listing("The input has no claims, so these are taken to be new"),
+    "If the cluster has claims, add pvc and pv to the dump: they may include these, or fill a quota.",
   ),
   "claims-left-out": withAdvice(
     listing("The cluster has claims that the input lacks, which decide the volumes or the quota of these"),

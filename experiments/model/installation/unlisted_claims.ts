@@ -7,7 +7,6 @@ import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts"
 import type { ClusterContents } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { isStandIn } from "../volumes.ts";
-import { isThoroughDump } from "./unmodelled_programs.ts";
 
 /** The resources of a quota that claims use, in all classes or in one. */
 const claimResource = /(^|\/)(persistentvolumeclaims|requests\.storage)$/;
@@ -21,7 +20,8 @@ export function unlistedClaimRemarks(
 ): Remark[] {
   const { objects, listedKinds } = contents;
   const claiming = given.filter((each) => claimsOf(each).length > 0);
-  if (listedKinds.has("PersistentVolumeClaim") || claiming.length === 0) return [];
+  const named = ofKind([...given, ...standIns], "PersistentVolumeClaim");
+  if (listedKinds.has("PersistentVolumeClaim") || claiming.length + named.length === 0) return [];
   const present = new Set([...objects, ...standIns].map(nameOf));
   const created = ofKind(after, "PersistentVolumeClaim").filter((each) => !present.has(nameOf(each)));
   const boundClaims = ofKind<PersistentVolume>(objects, "PersistentVolume")
@@ -35,13 +35,10 @@ export function unlistedClaimRemarks(
     .filter(({ spec }) => Object.keys(spec?.hard ?? {}).some((name) => claimResource.test(name)));
   const miscounted = withClaims.intersection(new Set(limiting.map(namespaceOf)));
   const doubted = [
-    ...[...created, ...ofKind(given, "PersistentVolumeClaim")].filter((each) => boundKeys.has(keyOf(each))),
+    ...[...created, ...named].filter((each) => boundKeys.has(keyOf(each))),
     ...claiming.filter((each) => miscounted.has(namespaceOf(each))),
   ];
-  if (doubted.length === 0) {
-    const seemsWhole = isThoroughDump(listedKinds) && withClaims.size === 0;
-    return seemsWhole ? [] : remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
-  }
+  if (doubted.length === 0) return remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
   // An ephemeral claim is made anew for its pod, so the missing claims cannot undo its refusal.
   const doubtsRefusal = doubted.some(({ kind }) => kind === "PersistentVolumeClaim" || kind === "StatefulSet");
   return remarkOn("unknown", "claims-left-out", new Set(doubted.map(nameOf)))

@@ -86,13 +86,20 @@ Deno.test("an answer names the claims that it takes to be new because the dump h
   assert.deepEqual(named, ["persistentvolumeclaim/data-db-1"]);
 });
 
-Deno.test("a dump of many kinds is taken to have all claims, unless its pods mount one that it lacks", async () => {
-  const many = [
+Deno.test("new claims are named even if the dump has many kinds, and shows no sign of a claim", async () => {
+  const cluster = [
+    node("n"),
     classOf("example.org/disks"),
     objectOf("v1", "ServiceAccount", "default"),
     objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
   ];
-  const namesClaims = async (cluster: readonly object[]) =>
-    (await answerFor([...cluster, ...many], [database(2)])).remarks?.some(({ code }) => code === "claims-unlisted");
-  assert.deepEqual([await namesClaims([node("n")]), await namesClaims(running)], [false, true]);
+  assert.match((await answerFor(cluster, [database(1)])).summary, /taken to be new: \S+data-db-0\. .* add pvc and pv/);
+  assert.doesNotMatch((await answerFor([...cluster, claim("other")], [database(1)])).summary, /has no claims/);
+});
+
+Deno.test("a workload is doubted if it mounts a claim that the dump lacks, and to which a volume is bound", async () => {
+  const web = workload("Deployment", "web", 1, requesting(1, { volumes: [mount] }));
+  const cluster = [node("n"), classOf("example.org/disks")];
+  assert.equal((await answerFor([...cluster, volume("v", "gone", "data-db-0")], [web])).verdict, "unknown");
+  assert.equal((await answerFor([...cluster, volume("v", "gone", "other")], [web])).verdict, "fits");
 });

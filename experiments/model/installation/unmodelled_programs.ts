@@ -69,7 +69,8 @@ export function storageRemarks(
     claimsOf(each).some(({ spec }) => spec?.volumeName || spec?.selector || spec?.storageClassName === "")
   );
   const unlisted = given.filter((each) => isStorageObject(each) && !listedKinds.has(each.kind ?? ""));
-  const isThorough = isThoroughDump(listedKinds);
+  // Every cluster has objects of these kinds. A dump that asks for even those has probably asked for storage too.
+  const isThorough = listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
   const unprovisioned = hasVolumes || isThorough || !hasClasses
     ? []
     : claimsWithoutProvisioner(after).filter((each) => !present.has(nameOf(each)));
@@ -81,11 +82,6 @@ export function storageRemarks(
     ...remarkOn(verdict, "volume-lacking", new Set([...withoutVolume, ...unprovisioned].map(nameOf)))
       .map((each): Remark => isThorough ? each : { ...each, doubtsRefusal: "of pods" }),
   ];
-}
-
-/** Returns whether a dump has probably asked for storage too, because it has kinds that every cluster has. */
-export function isThoroughDump(listedKinds: ReadonlySet<string>): boolean {
-  return listedKinds.has("PriorityClass") && listedKinds.has("ServiceAccount");
 }
 
 /** Returns the claims whose class is empty, missing or without a provisioner, so that they need a static volume. */
