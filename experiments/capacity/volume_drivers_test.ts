@@ -128,7 +128,8 @@ Deno.test("the answer names a claim whose driver the dump does not show", async 
     ...claim({ volumeName: "absent" }),
     status: { phase: "Bound" },
   }];
-  assert.equal(await answerFor(cluster), "fits: driver-assumed");
+  // Without a running pod, the dump does not show where the volume is either.
+  assert.equal(await answerFor(cluster), "unknown: driver-assumed");
   assert.equal(
     await answerFor([...cluster, ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting))]),
     "fits: driver-assumed",

@@ -147,6 +147,7 @@ export type PlainCode =
   | "volume-lacking"
   | "claims-unlisted"
   | "claims-left-out"
+  | "volume-unlocated"
   // Scheduling
   | "scheduler-unseen"
   | "scheduling-gates"

@@ -497,7 +497,11 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "claims-unlisted": withAdvice(
     listing("The input has no claims, so these are taken to be new"),
-    "If the cluster has claims, add pvc and pv to the dump: they may include these, or fill a quota.",
+    "If the cluster has claims, add pvc and pv to the dump, because these may exist already, or others may fill a quota.",
+  ),
+  "volume-unlocated": withAdvice(
+    listing("The input does not show which nodes can use the volumes of these claims"),
+    "Add pvc and pv to the dump.",
   ),
   "claims-left-out": withAdvice(
     listing("The cluster has claims that the input lacks, which decide the volumes or the quota of these"),

@@ -38,7 +38,7 @@ import { withSteps } from "./hook_stages.ts";
 import { newestKubeletOf, type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
-import { unlistedClaimRemarks } from "./unlisted_claims.ts";
+import { unlistedClaimRemarks, unlocatedVolumeRemarks } from "./unlisted_claims.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
 import { unservedRemarks } from "./unserved.ts";
@@ -285,6 +285,10 @@ export async function installApplication(
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unlistedClaimRemarks(given, standIns, contents, whole.contents.objects),
+      ...unlocatedVolumeRemarks(
+        contents,
+        whole.contents.pods.filter(({ from, owner }) => from === null && names.has(ownerText(owner))),
+      ),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
       ...custom,
       ...onUpdates,

@@ -391,13 +391,22 @@ Deno.test("a policy on new claims judges an ephemeral claim that is made again, 
 });
 
 Deno.test("a binding may keep a claim that stays from its volume only if the claim is unbound", async () => {
-  const answerFor = (rules: readonly object[], spec: object) => {
+  const answerFor = (rules: readonly object[], spec: object, ...volumes: object[]) => {
     const claim = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec });
-    return add([storageClass, ...policyOn(rules, { expression: "false" }), claim], [withClaims(1)]);
+    return add([storageClass, ...policyOn(rules, { expression: "false" }), claim, ...volumes], [withClaims(1)]);
   };
+  const volume = objectOf("v1", "PersistentVolume", "a", {
+    spec: {
+      accessModes: ["ReadWriteOnce"],
+      capacity: { storage: "1Ti" },
+      hostPath: { path: "/a" },
+      claimRef: { namespace: "default", name: "d-db-0" },
+    },
+    status: { phase: "Bound" },
+  });
   for (const rules of [rulesFor("persistentvolumeclaims"), rulesFor("persistentvolumes")]) {
     assert.match(await answerFor(rules, claimSpec), /^unknown.*not evaluated: b \(/);
-    assert.match(await answerFor(rules, { ...claimSpec, volumeName: "a" }), /^fits/);
+    assert.match(await answerFor(rules, { ...claimSpec, volumeName: "a" }, volume), /^fits/);
   }
 });
 

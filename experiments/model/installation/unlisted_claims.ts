@@ -1,12 +1,12 @@
-/** A dump without claims does not show which of the application's exist, or what a quota counts beside them. */
-import type { PersistentVolume, ResourceQuota } from "../../../api/gen/types.ts";
+/** A dump without claims or volumes does not show which of the application's exist, where, or what a quota counts. */
+import type { PersistentVolume, PersistentVolumeClaim, ResourceQuota } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
-import type { ClusterContents } from "../contents.ts";
+import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import { isStandIn } from "../volumes.ts";
+import { claimKeysWithStandInClass, isStandIn } from "../volumes.ts";
 
 /** The resources of a quota that claims use, in all classes or in one. */
 const claimResource = /(^|\/)(persistentvolumeclaims|requests\.storage)$/;
@@ -43,6 +43,25 @@ export function unlistedClaimRemarks(
   const doubtsRefusal = doubted.some(({ kind }) => kind === "PersistentVolumeClaim" || kind === "StatefulSet");
   return remarkOn("unknown", "claims-left-out", new Set(doubted.map(nameOf)))
     .map((each) => ({ ...each, doubtsRefusal }));
+}
+
+/**
+ * Doubts the claims that exist and that no pod with a node mounts, if the dump lacks them or their volumes. Nothing
+ * then shows which nodes can use them.
+ * @param unplaced the application's pods that have no node yet
+ */
+export function unlocatedVolumeRemarks({ objects, gaps }: ClusterContents, unplaced: readonly ClusterPod[]): Remark[] {
+  // The answer is already unknown, and says why, if these kinds could not be listed.
+  if (gaps.some(({ resource }) => resource === "persistentvolumes" || resource === "persistentvolumeclaims")) return [];
+  const guessed = claimKeysWithStandInClass(objects).intersection(
+    new Set(unplaced.flatMap(({ pod }) => claimKeysOf(pod))),
+  );
+  const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim").filter((each) =>
+    guessed.has(keyOf(each))
+  );
+  // A claim that the dump shows as pending has no volume yet, and `storageRemarks` names it.
+  const unbound = claims.filter(({ spec, status }) => status?.phase === "Pending" && !spec?.volumeName);
+  return remarkOn("unknown", "volume-unlocated", new Set(claims.map(nameOf)).difference(new Set(unbound.map(nameOf))));
 }
 
 /** Returns the namespaces in which a pod with a node mounts a claim, or a quota counts one. */

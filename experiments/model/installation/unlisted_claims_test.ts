@@ -103,3 +103,18 @@ Deno.test("a workload is doubted if it mounts a claim that the dump lacks, and t
   assert.equal((await answerFor([...cluster, volume("v", "gone", "data-db-0")], [web])).verdict, "unknown");
   assert.equal((await answerFor([...cluster, volume("v", "gone", "other")], [web])).verdict, "fits");
 });
+
+Deno.test("a pod that needs a node is doubted if the dump lacks its existing claim or that claim's volume", async () => {
+  const cluster = [...running, classOf("example.org/disks")];
+  const claims = [0, 1].map((i) => ({ ...claim(`data-db-${i}`, { volumeName: `v${i}` }), status: bound }));
+  const volumes = [volume("v0", "n", "data-db-0"), volume("v1", "gone", "data-db-1")];
+  const mountOfSecond = { name: "data", persistentVolumeClaim: { claimName: "data-db-1" } };
+  const pending = podsOf("StatefulSet", "db", ["n", ""], requesting(1, { volumes: [mountOfSecond] })).slice(1);
+  const verdictWith = async (...others: object[]) => (await answerFor([...cluster, ...others], [database(2)])).verdict;
+  assert.equal(await verdictWith(...claims, ...volumes), "does not fit");
+  assert.equal(await verdictWith(...claims), "unknown");
+  assert.equal(await verdictWith(...pending, ...volumes), "unknown");
+  assert.equal(await verdictWith(...pending), "unknown");
+  // The first replica keeps its node, so the place of its volume does not matter.
+  assert.equal((await answerFor([...cluster, ...claims], [database(1)])).verdict, "fits");
+});
