@@ -25,6 +25,7 @@ const codes: readonly string[] = [
   "driver-assumed",
   "volume-may-not-mount",
   "volumes-partly-known",
+  "volume-unlocated",
 ];
 
 /** Returns the verdict, and those codes among its remarks. */
@@ -129,7 +130,7 @@ Deno.test("the answer names a claim whose driver the dump does not show", async 
     status: { phase: "Bound" },
   }];
   // Without a running pod, the dump does not show where the volume is either.
-  assert.equal(await answerFor(cluster), "unknown: driver-assumed");
+  assert.equal(await answerFor(cluster), "unknown: volume-unlocated: driver-assumed");
   assert.equal(
     await answerFor([...cluster, ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting))]),
     "fits: driver-assumed",

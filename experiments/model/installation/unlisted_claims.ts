@@ -1,4 +1,4 @@
-/** A dump without claims or volumes does not show which of the application's exist, where, or what a quota counts. */
+/** Names and doubts what an answer assumes about the application's claims if the dump lacks claims or volumes. */
 import type { PersistentVolume, PersistentVolumeClaim, ResourceQuota } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
@@ -46,8 +46,8 @@ export function unlistedClaimRemarks(
 }
 
 /**
- * Doubts the claims that exist and that no pod with a node mounts, if the dump lacks them or their volumes. Nothing
- * then shows which nodes can use them.
+ * Doubts the claims that may exist and that no unfinished pod with a node mounts, if the dump lacks them or their
+ * volumes. Nothing then shows which nodes can use them.
  * @param unplaced the application's pods that have no node yet
  */
 export function unlocatedVolumeRemarks({ objects, gaps }: ClusterContents, unplaced: readonly ClusterPod[]): Remark[] {
