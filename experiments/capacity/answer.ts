@@ -38,6 +38,7 @@ import { counted } from "../report/text.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import { sentenceOf } from "./report/sentences.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
+import { uncheckedStorageRemarks } from "./unchecked_storage.ts";
 import { volumeDriverRemarks } from "./volume_drivers.ts";
 
 type Result = ScenarioResult & Partial<FewestNodesResult>;
@@ -137,6 +138,9 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
+  const starting = [...added, ...waitingPodsOf(scenario, pods)];
+  const moving = [...moved].map(({ source, pod }) => ({ ...source, pod }));
+  const uncheckedStorage = uncheckedStorageRemarks(scenario, [...starting, ...moving]);
   const allRemarks = [
     controlPlaneRemarks(scenario),
     scenario.remarks,
@@ -152,12 +156,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation, added),
-    volumeDriverRemarks(
-      contents,
-      simulation,
-      [...added, ...waitingPodsOf(scenario, pods)],
-      [...moved].map(({ source, pod }) => ({ ...source, pod })),
-    ),
+    volumeDriverRemarks(contents, simulation, starting, moving),
+    uncheckedStorage,
     remarkOn(
       "unknown",
       "rollout-may-stick",
@@ -177,8 +177,8 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     (doubtsRefusal === true || doubtsRefusal && !isRefused) && (isUnfit || verdict === "unknown") ||
     mayBeSpurious && overcount && overcounts.includes(overcount)
   );
-  const textsOf = (verdict: Remark["verdict"]) =>
-    remarks.flatMap((each) => each.verdict === verdict && !doubts.includes(each) ? sentenceOf(each) : []);
+  const textsOf = (verdict: Remark["verdict"], except = doubts) =>
+    remarks.flatMap((each) => each.verdict === verdict && !except.includes(each) ? sentenceOf(each) : []);
   // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
   const isEmpty = pods.length + contents.finished.length === 0 && scenario.removedNodes.size > 0 &&
     contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
@@ -192,9 +192,12 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   const unsized = withoutRequests(scenario, pods, fewestNodes !== null);
   const uncheckedAdmission = remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)).map(sentenceOf);
-  // The summary begins with what decides the verdict.
+  const verdict = doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits";
+  // The text never leaves out the first sentence. A search keeps that place for its number of nodes.
+  const opening = verdict === "fits" && fewestNodes === null ? uncheckedStorage : doubts;
+  // The summary begins with what limits or decides the verdict.
   const sentences = [
-    ...doubts.map(sentenceOf),
+    ...opening.map(sentenceOf),
     ...textsOf("does not fit"),
     ...reasonsOf(scenario, counts),
     ...textsOf("unknown"),
@@ -203,10 +206,10 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     ...summaryOf(scenario, pods, details),
     ...warningsOf(result),
     ...unsized.texts,
-    ...textsOf("fits"),
+    ...textsOf("fits", opening),
   ];
   return {
-    verdict: doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits",
+    verdict,
     summary: sentences.join(" "),
     sentences,
     ...uncheckedAdmission.length > 0 && { uncheckedAdmission },

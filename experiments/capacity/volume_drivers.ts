@@ -1,6 +1,6 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
 import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
-import { bindingAnnotations, bindingRefusalOf, claimKeysOf, claimNameOf } from "../../api/volume_binding.ts";
+import { bindingAnnotations, bindingRefusalOf, claimNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
@@ -69,7 +69,6 @@ export function volumeDriverRemarks(
     )
       .map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
     ...remarkOn("fits", "storage-assumed", new Set(assumed)),
-    ...remarkOn("fits", "volumes-partly-known", lackingKindsOf(contents, pods)),
   ];
 }
 
@@ -112,18 +111,4 @@ function isBeingProvisioned({ claim: { metadata, spec } }: ClaimStorage): boolea
 function refusedBindingOf({ claim, volume }: ClaimStorage): Mention[] {
   const reason = volume === undefined || claim.status?.phase === "Bound" ? null : bindingRefusalOf(volume, claim);
   return reason === null ? [] : [{ object: nameOf(claim), reason }];
-}
-
-/** The cluster's claims are missed only if one of its pods has one. */
-function lackingKindsOf({ pods, listedKinds }: ClusterContents, mounting: readonly MountingPod[]): string[] {
-  const hasClaim = ({ pod }: Pick<ClusterPod, "pod">) => claimKeysOf(pod).length > 0;
-  const hasClaims = pods.some((each) => each.from !== null && hasClaim(each));
-  const ofClaims = ["PersistentVolume", ...hasClaims ? ["PersistentVolumeClaim"] : []];
-  const hasInlineCsi = mounting.some(({ pod }) => pod.spec?.volumes?.some(({ csi }) => csi !== undefined));
-  const mayNeedDriver = mounting.some((each) => hasClaim(each) || inlineDriversOf(each.pod).length > 0);
-  return [
-    ...hasInlineCsi ? ["CSIDriver"] : [],
-    ...mayNeedDriver ? ["CSINode"] : [],
-    ...mounting.some(hasClaim) ? ofClaims : [],
-  ].filter((kind) => !listedKinds.has(kind));
 }

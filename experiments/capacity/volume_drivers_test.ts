@@ -130,10 +130,10 @@ Deno.test("the answer names a claim whose driver the dump does not show", async 
     status: { phase: "Bound" },
   }];
   // Without a running pod, the dump does not show where the volume is either.
-  assert.equal(await answerFor(cluster), "unknown: volume-unlocated: driver-assumed");
+  assert.equal(await answerFor(cluster), "unknown: volume-unlocated: driver-assumed: volumes-partly-known");
   assert.equal(
     await answerFor([...cluster, ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting))]),
-    "fits: driver-assumed",
+    "fits: driver-assumed: volumes-partly-known",
   );
 });
 

@@ -12,6 +12,14 @@ const onlyMirrored =
   "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
 const removeKeptField = "Undo that edit with kubectl edit first, or make the manifests agree with it.";
 const bindingsLead = "Bindings of admission policies that may";
+/** These are the names that kubectl takes, and they are short enough for the line of the verdict. */
+const storageKindNames: Readonly<Record<string, string>> = {
+  CSIDriver: "csidrivers",
+  CSINode: "csinodes",
+  PersistentVolume: "pv",
+  PersistentVolumeClaim: "pvc",
+  StorageClass: "sc",
+};
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;
 
@@ -269,9 +277,11 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "storage-assumed": listing(
     "No storage driver or kubelet runs, so the volumes of these are taken to be provisioned and mounted",
   ),
-  "volumes-partly-known": listing(
-    "Which nodes can use a volume, and how many a node may attach, is partly assumed, since the input has none of these",
-  ),
+  "volumes-partly-known"({ about }) {
+    const names = about.map(({ object }) => storageKindNames[object] ?? object);
+    const list = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(names);
+    return `Storage is not fully checked: the input has no ${list}.`;
+  },
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",
   ),

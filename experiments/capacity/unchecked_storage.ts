@@ -1,0 +1,35 @@
+/** Names the kinds of objects that the input lacks, and that decide which nodes can use the volumes in question. */
+import { claimKeysOf } from "../../api/volume_binding.ts";
+import type { ClusterPod } from "../model/contents.ts";
+import type { CapacityScenario } from "../model/placement/scenario.ts";
+import { type Remark, remarkOn } from "../model/remark.ts";
+import { inlineDriversOf } from "../objects/csi_drivers.ts";
+import { nameOf, ofKind } from "../objects/objects.ts";
+import { Claims } from "./claim_storage.ts";
+
+/**
+ * Other remarks doubt a fit if the input has signs of the storage that it lacks. This one needs no such sign, so it
+ * also covers the cases that the input gives no reason to doubt.
+ * @param mounting the pods that have yet to mount their volumes
+ */
+export function uncheckedStorageRemarks(
+  { applied, contents }: CapacityScenario,
+  mounting: readonly ClusterPod[],
+): Remark[] {
+  const mountsClaim = mounting.some(({ pod }) => claimKeysOf(pod).length > 0);
+  const statesClaim = ofKind(contents.objects, "PersistentVolumeClaim").some((each) => applied.has(nameOf(each)));
+  const hasInlineCsi = mounting.some(({ pod }) => pod.spec?.volumes?.some(({ csi }) => csi !== undefined));
+  const mayNeedDriver = mountsClaim || mounting.some(({ pod }) => inlineDriversOf(pod).length > 0);
+  const claims = new Claims(contents.objects);
+  // A class matters only for a claim that is new, changes or lacks its volume. An ephemeral one is new in each pod.
+  const needsClass = ({ pod }: ClusterPod) =>
+    pod.spec?.volumes?.some(({ ephemeral }) => ephemeral !== undefined) ||
+    claims.of(pod).some(({ volume }) => volume === undefined);
+  const deciding = [
+    ...hasInlineCsi ? ["CSIDriver"] : [],
+    ...mayNeedDriver ? ["CSINode"] : [],
+    ...mountsClaim || statesClaim ? ["PersistentVolume", "PersistentVolumeClaim"] : [],
+    ...statesClaim || mounting.some(needsClass) ? ["StorageClass"] : [],
+  ];
+  return remarkOn("fits", "volumes-partly-known", deciding.filter((kind) => !contents.listedKinds.has(kind)));
+}

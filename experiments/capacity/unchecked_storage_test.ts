@@ -1,0 +1,93 @@
+import assert from "node:assert/strict";
+import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import type { BenchOptions } from "../bench/setup.ts";
+import { answerIn, benchOn } from "../bench/test_cluster.ts";
+import { capacityText } from "./report/text.ts";
+
+const shared = { accessModes: ["ReadWriteMany"], storageClassName: "files" };
+
+function claim(name: string, spec: object = {}): object {
+  return objectOf("v1", "PersistentVolumeClaim", name, {
+    spec: { ...shared, resources: { requests: { storage: "1Gi" } }, ...spec },
+  });
+}
+
+const mounting = requesting(1, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
+const cluster = [
+  node("a"),
+  node("b"),
+  workload("Deployment", "old", 1, mounting),
+  ...podsOf("Deployment", "old", ["a"], mounting),
+];
+const storage = Object.entries({
+  pvc: { ...claim("data", { volumeName: "v" }), status: { phase: "Bound" } },
+  pv: objectOf("v1", "PersistentVolume", "v", {
+    metadata: { name: "v", annotations: { "pv.kubernetes.io/provisioned-by": "example.org/nfs" } },
+    spec: {
+      ...shared,
+      capacity: { storage: "1Gi" },
+      nfs: { server: "files.test", path: "/" },
+      claimRef: { namespace: "default", name: "data" },
+    },
+    status: { phase: "Bound" },
+  }),
+  sc: objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/nfs" }),
+});
+const subsets = Array.from({ length: 2 ** storage.length }, (_, bits) => storage.filter((_, i) => bits >> i & 1));
+
+/** A question is either the manifests to add, or the options of `bench`. */
+type Question = readonly object[] | BenchOptions;
+
+async function answerTo(question: Question, objects: readonly object[]) {
+  const outcome = Array.isArray(question)
+    ? await benchOn([...cluster, ...objects], (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": question })
+    : await benchOn([...cluster, ...objects], question as BenchOptions);
+  return { ...answerIn(outcome), lines: capacityText(outcome.report).split("\n") };
+}
+
+const stateless = workload("Deployment", "web", 1, requesting(1));
+const questionsWithNewClaims: Record<string, Question> = {
+  "a claim template": [workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates: [claim("own")] })],
+  "a claim that no pod mounts": [stateless, claim("idle")],
+};
+const questionsWithBoundClaims: Record<string, Question> = {
+  "a mounted claim": [workload("Deployment", "web", 1, mounting)],
+  "an update": [workload("Deployment", "old", 1, { ...mounting, hostname: "changed" })],
+  "a drain": { withoutNodes: ["a"] },
+};
+
+for (const [name, question] of Object.entries({ ...questionsWithNewClaims, ...questionsWithBoundClaims })) {
+  Deno.test(`the first and last line of a fit with ${name} name each storage kind that the input lacks`, async () => {
+    let partialFits = 0;
+    for (const subset of subsets) {
+      const { verdict, lines } = await answerTo(question, subset.map(([, object]) => object));
+      if (verdict !== "fits") continue;
+      const absent = storage.filter((each) => !subset.includes(each)).map(([kind]) => kind);
+      // The class of a claim does not matter if the input shows its volume.
+      const lacking = name in questionsWithBoundClaims && absent.join() === "sc" ? [] : absent;
+      partialFits += Number(lacking.length > 0);
+      for (const line of [lines[0] ?? "", lines.at(-1) ?? ""]) {
+        const named = line.match(/^Fits\. Storage is not fully checked: ([^.]*)\./)?.[1] ?? "";
+        assert.deepEqual(named.match(/\b(pvc?|sc)\b/g) ?? [], lacking.toSorted(), line);
+      }
+    }
+    assert.ok(partialFits > 0);
+  });
+}
+
+Deno.test("an answer does not mention unchecked storage if no claim is concerned", async () => {
+  for (const question of [[stateless], { withoutNodes: ["b"] }]) {
+    assert.doesNotMatch((await answerTo(question, [])).summary, /Storage is not/);
+  }
+});
+
+Deno.test("a refusal and a search for the fewest nodes name unchecked storage once, after their answer", async () => {
+  const tooLarge = workload("Deployment", "web", 1, { ...mounting, ...requesting(1000) });
+  const others = [workload("Deployment", "other", 1, mounting), ...podsOf("Deployment", "other", ["b"], mounting)];
+  for (const question of [[tooLarge], { fewestNodes: true }]) {
+    const { sentences } = await answerTo(question, others);
+    const isAboutStorage = sentences.map((each) => each.startsWith("Storage is not fully checked"));
+    assert.equal(isAboutStorage.filter(Boolean).length, 1, sentences.join(" "));
+    assert.equal(isAboutStorage[0], false);
+  }
+});
