@@ -145,8 +145,8 @@ export type PlainCode =
   | "zone-assumed"
   | "storage-class-lacking"
   | "volume-lacking"
-  | "claims-unlisted"
-  | "claims-left-out"
+  | "claims-taken-as-new"
+  | "existing-claims-lacking"
   | "volume-unlocated"
   // Scheduling
   | "scheduler-unseen"

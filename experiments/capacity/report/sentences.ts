@@ -505,7 +505,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("These need a PersistentVolume that exists, of which the input has none"),
     "Add persistentvolumes to the dump, or create the volumes first if the cluster has none.",
   ),
-  "claims-unlisted": withAdvice(
+  "claims-taken-as-new": withAdvice(
     listing("The input has no claims, so these are taken to be new"),
     "If the cluster has claims, add pvc and pv to the dump, because these may exist already, or others may fill a quota.",
   ),
@@ -513,7 +513,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("The input does not show which nodes can use the volumes of these claims"),
     "Add pvc and pv to the dump.",
   ),
-  "claims-left-out": withAdvice(
+  "existing-claims-lacking": withAdvice(
     listing("The cluster has claims that the input lacks, which decide the volumes or the quota of these"),
     "Add pvc and pv to the dump.",
   ),

@@ -38,10 +38,10 @@ export function unlistedClaimRemarks(
     ...[...created, ...named].filter((each) => boundKeys.has(keyOf(each))),
     ...claiming.filter((each) => miscounted.has(namespaceOf(each))),
   ];
-  if (doubted.length === 0) return remarkOn("fits", "claims-unlisted", new Set(created.map(nameOf)));
+  if (doubted.length === 0) return remarkOn("fits", "claims-taken-as-new", new Set(created.map(nameOf)));
   // An ephemeral claim is made anew for its pod, so the missing claims cannot undo its refusal.
   const doubtsRefusal = doubted.some(({ kind }) => kind === "PersistentVolumeClaim" || kind === "StatefulSet");
-  return remarkOn("unknown", "claims-left-out", new Set(doubted.map(nameOf)))
+  return remarkOn("unknown", "existing-claims-lacking", new Set(doubted.map(nameOf)))
     .map((each) => ({ ...each, doubtsRefusal }));
 }
 

@@ -82,7 +82,7 @@ Deno.test("a new quota on storage is doubted if the dump lacks the claims that i
 Deno.test("an answer names the claims that it takes to be new because the dump has none", async () => {
   const { verdict, remarks = [] } = await answerFor([...running, classOf("example.org/disks")], [database(2)]);
   assert.equal(verdict, "fits");
-  const named = remarks.find(({ code }) => code === "claims-unlisted")?.objects;
+  const named = remarks.find(({ code }) => code === "claims-taken-as-new")?.objects;
   assert.deepEqual(named, ["persistentvolumeclaim/data-db-1"]);
 });
 
