@@ -57,7 +57,7 @@ const questionsWithBoundClaims: Record<string, Question> = {
 };
 
 for (const [name, question] of Object.entries({ ...questionsWithNewClaims, ...questionsWithBoundClaims })) {
-  Deno.test(`the first and last line of a fit with ${name} name each storage kind that the input lacks`, async () => {
+  Deno.test(`the first and last line of a fit with ${name} say which of pv, pvc and sc the dump lacks`, async () => {
     let partialFits = 0;
     for (const subset of subsets) {
       const { verdict, lines } = await answerTo(question, subset.map(([, object]) => object));
@@ -74,6 +74,14 @@ for (const [name, question] of Object.entries({ ...questionsWithNewClaims, ...qu
     assert.ok(partialFits > 0);
   });
 }
+
+Deno.test("a fit names unchecked storage beside its verdict in a narrow text, and after several runs", async () => {
+  const reportOf = async (options: BenchOptions) =>
+    (await benchOn(cluster, { withoutNodes: ["a"], ...options })).report;
+  const opening = /^Fits\. Storage is not fully checked: the dump has no csinodes, pv, pvc or sc\./;
+  assert.match(capacityText(await reportOf({}), 60).split("\n").at(-1) ?? "", opening);
+  assert.match(capacityText(await reportOf({ repeat: 2 })), opening);
+});
 
 Deno.test("an answer does not mention unchecked storage if no claim is concerned", async () => {
   for (const question of [[stateless], { withoutNodes: ["b"] }]) {

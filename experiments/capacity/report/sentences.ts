@@ -12,7 +12,7 @@ const onlyMirrored =
   "The etcd pods on workers only mirror Sauropod's store, and the dump does not say where that runs.";
 const removeKeptField = "Undo that edit with kubectl edit first, or make the manifests agree with it.";
 const bindingsLead = "Bindings of admission policies that may";
-/** These are the names that kubectl takes, and they are short enough for the line of the verdict. */
+/** These are the shortest names that kubectl takes, so that the user can add them to the dump's command. */
 const storageKindNames: Readonly<Record<string, string>> = {
   CSIDriver: "csidrivers",
   CSINode: "csinodes",
@@ -280,7 +280,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "volumes-partly-known"({ about }) {
     const names = about.map(({ object }) => storageKindNames[object] ?? object);
     const list = new Intl.ListFormat("en-GB", { type: "disjunction" }).format(names);
-    return `Storage is not fully checked: the input has no ${list}.`;
+    return `Storage is not fully checked: the dump has no ${list}.`;
   },
   "disk-on-several-nodes": listing(
     "ReadWriteOnce claims whose pods are now on several nodes, which a disk does not allow",

@@ -60,12 +60,18 @@ function nodePicture(nodes: readonly NodeResult[], width: number): string {
   return ["Each mark is a node, as high as its most requested resource is full.", ...lines].join("\n");
 }
 
+/** Returns the sentence on unchecked storage if the answer opens with it. The text keeps it beside the verdict. */
+function limitOf({ verdict, fewestNodes, remarks, sentences }: CapacityAnswer): readonly string[] {
+  const isLimited = remarks.some(({ code }) => code === "volumes-partly-known");
+  return isLimited && verdict === "fits" && fewestNodes === null ? sentences.slice(0, 1) : [];
+}
+
 /** Returns the verdict with as many of its sentences as fit on one line, and the sentences that are left. */
 function headlineOf(answer: CapacityAnswer, width: number): { headline: string; rest: readonly string[] } {
   const lineWith = (count: number) =>
     oneLine([tables.verdictWord(answer), ...answer.sentences.slice(0, count)].join(" "));
   const overflow = answer.sentences.findIndex((_, i) => lineWith(i + 1).length > width);
-  const count = overflow < 0 ? answer.sentences.length : overflow;
+  const count = overflow < 0 ? answer.sentences.length : Math.max(overflow, limitOf(answer).length);
   return { headline: lineWith(count), rest: answer.sentences.slice(count) };
 }
 
@@ -182,7 +188,8 @@ function severalText(answers: readonly CapacityAnswer[]): string {
   const having = (verdict: CapacityAnswer["verdict"]) => answers.filter((each) => each.verdict === verdict);
   const worst = [having("does not fit"), having("unknown")].find((own) => own.length > 0) ?? answers;
   const word = tables.verdictWord(must(worst[0], "there are answers"));
-  return `${word} That is the answer of ${worst.length} of ${answers.length} runs. The worst run of each scheduler follows.`;
+  const opening = [word, ...new Set(worst.flatMap(limitOf))].join(" ");
+  return `${opening} That is the answer of ${worst.length} of ${answers.length} runs. The worst run of each scheduler follows.`;
 }
 
 /** The text opens with the answer. That of a single run is its last line too, which programs read. */
