@@ -61,13 +61,19 @@ export function gapsOfObjects(read: readonly ManifestObject[], known: Completene
   const nodes = objects.filter(({ kind }) => kind === "Node");
   const withPods = new Set(objects.filter(({ kind }) => kind === "Pod").map(namespaceOf));
   if (nodes.length === 0) return [];
+  const mayBeOneNamespace = !known.isListed && missingPodsOf(known).length === 0;
   if (withPods.size === 0) {
+    // Without pods, the objects with a namespace may be manifests that were appended to a dump of nodes.
+    const stored = objects.filter(({ metadata }) => metadata?.resourceVersion !== undefined);
+    const hasNamespace = stored.some(({ metadata }) => metadata?.namespace !== undefined);
+    const ofOneNamespace = mayBeOneNamespace && hasNamespace ? gapsOfOneNamespace(stored, nodes) : [];
+    if (ofOneNamespace.length > 0) return ofOneNamespace;
     const hasWorkloads = objects.some((each) => podPartOf(each) !== undefined);
     // Nodes that were written by hand have no UID, and no pods that could be missing.
     if (nodes.every(({ metadata }) => metadata?.uid === undefined)) return [];
-    return [{
-      text: `The dump has no pods, so its nodes hold ${hasWorkloads ? "only those of its workloads" : "none"}.`,
-    }];
+    const held = hasWorkloads ? "only those of its workloads" : "none";
+    const advice = known.isListed ? "" : " If the cluster has pods, add them with kubectl get pods -A.";
+    return [{ text: `The dump has no pods, so its nodes hold ${held}.${advice}` }];
   }
   // kubectl lists the kinds one after another, so counts may differ a little. A whole namespace does not vanish.
   const running = objects.filter((each) =>
@@ -76,7 +82,7 @@ export function gapsOfObjects(read: readonly ManifestObject[], known: Completene
   const lacking = [...new Set(running.map(namespaceOf)).difference(withPods)].sort();
   const text = `The dump has no pods in ${someOf(lacking)}, although the status of workloads there shows ready ones.`;
   if (lacking.length > 0) return [podGap(text)];
-  return known.isListed || missingPodsOf(known).length > 0 ? [] : gapsOfOneNamespace(objects, nodes);
+  return mayBeOneNamespace ? gapsOfOneNamespace(objects, nodes) : [];
 }
 
 /** Notices a `kubectl get` without `-A`, by the absence of objects that every such cluster has in other namespaces. */

@@ -52,6 +52,15 @@ Deno.test("a kubectl get without -A is noticed by what the other namespaces must
   for (const objects of whole) assert.equal(gapsOf(objects), "");
 });
 
+Deno.test("a kubectl get without -A is noticed in a namespace without pods too", () => {
+  const account = objectOf("v1", "ServiceAccount", "a", { metadata: { namespace: "default", resourceVersion: "1" } });
+  assert.match(gapsOf([node(), account]), /covers only some namespaces \(default\)/);
+  assert.match(gapsOf([node(), account], { isListed: true }), /nodes hold none/);
+  // A dump of only nodes has no namespace, and neither do manifests that were appended to it.
+  assert.match(gapsOf([node("containerd://2")]), /nodes hold none/);
+  assert.match(gapsOf([node("containerd://2"), ...within("shop", "ServiceAccount")]), /nodes hold none/);
+});
+
 Deno.test("pods are missed only on real nodes, or in a namespace with ready workloads", () => {
   const ready = (readyReplicas: number) =>
     objectOf("apps/v1", "Deployment", "web", {
