@@ -1,4 +1,6 @@
 /** Takes a question about a cluster from its input to its report, which has the form of a benchmark's. */
+import type { Node } from "../../api/gen/types.ts";
+import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import {
   type BenchHooks,
   type BenchReport,
@@ -14,19 +16,22 @@ import {
   virtualDepsOf,
 } from "../bench/mod.ts";
 import { pauses } from "../engine/measurement/pauses.ts";
-import { unreadPoliciesOf } from "../input/mod.ts";
+import { type Input, unreadPoliciesOf } from "../input/mod.ts";
+import { newestKubeletOf } from "../model/installation/read_application.ts";
+import { ofKind } from "../objects/objects.ts";
 import { clusterOf } from "./cluster.ts";
 import { readQuestion } from "./question.ts";
 import { capacityHtml } from "./report/html.ts";
 import { verdictText } from "./report/tables.ts";
 
 /** Answers once for each scheduler and seed. @throws CliError for bad input, before any answer */
-export async function answer(source: InputFile | null, setup: BenchSetup, hooks: BenchHooks): Promise<BenchReport> {
+export async function answer(source: InputFile | null, given: BenchSetup, hooks: BenchHooks): Promise<BenchReport> {
+  const cluster = await clusterOf(source, given.options);
+  const setup = withVersionOf(cluster, given);
   const { options, contenders, versionSettings: version } = setup;
   const { repeat = 1, seed = 1 } = options;
   const { signal } = hooks;
   const name = source?.file ?? "generated nodes";
-  const cluster = await clusterOf(source, options);
   const schedulerNames = contenders.flatMap(({ profiles = [] }) => profiles.map(({ schedulerName }) => schedulerName));
   const question = await readQuestion(name, cluster, options, { version, schedulerNames });
   const queued = contenders.find((each) => hasQueue(each) || each.definition !== undefined);
@@ -62,4 +67,14 @@ export async function answer(source: InputFile | null, setup: BenchSetup, hooks:
   const report = results.report({ input: { notes, assumptions: question.assumptions }, capacity });
   await results.finish(report, () => ({ html: capacityHtml(report), plots: [] }));
   return report;
+}
+
+/** Versions of Kubernetes differ in what they accept, so the cluster's own applies unless the user has named one. */
+function withVersionOf({ objects }: Input, setup: BenchSetup): BenchSetup {
+  const kubelet = newestKubeletOf(ofKind<Node>(objects.map(({ object }) => object), "Node"));
+  if (setup.options.kubernetesVersion !== undefined || kubelet === undefined) return setup;
+  const notes = [...setup.notes];
+  const minor = kubelet.split(".", 2).join(".");
+  const versionSettings = resolveVersionSettings({ kubernetesVersion: minor }, (line) => notes.push(line));
+  return { ...setup, versionSettings, notes };
 }

@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
-import { manifestText, node, requesting, workload } from "../../tests/kit/objects.ts";
+import { manifestText, node, objectOf, requesting, workload } from "../../tests/kit/objects.ts";
+import type { BenchOptions } from "../bench/setup.ts";
+import { benchOn } from "../bench/test_cluster.ts";
 import { runBench } from "../bench_command.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
 
@@ -20,4 +22,24 @@ Deno.test("an interruption gets through between runs that are each too short to 
   const hooks = { signal, onStatus() {}, onFinished() {} };
   const { capacity } = await runBench({ virtual: true, input, add, repeat: 1_000 }, hooks);
   assert.ok(capacity.length > 0 && capacity.length < 1_000, `${capacity.length} runs`);
+});
+
+Deno.test("a question is answered for the version of the newest kubelet, unless a flag names another", async () => {
+  const web = workload("Deployment", "web", 1, requesting(1));
+  const reportFor = async (versions: string[], options: BenchOptions = {}, app: object[] = [web]) => {
+    const nodes = versions.map((kubeletVersion, i) => {
+      const plain = node(`n${i}`);
+      return { ...plain, status: { ...plain.status, nodeInfo: { kubeletVersion } } };
+    });
+    return (await benchOn(nodes, (at) => ({ add: [`${at}/app.yaml`], ...options }), { "app.yaml": app })).report;
+  };
+  assert.equal((await reportFor(["v1.33.9", "v1.34.3-eks-1"])).kubernetesVersion, "1.34");
+  assert.equal((await reportFor([""])).kubernetesVersion, "1.36");
+  const old = await reportFor(["v1.29.0+k3s1"]);
+  assert.equal(old.kubernetesVersion, "1.33");
+  assert.match(old.notes.join(), /Kubernetes 1\.29 is outside/);
+  // Kubernetes 1.34 refuses a Service whose name begins with a digit, and 1.36 accepts it.
+  const app = [objectOf("v1", "Service", "1-web", { spec: { ports: [{ port: 80 }] } }), web];
+  await assert.rejects(reportFor(["v1.34.3"], {}, app), /DNS-1035/);
+  assert.equal((await reportFor(["v1.34.3"], { kubernetesVersion: "1.36" }, app)).capacity[0]?.verdict, "fits");
 });
