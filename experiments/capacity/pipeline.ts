@@ -23,6 +23,7 @@ import { clusterOf } from "./cluster.ts";
 import { readQuestion } from "./question.ts";
 import { capacityHtml } from "./report/html.ts";
 import { verdictText } from "./report/tables.ts";
+import { unreadRulesOf } from "./unread_rules.ts";
 
 /** Answers once for each scheduler and seed. @throws CliError for bad input, before any answer */
 export async function answer(source: InputFile | null, given: BenchSetup, hooks: BenchHooks): Promise<BenchReport> {
@@ -64,6 +65,8 @@ export async function answer(source: InputFile | null, given: BenchSetup, hooks:
   const createsPods = Boolean(options.add?.length || options.withoutNodes?.length);
   const unreadPolicies = createsPods && source?.format === "manifests" && unreadPoliciesOf(source.cluster);
   if (unreadPolicies) notes.push(unreadPolicies);
+  const unreadRules = options.add?.length && source?.format === "manifests" && unreadRulesOf(source.cluster);
+  if (unreadRules) notes.push(unreadRules);
   const report = results.report({ input: { notes, assumptions: question.assumptions }, capacity });
   await results.finish(report, () => ({ html: capacityHtml(report), plots: [] }));
   return report;

@@ -3,6 +3,7 @@ import { manifestText, node, objectOf, requesting, workload } from "../../tests/
 import type { BenchOptions } from "../bench/setup.ts";
 import { benchOn } from "../bench/test_cluster.ts";
 import { runBench } from "../bench_command.ts";
+import { dumpText } from "../input/mod.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
 
 Deno.test("an interruption gets through between runs that are each too short to pause", async () => {
@@ -42,4 +43,23 @@ Deno.test("a question is answered for the version of the newest kubelet, unless 
   const app = [objectOf("v1", "Service", "1-web", { spec: { ports: [{ port: 80 }] } }), web];
   await assert.rejects(reportFor(["v1.34.3"], {}, app), /DNS-1035/);
   assert.equal((await reportFor(["v1.34.3"], { kubernetesVersion: "1.36" }, app)).capacity[0]?.verdict, "fits");
+});
+
+Deno.test("--add names the kinds that could refuse a pod, if a cluster's dump has none of them", async () => {
+  const real = { ...node("n0"), metadata: { ...node("n0").metadata, uid: "1" } };
+  const noteFor = async (dump: string) => {
+    const files = { "in.yaml": dump, "app.yaml": [workload("Deployment", "web", 1, requesting(1))] };
+    const { report } = await benchOn([], (at) => ({ add: [`${at}/app.yaml`] }), files);
+    return report.notes.find((each) => each.startsWith("Not checked"))?.split(": ")[1];
+  };
+  const rules = [
+    objectOf("v1", "Namespace", "default"),
+    objectOf("v1", "LimitRange", "range", { spec: { limits: [] } }),
+    objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
+  ];
+  assert.equal(await noteFor(dumpText([real])), "namespaces, resourcequotas, limitranges, priorityclasses.");
+  assert.equal(await noteFor(dumpText([real, ...rules])), "resourcequotas.");
+  assert.equal(await noteFor(dumpText([real, ...rules, objectOf("v1", "ResourceQuota", "q")])), undefined);
+  assert.equal(await noteFor(dumpText([real], { isListed: true })), undefined);
+  assert.equal(await noteFor(dumpText([node("n0")])), undefined);
 });

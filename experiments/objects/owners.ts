@@ -139,3 +139,8 @@ export function isDump(objects: readonly KubeObject[]): boolean {
       : isController(object) && getPath(object, "status", "observedGeneration") !== undefined;
   return objects.some(({ kind }) => kind === "Node") && objects.some(wasRun);
 }
+
+/** Returns whether the objects come from a real cluster, which a node with a UID shows even if there is no pod. */
+export function isFromCluster(objects: readonly KubeObject[]): boolean {
+  return isDump(objects) || objects.some(({ kind, metadata }) => kind === "Node" && metadata?.uid !== undefined);
+}
