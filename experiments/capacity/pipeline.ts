@@ -34,7 +34,8 @@ export async function answer(source: InputFile | null, given: BenchSetup, hooks:
   const { signal } = hooks;
   const name = source?.file ?? "generated nodes";
   const schedulerNames = contenders.flatMap(({ profiles = [] }) => profiles.map(({ schedulerName }) => schedulerName));
-  const question = await readQuestion(name, cluster, options, { version, schedulerNames });
+  const isVersionInferred = setup !== given;
+  const question = await readQuestion(name, cluster, options, { version, isVersionInferred, schedulerNames });
   const queued = contenders.find((each) => hasQueue(each) || each.definition !== undefined);
   if (queued !== undefined) throw needsJobsError(queued);
   checkRunCount(contenders.length * repeat);
@@ -78,6 +79,9 @@ function withVersionOf({ objects }: Input, setup: BenchSetup): BenchSetup {
   if (setup.options.kubernetesVersion !== undefined || kubelet === undefined) return setup;
   const notes = [...setup.notes];
   const minor = kubelet.split(".", 2).join(".");
-  const versionSettings = resolveVersionSettings({ kubernetesVersion: minor }, (line) => notes.push(line));
+  const versionSettings = resolveVersionSettings(
+    { kubernetesVersion: minor },
+    (line) => notes.push(`The newest kubelet runs ${kubelet}. ${line}.`),
+  );
   return { ...setup, versionSettings, notes };
 }

@@ -1,4 +1,5 @@
 /** Decodes, defaults and validates objects with the apiserver's own code, without a cluster. */
+import { formatPaths, intersection, union } from "../../api/apply/field_set.ts";
 import { type ApplyType, applyTypeOf, compareValues, configProblems, untyped } from "../../api/apply/mod.ts";
 import { joinFieldErrors } from "../../api/field_errors.ts";
 import { asRecord, clone, getPath } from "../../api/json_value.ts";
@@ -82,13 +83,22 @@ export class ApiRules {
   validate(decoded: KubeObject): void {
     const rules = this.#rulesOf(decoded);
     if (rules === undefined) return;
-    const object = clone(decoded);
-    object.metadata = { ...object.metadata, uid: "00000000-0000-4000-8000-000000000000" };
-    // Admission gives a pod its account before the validation, which requires one for a projected token.
-    if (object.kind === "Pod") asRecord(getPath(object, "spec"))["serviceAccountName"] ||= "default";
-    rules.prepareForCreate(object);
-    const errors = rules.validateCreate(object);
+    const errors = rules.validateCreate(this.#prepared(decoded));
     if (errors.length > 0) throw new ValueError(joinFieldErrors(errors));
+  }
+
+  /** Returns the paths of a decoded object that this version drops for a disabled gate, and that the other one keeps. */
+  disabledPaths(decoded: KubeObject, other: ApiRules): string[] {
+    const own = this.#prepared(decoded);
+    const lostFrom = (before: KubeObject) => {
+      const { modified, removed } = this.compare(before, own);
+      return union(modified, removed);
+    };
+    const paths = formatPaths(intersection(lostFrom(decoded), lostFrom(other.#prepared(decoded))))
+      .map((path) => path.slice(1));
+    // A dropped field is named without its parts.
+    const dropped = new Set(paths);
+    return paths.filter((path) => !dropped.has(path.replace(/\.[^.\]]*$|\[[^[]*\]$/, "")));
   }
 
   /** Returns the paths of the lists of a decoded object that only server-side apply refuses, as for a repeated key. */
@@ -106,6 +116,16 @@ export class ApiRules {
   applyTypeOf(object: KubeObject): ApplyType {
     const rules = this.#rulesOf(object);
     return rules === undefined ? untyped : applyTypeOf(rules.info.type, this.features);
+  }
+
+  /** Returns a copy of a decoded object as the API validates and stores it. */
+  #prepared(decoded: KubeObject): KubeObject {
+    const object = clone(decoded);
+    object.metadata = { ...object.metadata, uid: "00000000-0000-4000-8000-000000000000" };
+    // Admission gives a pod its account before the validation, which requires one for a projected token.
+    if (object.kind === "Pod") asRecord(getPath(object, "spec"))["serviceAccountName"] ||= "default";
+    this.#rulesOf(decoded)?.prepareForCreate(object);
+    return object;
   }
 
   #rulesOf({ apiVersion, kind }: KubeObject): KindRules | undefined {

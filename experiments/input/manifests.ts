@@ -27,6 +27,8 @@ export interface AcceptOptions extends Pick<ManifestOptions, "namespace"> {
   readonly isUpgrade?: boolean | undefined;
   /** Whether a hook stays beside an object of its name that Helm creates at another time, instead of replacing it. */
   readonly keepsEachHook?: boolean | undefined;
+  /** The hint of the error that lists the invalid objects. */
+  readonly hintIfInvalid?: string | undefined;
 }
 
 export interface AcceptedInput extends Input {
@@ -57,7 +59,7 @@ export async function acceptSources<Source extends ManifestSource>(
   sources: readonly Source[],
   readSource: (source: Source) => Promise<SourceObjects>,
   version: VersionSettings,
-  { namespace, existing = [], isUpgrade = false, keepsEachHook = false }: AcceptOptions = {},
+  { namespace, existing = [], isUpgrade = false, keepsEachHook = false, hintIfInvalid }: AcceptOptions = {},
 ): Promise<AcceptedInput> {
   if (sources.length === 0) return { objects: [], assumptions: [] };
   const rules = new ApiRules(featuresOf(version));
@@ -108,7 +110,7 @@ export async function acceptSources<Source extends ManifestSource>(
     assumptions.push({ object: source.path, field: "", assumed: "It has no objects." });
   }
   names.named().forEach(add);
-  refuseProblems(problems);
+  refuseProblems(problems, hintIfInvalid);
   const objects = [...byName.values()];
   const fromHelm = new Map(objects.flatMap(({ object, file }) => {
     const origin = originsByFile.get(file);
@@ -135,12 +137,12 @@ export function problemText(given: ManifestObject, { message }: ValueError): str
 }
 
 /** @throws CliError if there are any */
-export function refuseProblems(problems: readonly string[]): void {
+export function refuseProblems(problems: readonly string[], hint?: string): void {
   if (problems.length === 0) return;
-  if (problems.length === 1) throw usageError(`Cannot use ${problems[0]}`);
+  if (problems.length === 1) throw usageError(`Cannot use ${problems[0]}`, { hint });
   const more = problems.length > maxReportedProblems ? [`and ${problems.length - maxReportedProblems} more`] : [];
   const lines = [...problems.slice(0, maxReportedProblems), ...more];
-  throw usageError([`Cannot use ${problems.length} objects:`, ...lines].join("\n   "));
+  throw usageError([`Cannot use ${problems.length} objects:`, ...lines].join("\n   "), { hint });
 }
 
 /** Returns the object to apply, or null if it is left out. @throws ValueError */

@@ -28,6 +28,7 @@ export type PlainCode =
   | "namespace-selector-assumed"
   | "removed-kind-left-out"
   | "unknown-field"
+  | "field-disabled"
   | "no-requests"
   | "disk-not-stated"
   | "claim-made-again"

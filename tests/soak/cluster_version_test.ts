@@ -1,7 +1,7 @@
 /**
  * Each seed draws an application with features that some version of Kubernetes has introduced. `bench --add` gets a dump
  * of the real control plane, and no flag for its version. It must say that the application fits just if that control
- * plane accepts it.
+ * plane accepts it and keeps its fields.
  */
 import assert from "node:assert/strict";
 import { CliError } from "../../cluster/system/mod.ts";
@@ -48,6 +48,13 @@ function applicationWith({ container, pod, serviceName = "app", service }: Featu
   ];
 }
 
+/** @param stored kubectl's list of the application's objects, as the API would store them */
+function keepsFields(stored: string, { pod = {}, container = {} }: Feature): boolean {
+  const spec = JSON.parse(stored).items[1].spec.template.spec;
+  return Object.keys(pod).every((field) => field in spec) &&
+    Object.keys(container).every((field) => field in spec.containers[0]);
+}
+
 async function fits(input: string, application: string): Promise<boolean> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
   try {
@@ -74,8 +81,10 @@ testWith([...upstreamPrograms(), "kubectl"], "an application is judged by its cl
   const seen = new Set<boolean>();
   for (const feature of [...features, ...drawn]) {
     const application = scratch.write(manifestText(applicationWith(feature)));
-    const isAccepted = await cluster.kubectl("apply", "--dry-run=server", "-f", application)
-      .then(() => true, () => false);
+    const stored = await cluster.kubectl("apply", "--dry-run=server", "-o", "json", "-f", application).catch(() =>
+      null
+    );
+    const isAccepted = stored !== null && keepsFields(stored, feature);
     seen.add(isAccepted);
     if (await fits(input, application) !== isAccepted) wrong.push(`${JSON.stringify(feature)}: ${isAccepted}`);
   }

@@ -120,6 +120,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "removed-kind-left-out": listing("Left out, because Kubernetes has removed their kinds"),
   "unknown-field": withAdvice(listing("Unknown fields, which kubectl and Helm 4 refuse"), "Correct or remove them."),
+  "field-disabled": withAdvice(
+    listing("By default, the kubelets' version of Kubernetes drops these fields"),
+    "Give your control plane's version with --kubernetes-version, or a newer one if it enables their feature gates.",
+  ),
 
   "no-requests": ({ about }) =>
     `Such pods fit even on a node whose CPU and memory are all taken. To learn whether there is room for them, set the requests of ${

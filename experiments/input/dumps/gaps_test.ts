@@ -56,7 +56,7 @@ Deno.test("a kubectl get without -A is noticed in a namespace without pods too",
   const account = objectOf("v1", "ServiceAccount", "a", { metadata: { namespace: "default", resourceVersion: "1" } });
   assert.match(gapsOf([node(), account]), /covers only some namespaces \(default\)/);
   assert.match(gapsOf([node(), account], { isListed: true }), /nodes hold none/);
-  // A dump of only nodes has no namespace, and neither do manifests that were appended to it.
+  // A dump of only nodes has no namespace, and manifests that were appended to it have no resourceVersion.
   assert.match(gapsOf([node("containerd://2")]), /nodes hold none/);
   assert.match(gapsOf([node("containerd://2"), ...within("shop", "ServiceAccount")]), /nodes hold none/);
 });

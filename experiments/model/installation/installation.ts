@@ -41,10 +41,12 @@ import { admissionRemarks } from "./unmodelled_admission.ts";
 import { unlistedClaimRemarks, unlocatedVolumeRemarks } from "./unlisted_claims.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
 import { resourcesDecidingOn } from "./unread_kinds.ts";
-import { unservedRemarks } from "./unserved.ts";
+import { disabledFieldRemarks, unservedRemarks } from "./unserved.ts";
 
 export interface QuestionSetup {
   readonly version: VersionSettings;
+  /** Whether the version is that of the newest kubelet, and not one that the user has named. */
+  readonly isVersionInferred?: boolean;
   /** The profiles of the schedulers that are asked. */
   readonly schedulerNames: readonly string[];
   /** Whether an update keeps the fields that others have added. Otherwise those that matter make the verdict unknown. */
@@ -71,7 +73,12 @@ export async function install(
   options: QuestionOptions,
   setup: QuestionSetup,
 ): Promise<Installation> {
-  const read = await readRelease(cluster.objects.map(({ object }) => object), contents, options, setup.version);
+  const { version, isVersionInferred } = setup;
+  const hintIfInvalid = isVersionInferred
+    ? `these are the rules of Kubernetes ${version.kubernetesVersion}, chosen by the newest kubelet; --kubernetes-version chooses others`
+    : undefined;
+  const present = cluster.objects.map(({ object }) => object);
+  const read = await readRelease(present, contents, { ...options, hintIfInvalid }, version);
   requireApplication(read.application, options.add ?? []);
   return await installApplication(read, cluster, contents, options, setup);
 }
@@ -290,6 +297,7 @@ export async function installApplication(
         whole.contents.pods.filter(({ from, owner }) => from === null && names.has(ownerText(owner))),
       ),
       ...unservedRemarks(application, newestKubeletOf(contents.nodes)),
+      ...setup.isVersionInferred ? disabledFieldRemarks(given, rules) : [],
       ...custom,
       ...onUpdates,
       ...release.isRendered ? uncheckedOf(release, present) : [],

@@ -3,7 +3,7 @@ import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { VersionSettings } from "../../../api/versions/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
-import type { AcceptedInput } from "../../input/manifests.ts";
+import type { AcceptedInput, AcceptOptions } from "../../input/manifests.ts";
 import { createObjectReader } from "../../input/sources.ts";
 import { podPartOf } from "../../objects/objects.ts";
 import type { ClusterContents } from "../contents.ts";
@@ -20,7 +20,7 @@ export interface ReadRelease {
 export async function readRelease(
   cluster: readonly KubeObject[],
   contents: ClusterContents,
-  options: QuestionOptions,
+  options: QuestionOptions & Pick<AcceptOptions, "hintIfInvalid">,
   version: VersionSettings,
 ): Promise<ReadRelease> {
   const { add: paths = [] } = options;
