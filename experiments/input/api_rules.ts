@@ -95,7 +95,7 @@ export class ApiRules {
       return union(modified, removed);
     };
     const paths = formatPaths(intersection(lostFrom(decoded), lostFrom(other.#prepared(decoded))))
-      .map((path) => path.slice(1));
+      .map((path) => path.slice(1)).filter((path) => !/^(metadata|status)\b/.test(path));
     // A dropped field is named without its parts.
     const dropped = new Set(paths);
     return paths.filter((path) => !dropped.has(path.replace(/\.[^.\]]*$|\[[^[]*\]$/, "")));
