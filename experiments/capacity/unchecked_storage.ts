@@ -1,4 +1,5 @@
-/** Names the kinds of objects that the input lacks, and that decide which nodes can use the volumes in question. */
+/** Names the kinds of objects that the dump lacks, and that decide which nodes can use the volumes in question. */
+import type { CSINode } from "../../api/gen/types.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import type { ClusterPod } from "../model/contents.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
@@ -25,11 +26,14 @@ export function uncheckedStorageRemarks(
   const needsClass = ({ pod }: ClusterPod) =>
     pod.spec?.volumes?.some(({ ephemeral }) => ephemeral !== undefined) ||
     claims.of(pod).some(({ volume }) => volume === undefined);
+  const hasDiskLimit = ofKind<CSINode>(contents.objects, "CSINode")
+    .some(({ spec }) => spec?.drivers?.some(({ allocatable }) => allocatable?.count !== undefined));
   const deciding = [
     ...hasInlineCsi ? ["CSIDriver"] : [],
     ...mayNeedDriver ? ["CSINode"] : [],
     ...mountsClaim || statesClaim ? ["PersistentVolume", "PersistentVolumeClaim"] : [],
     ...statesClaim || mounting.some(needsClass) ? ["StorageClass"] : [],
+    ...mayNeedDriver && hasDiskLimit ? ["VolumeAttachment"] : [],
   ];
   return remarkOn("fits", "volumes-partly-known", deciding.filter((kind) => !contents.listedKinds.has(kind)));
 }

@@ -1,5 +1,5 @@
 import assert from "node:assert/strict";
-import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { hostLabel, node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import type { BenchOptions } from "../bench/setup.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { capacityText } from "./report/text.ts";
@@ -98,4 +98,32 @@ Deno.test("a refusal and a search for the fewest nodes name unchecked storage on
     assert.equal(isAboutStorage.filter(Boolean).length, 1, sentences.join(" "));
     assert.equal(isAboutStorage[0], false);
   }
+});
+
+const driver = "example.org/nfs";
+const limited = (count: number) =>
+  ["a", "b"].map((name) =>
+    objectOf("storage.k8s.io/v1", "CSINode", name, {
+      spec: { drivers: [{ name: driver, nodeID: name, allocatable: { count } }] },
+    })
+  );
+
+function disk(name: string, nodeName?: string): object[] {
+  const spec = { ...shared, capacity: { storage: "1Gi" }, csi: { driver, volumeHandle: name } };
+  const attachment = { attacher: driver, nodeName, source: { persistentVolumeName: name } };
+  return [
+    objectOf("v1", "PersistentVolume", name, { spec, status: { phase: "Bound" } }),
+    { ...claim(name, { volumeName: name }), status: { phase: "Bound" } },
+    ...nodeName === undefined ? [] : [objectOf("storage.k8s.io/v1", "VolumeAttachment", name, { spec: attachment })],
+  ];
+}
+
+Deno.test("an attachment takes a place only while its pod runs, unless it had no pod in the dump", async () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "next" } }];
+  const spec = requesting(1, { volumes, nodeSelector: { [hostLabel]: "a" } });
+  const replacing = [workload("Deployment", "old", 1, spec, { strategy: { type: "Recreate" } })];
+  const others = [...limited(1), ...disk("next")];
+  assert.equal((await answerTo(replacing, [...others, ...disk("data", "a")])).verdict, "fits");
+  assert.equal((await answerTo(replacing, [...others, ...disk("data"), ...disk("idle", "a")])).verdict, "does not fit");
+  assert.match((await answerTo(replacing, [...others, ...disk("data")])).summary, /^Storage .* no volumeattachments\./);
 });

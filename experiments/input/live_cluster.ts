@@ -48,6 +48,7 @@ const resourcesForInstallation: readonly resources.ResourceInfo[] = [
   resources.ingressClasses,
   resources.apiServices,
   resources.volumeAttributesClasses,
+  resources.volumeAttachments,
 ];
 
 /** The role `view` may not list these. They are no gap then, because every answer says that they are not checked. */

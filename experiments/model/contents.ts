@@ -18,6 +18,7 @@ import { classesOfPods } from "../objects/priority_classes.ts";
 import { hostLabel } from "../objects/shapes.ts";
 import { suspensionsOf } from "../objects/workloads.ts";
 import { counted } from "../report/text.ts";
+import { withoutAttachmentsOf } from "./attachments.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
 import type { HookPhase } from "./helm/hooks.ts";
 import { unstatedTolerationsOf } from "./unedited_pods.ts";
@@ -80,7 +81,7 @@ export function contentsOf(input: Input): ClusterContents {
   const nodes = ofKind<Node>(all, "Node").map((node) => wholeNode(node, assumptions));
   const allPods = ofKind<Pod>(all, "Pod");
   const active = allPods.filter((pod) => !isPodTerminal(pod));
-  const given = all.filter(({ kind }) => kind !== "Node" && kind !== "Pod");
+  const given = withoutAttachmentsOf(active, all.filter(({ kind }) => kind !== "Node" && kind !== "Pod"));
   const owners = new Owners(given);
   const withOwner = (pod: Pod) => ({ pod, owner: owners.of(pod), from: pod.spec?.nodeName || null, isNew: false });
   const pods = withNodeAgents(active.map(withOwner));

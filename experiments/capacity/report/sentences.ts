@@ -19,6 +19,7 @@ const storageKindNames: Readonly<Record<string, string>> = {
   PersistentVolume: "pv",
   PersistentVolumeClaim: "pvc",
   StorageClass: "sc",
+  VolumeAttachment: "volumeattachments",
 };
 
 type Sentence<More = unknown> = (remark: More & { readonly about: readonly Mention[] }) => string;

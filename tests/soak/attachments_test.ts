@@ -1,0 +1,99 @@
+/**
+ * Each seed draws a node's limit of disks, disks that pods use, and disks that are still attached without a pod. An
+ * added pod with more disks must fit just if the real scheduler gives it the node. A dump without VolumeAttachments may
+ * get a wrong answer, but must say that it lacks them.
+ */
+import assert from "node:assert/strict";
+import type { PodSpec } from "../../api/gen/types.ts";
+import type { KubeObject } from "../../api/meta.ts";
+import { must } from "../../base/assert.ts";
+import type { BenchOptions } from "../../experiments/bench/setup.ts";
+import { runBench } from "../../experiments/bench_command.ts";
+import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
+import { testWith } from "../../platform/deno/test_tools.ts";
+import { hostLabel, manifestText, node, objectOf, requesting } from "../kit/objects.ts";
+import { chooser } from "../kit/random.ts";
+import { numberVariable, seedRange } from "../kit/seeds.ts";
+import { RealCluster } from "../long/capacity/real_cluster.ts";
+import { upstreamPrograms } from "../long/upstream.ts";
+
+const driver = "disks.example.com";
+const common = { accessModes: ["ReadWriteOnce"], storageClassName: "" };
+const size = { storage: "1Gi" };
+const metadata = { namespace: "default" };
+
+function volumeOf(name: string): KubeObject {
+  const spec = { ...common, capacity: size, csi: { driver, volumeHandle: name } };
+  return objectOf("v1", "PersistentVolume", name, { spec });
+}
+
+function claimOf(name: string): KubeObject {
+  const spec = { ...common, resources: { requests: size }, volumeName: name };
+  return objectOf("v1", "PersistentVolumeClaim", name, { metadata, spec });
+}
+
+function attachmentOf(name: string, nodeName: string): KubeObject {
+  const spec = { attacher: driver, nodeName, source: { persistentVolumeName: name } };
+  return objectOf("storage.k8s.io/v1", "VolumeAttachment", name, { spec });
+}
+
+function podOf(name: string, disks: readonly string[], placement: Partial<PodSpec>): KubeObject {
+  const volumes = disks.map((claimName) => ({ name: claimName, persistentVolumeClaim: { claimName } }));
+  return objectOf("v1", "Pod", name, { metadata, spec: requesting(1, { volumes, ...placement }) });
+}
+
+function caseOf(seed: number): { readonly present: KubeObject[]; readonly added: KubeObject } {
+  const choose = chooser(seed);
+  const name = `n${seed}`;
+  const disks = (role: string, count: number) => Array.from({ length: count }, (_, i) => `${name}-${role}${i}`);
+  const used = disks("used", choose(0, 1));
+  const idle = disks("idle", choose(0, 1, 2));
+  const own = disks("own", choose(1, 2));
+  const drivers = [{ name: driver, nodeID: name, allocatable: { count: choose(2, 3) } }];
+  return {
+    present: [
+      node(name),
+      objectOf("storage.k8s.io/v1", "CSINode", name, { spec: { drivers } }),
+      ...[...used, ...idle, ...own].flatMap((each) => [volumeOf(each), claimOf(each)]),
+      ...[...used, ...idle].map((each) => attachmentOf(each, name)),
+      podOf(`${name}-old`, used, { nodeName: name }),
+    ],
+    added: podOf(`${name}-new`, own, { nodeSelector: { [hostLabel]: name } }),
+  };
+}
+
+async function ask(options: BenchOptions): Promise<CapacityAnswer> {
+  const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
+  return must((await runBench(options, hooks)).capacity[0], "there is an answer");
+}
+
+testWith([...upstreamPrograms(), "kubectl"], "attached disks count towards a node's limit without a pod", async () => {
+  await using cluster = await RealCluster.start({ admits: true });
+  using scratch = new Scratch();
+  const cases = seedRange(1, numberVariable("ATTACHMENT_SEEDS", 20)).map(caseOf);
+  await cluster.settle();
+  await cluster.create(cases.flatMap(({ present }) => present));
+  await cluster.settle();
+  const whole = scratch.write(await cluster.dump("json", "volumeattachments"));
+  const partial = scratch.write(await cluster.dump("json"));
+  const answers = new Map<string, readonly CapacityAnswer[]>();
+  for (const { added } of cases) {
+    const add = [scratch.write(manifestText([added]))];
+    answers.set(added.metadata?.name ?? "", [
+      await ask({ input: partial, add }),
+      await ask({ input: whole, add }),
+      await ask({ kubeconfig: cluster.kubeconfig, add }),
+    ]);
+  }
+  await cluster.create(cases.map(({ added }) => added));
+  const placed = new Set(
+    (await cluster.settle()).filter(({ spec }) => spec?.nodeName).map((pod) => pod.metadata?.name),
+  );
+  for (const [name, [ofPartial, ...ofWhole]] of answers) {
+    const expected = placed.has(name) ? "fits" : "does not fit";
+    assert.deepEqual(ofWhole.map(({ verdict }) => verdict), [expected, expected], name);
+    if (ofPartial?.verdict !== expected) assert.match(ofPartial?.sentences[0] ?? "", /no volumeattachments/, name);
+  }
+  assert.equal(new Set(answers.keys().map((name) => placed.has(name))).size, 2);
+});
