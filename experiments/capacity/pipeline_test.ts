@@ -57,6 +57,12 @@ Deno.test("a field that the kubelets' version disables is doubted, unless a flag
   }
 });
 
+Deno.test("a field that the server owns is not doubted", async () => {
+  const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" }, maxReplicas: 2 };
+  const exported = objectOf("autoscaling/v2", "HorizontalPodAutoscaler", "web", { metadata: { generation: 2 }, spec });
+  assert.equal((await reportFor(["v1.37.0"], {}, [web, exported])).capacity[0]?.verdict, "fits");
+});
+
 Deno.test("a question is answered for the version of the newest kubelet, unless a flag names another", async () => {
   assert.equal((await reportFor(["v1.33.9", "v1.34.3-eks-1"])).kubernetesVersion, "1.34");
   assert.equal((await reportFor([""])).kubernetesVersion, "1.36");
