@@ -35,6 +35,7 @@ import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
+import { attachedDiskRemarks } from "./attached_disks.ts";
 import type { FewestNodesResult } from "./fewest_nodes.ts";
 import { sentenceOf } from "./report/sentences.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
@@ -157,6 +158,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation, added),
     volumeDriverRemarks(contents, simulation, starting, moving),
+    attachedDiskRemarks(contents, simulation, [...starting, ...moving]),
     uncheckedStorage,
     remarkOn(
       "unknown",

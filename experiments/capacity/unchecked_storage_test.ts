@@ -127,3 +127,18 @@ Deno.test("an attachment takes a place only while its pod runs, unless it had no
   assert.equal((await answerTo(replacing, [...others, ...disk("data"), ...disk("idle", "a")])).verdict, "does not fit");
   assert.match((await answerTo(replacing, [...others, ...disk("data")])).summary, /^Storage .* no volumeattachments\./);
 });
+
+Deno.test("a pod is doubted if its own disk is still attached, or if it preempts a pod with a disk", async () => {
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: "next" } }];
+  const asking = (more: object = {}) => [
+    workload("Deployment", "web", 1, requesting(1, { volumes, nodeSelector: { [hostLabel]: "a" }, ...more })),
+  ];
+  const verdictOf = async (question: Question, ...objects: object[]) =>
+    (await answerTo(question, [...disk("data", "a"), ...objects])).verdict;
+  const high = objectOf("scheduling.k8s.io/v1", "PriorityClass", "high", { value: 10 });
+  assert.equal(await verdictOf(asking({ priorityClassName: "high" }), high, ...limited(1), ...disk("next")), "unknown");
+  assert.equal(await verdictOf(asking({ priorityClassName: "high" }), high, ...limited(2), ...disk("next")), "fits");
+  for (const nodeName of ["a", "b"]) {
+    assert.equal(await verdictOf(asking(), ...limited(2), ...disk("next", nodeName)), "unknown", nodeName);
+  }
+});

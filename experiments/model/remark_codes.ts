@@ -149,6 +149,8 @@ export type PlainCode =
   | "claims-taken-as-new"
   | "existing-claims-lacking"
   | "volume-unlocated"
+  | "disk-still-attached"
+  | "preemption-keeps-disks"
   // Scheduling
   | "scheduler-unseen"
   | "scheduling-gates"

@@ -1,7 +1,8 @@
 /**
  * Each seed draws a node's limit of disks, disks that pods use, and disks that are still attached without a pod. An
- * added pod with more disks must fit just if the real scheduler gives it the node. A dump without VolumeAttachments may
- * get a wrong answer, but must say that it lacks them.
+ * added pod with more disks must fit just if the real scheduler gives it the node. The answer may be `unknown` if that
+ * pod may preempt, or if one of its own disks is attached. A dump without VolumeAttachments may get a wrong answer, but
+ * must say that it lacks them.
  */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../api/gen/types.ts";
@@ -43,7 +44,13 @@ function podOf(name: string, disks: readonly string[], placement: Partial<PodSpe
   return objectOf("v1", "Pod", name, { metadata, spec: requesting(1, { volumes, ...placement }) });
 }
 
-function caseOf(seed: number): { readonly present: KubeObject[]; readonly added: KubeObject } {
+interface Case {
+  readonly present: readonly KubeObject[];
+  readonly added: KubeObject;
+  readonly mayBeUnknown: boolean;
+}
+
+function caseOf(seed: number): Case {
   const choose = chooser(seed);
   const name = `n${seed}`;
   const disks = (role: string, count: number) => Array.from({ length: count }, (_, i) => `${name}-${role}${i}`);
@@ -51,15 +58,19 @@ function caseOf(seed: number): { readonly present: KubeObject[]; readonly added:
   const idle = disks("idle", choose(0, 1, 2));
   const own = disks("own", choose(1, 2));
   const drivers = [{ name: driver, nodeID: name, allocatable: { count: choose(2, 3) } }];
+  const variant = choose("plain", "preempting", "attached");
+  const attached = [...used, ...idle, ...variant === "attached" ? own.slice(0, 1) : []];
+  const priority = variant === "preempting" ? { priorityClassName: "high" } : {};
   return {
+    mayBeUnknown: variant !== "plain",
     present: [
       node(name),
       objectOf("storage.k8s.io/v1", "CSINode", name, { spec: { drivers } }),
       ...[...used, ...idle, ...own].flatMap((each) => [volumeOf(each), claimOf(each)]),
-      ...[...used, ...idle].map((each) => attachmentOf(each, name)),
+      ...attached.map((each) => attachmentOf(each, name)),
       podOf(`${name}-old`, used, { nodeName: name }),
     ],
-    added: podOf(`${name}-new`, own, { nodeSelector: { [hostLabel]: name } }),
+    added: podOf(`${name}-new`, own, { nodeSelector: { [hostLabel]: name }, ...priority }),
   };
 }
 
@@ -71,9 +82,11 @@ async function ask(options: BenchOptions): Promise<CapacityAnswer> {
 testWith([...upstreamPrograms(), "kubectl"], "attached disks count towards a node's limit without a pod", async () => {
   await using cluster = await RealCluster.start({ admits: true });
   using scratch = new Scratch();
-  const cases = seedRange(1, numberVariable("ATTACHMENT_SEEDS", 20)).map(caseOf);
+  const cases = seedRange(1, numberVariable("ATTACHMENT_SEEDS", 40)).map(caseOf);
   await cluster.settle();
-  await cluster.create(cases.flatMap(({ present }) => present));
+  await cluster.create([objectOf("scheduling.k8s.io/v1", "PriorityClass", "high", { value: 10 })]);
+  // Hundreds of requests at once can make the apiserver drop connections.
+  for (const { present } of cases) await cluster.create(present);
   await cluster.settle();
   const whole = scratch.write(await cluster.dump("json", "volumeattachments"));
   const partial = scratch.write(await cluster.dump("json"));
@@ -90,10 +103,15 @@ testWith([...upstreamPrograms(), "kubectl"], "attached disks count towards a nod
   const placed = new Set(
     (await cluster.settle()).filter(({ spec }) => spec?.nodeName).map((pod) => pod.metadata?.name),
   );
-  for (const [name, [ofPartial, ...ofWhole]] of answers) {
+  const wrong: string[] = [];
+  for (const { added, mayBeUnknown } of cases) {
+    const name = added.metadata?.name ?? "";
+    const [ofPartial, ...ofWhole] = must(answers.get(name), "every case was asked");
     const expected = placed.has(name) ? "fits" : "does not fit";
-    assert.deepEqual(ofWhole.map(({ verdict }) => verdict), [expected, expected], name);
+    const isRight = ({ verdict }: CapacityAnswer) => verdict === expected || mayBeUnknown && verdict === "unknown";
+    if (!ofWhole.every(isRight)) wrong.push(`${name}: ${expected} in Kubernetes, but ${ofWhole[0]?.summary}`);
     if (ofPartial?.verdict !== expected) assert.match(ofPartial?.sentences[0] ?? "", /no volumeattachments/, name);
   }
+  assert.deepEqual(wrong, []);
   assert.equal(new Set(answers.keys().map((name) => placed.has(name))).size, 2);
 });

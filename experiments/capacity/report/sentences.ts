@@ -514,6 +514,14 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("The input has no claims, so these are taken to be new"),
     "If the cluster has claims, add pvc and pv to the dump, because these may exist already, or others may fill a quota.",
   ),
+  "disk-still-attached": withAdvice(
+    listing("The disks of these claims are still attached to a node without their pod, so a new pod may have to wait"),
+    "Ask again when their VolumeAttachments are gone.",
+  ),
+  "preemption-keeps-disks": withAdvice(
+    listing("These workloads preempt pods with disks, which does not help if the node has reached its limit of disks"),
+    "Compare that node's VolumeAttachments with the limit in its CSINode.",
+  ),
   "volume-unlocated": withAdvice(
     listing("The input does not show which nodes can use the volumes of these claims"),
     "Add pvc and pv to the dump.",
