@@ -1,6 +1,5 @@
 /** Takes a question about a cluster from its input to its report, which has the form of a benchmark's. */
 import type { Node } from "../../api/gen/types.ts";
-import { resolveVersionSettings } from "../../cluster/options/mod.ts";
 import {
   type BenchHooks,
   type BenchReport,
@@ -16,14 +15,13 @@ import {
   virtualDepsOf,
 } from "../bench/mod.ts";
 import { pauses } from "../engine/measurement/pauses.ts";
-import { type Input, unreadPoliciesOf } from "../input/mod.ts";
-import { newestKubeletOf } from "../model/installation/read_application.ts";
+import { type Input, unreadPoliciesOf, unreadRulesOf } from "../input/mod.ts";
+import { inferredVersionOf } from "../model/installation/cluster_version.ts";
 import { ofKind } from "../objects/objects.ts";
 import { clusterOf } from "./cluster.ts";
 import { readQuestion } from "./question.ts";
 import { capacityHtml } from "./report/html.ts";
 import { verdictText } from "./report/tables.ts";
-import { unreadRulesOf } from "./unread_rules.ts";
 
 /** Answers once for each scheduler and seed. @throws CliError for bad input, before any answer */
 export async function answer(source: InputFile | null, given: BenchSetup, hooks: BenchHooks): Promise<BenchReport> {
@@ -75,13 +73,9 @@ export async function answer(source: InputFile | null, given: BenchSetup, hooks:
 
 /** Versions of Kubernetes differ in what they accept, so the cluster's own applies unless the user has named one. */
 function withVersionOf({ objects }: Input, setup: BenchSetup): BenchSetup {
-  const kubelet = newestKubeletOf(ofKind<Node>(objects.map(({ object }) => object), "Node"));
-  if (setup.options.kubernetesVersion !== undefined || kubelet === undefined) return setup;
+  if (setup.options.kubernetesVersion !== undefined) return setup;
   const notes = [...setup.notes];
-  const minor = kubelet.split(".", 2).join(".");
-  const versionSettings = resolveVersionSettings(
-    { kubernetesVersion: minor },
-    (line) => notes.push(`The newest kubelet runs ${kubelet}. ${line}.`),
-  );
-  return { ...setup, versionSettings, notes };
+  const nodes = ofKind<Node>(objects.map(({ object }) => object), "Node");
+  const versionSettings = inferredVersionOf(nodes, (sentence) => notes.push(sentence));
+  return versionSettings === undefined ? setup : { ...setup, versionSettings, notes };
 }

@@ -6,3 +6,4 @@ export { readObjects, requireChartForValues } from "./sources.ts";
 export type { Gap, Input, ManifestOptions } from "./types.ts";
 export type { Assumption } from "../objects/assumption.ts";
 export * from "./portable.ts";
+export { unreadRulesOf } from "./unread_rules.ts";

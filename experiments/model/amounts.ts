@@ -30,3 +30,8 @@ export function remainderOf(whole: ResourceAmounts, taken: ResourceAmounts): Res
     Object.entries(whole).map(([name, amount]) => [name, Math.max(0, amount - (taken[name] ?? 0))]),
   );
 }
+
+/** The disk is left out, because a node may not state it. */
+export function exceeds(requests: ResourceAmounts, size: ResourceAmounts): boolean {
+  return Object.entries(requests).some(([name, amount]) => name !== "ephemeral-storage" && amount > (size[name] ?? 0));
+}

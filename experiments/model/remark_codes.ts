@@ -29,6 +29,7 @@ export type PlainCode =
   | "removed-kind-left-out"
   | "unknown-field"
   | "field-disabled"
+  | "version-differs"
   | "no-requests"
   | "disk-not-stated"
   | "claim-made-again"

@@ -111,6 +111,7 @@ export function coverageOf(
       topic: resource ? `${resource} that the dump lacks` : "parts that the dump lacks",
       sentence: text,
     })),
+    ...input.assumedStorage?.map((sentence) => ({ topic: "storage that the input does not show", sentence })) ?? [],
     ...about(
       missing,
       "workloads without a definition",
@@ -175,6 +176,9 @@ export function coverageOf(
     ),
     ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
     ...limitsOfLosses(input, examination, followed),
+    ...input.unreadRules === undefined
+      ? []
+      : [{ topic: "quotas, limits or classes that the input lacks", sentence: input.unreadRules }],
     ...input.unreadPolicies === undefined
       ? []
       : [{ topic: "admission policies that the input lacks", sentence: input.unreadPolicies }],

@@ -1,12 +1,14 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
-import { sentenceOf } from "../capacity/portable.ts";
+import { assumesStorage, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
+import { unreadRulesOf } from "../input/unread_rules.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
 import { doubtingDeletions } from "../model/helm/deletions.ts";
 import { otherReleasesOf } from "../model/helm/releases.ts";
+import { versionRemarks } from "../model/installation/cluster_version.ts";
 import { installApplication, type Installation } from "../model/installation/installation.ts";
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
@@ -28,7 +30,7 @@ const removableKinds =
 export async function readForCluster(
   dump: Input,
   options: QuestionOptions,
-): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks">> {
+): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks" | "assumedStorage" | "unreadRules">> {
   const present = dump.objects.map(({ object }) => object);
   const contents = contentsOf(dump);
   const { application, release } = await readRelease(present, contents, options, {});
@@ -50,7 +52,7 @@ export async function readForCluster(
   const isNameMissing = release.isRendered && options.releaseName === undefined;
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
-  const caveats = release.objects.size > 0 ? remarks.filter(({ verdict }) => verdict === "fits") : [];
+  const caveats = release.objects.size > 0 ? installation.remarks.filter(({ verdict }) => verdict === "fits") : [];
   return {
     read: {
       objects,
@@ -63,7 +65,10 @@ export async function readForCluster(
     },
     dump: { ...dump, objects: staying },
     deleted,
+    unreadRules: unreadRulesOf(dump),
+    assumedStorage: remarks.filter(assumesStorage).map(sentenceOf),
     remarks: [
+      ...versionRemarks(application.objects.map(({ object }) => object), contents.nodes),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
       ...remarks.filter(({ verdict }) => verdict !== "fits"),
       ...release.isRendered
@@ -78,7 +83,7 @@ export async function readForCluster(
 }
 
 async function remarksOf(installation: Installation, before: ClusterContents): Promise<Remark[]> {
-  const remarks = [...installation.remarks, ...await placementRemarks(installation, before)];
+  const remarks = await placementRemarks(installation, before);
   const passes = ({ verdict }: Remark) => verdict === "fits";
   const keeping = remarks.every(passes) ? await installation.withoutDeletions?.() : undefined;
   return keeping === undefined || (await remarksOf(keeping, before)).every(passes)
@@ -91,7 +96,8 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const added = new Set(installation.contents.pods).difference(new Set(before.pods));
   const scenario = { ...installation, added, removedNodes: new Set<string>(), hasQuestion: true };
   const deps = simulationDepsOf(scenario.contents, { seed: 1 });
-  const { simulation, stuckRollouts = [], orders, neighbours } = await playScenario(scenario, deps);
+  const result = await playScenario(scenario, deps);
+  const { simulation, orders } = result;
   const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
   // The model still counts the claims that a scale-down deletes, so a cluster may admit a refused pod with claims.
@@ -109,14 +115,14 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   );
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
+    // The survey's own runs attach disks, and so find the pods that wait for one which another pod holds.
+    ...remarksOnResult(scenario, result).filter(({ code }) => code !== "disk-may-be-held"),
     ...[...reasons].map(([name, reason]): Remark => ({
       verdict: dependsOnOrder || doubtful.has(name) || rerun.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
       about: [{ object: name, reason: obstacleOfMessage(reason).text }],
     })),
     ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
-    ...remarkOn("unknown", "rollout-may-stick", stuckRollouts),
-    ...remarkOn("unknown", "neighbour-may-start", neighbours?.unpredictable ?? []),
   ];
 }
 

@@ -1,6 +1,8 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../api/meta.ts";
-import { manifestText, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { manifestText, node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { Scratch } from "../input/dumps/test_layouts.ts";
+import { readCluster } from "../input/mod.ts";
 import { withMetadata } from "../model/helm/testing.ts";
 import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
@@ -96,4 +98,42 @@ Deno.test("Helm's output deletes nothing, but names the workloads and Services o
   } finally {
     await Deno.remove(path);
   }
+});
+
+async function readOn(cluster: readonly object[], application: readonly object[]): ReturnType<typeof readForCluster> {
+  using scratch = new Scratch();
+  const dump = await readCluster({ file: scratch.write(manifestText(cluster)) }, { isForInstallation: true });
+  return await readForCluster(dump, { add: [scratch.write(manifestText(application))] });
+}
+
+Deno.test("an object is doubted if the kubelets' version refuses it or drops a field of it", async () => {
+  const web = (fields: object = {}) => workload("Deployment", "web", 1, requesting(1, fields));
+  async function doubtsOn(kubeletVersion: string, ...application: object[]): Promise<string[]> {
+    const status = { ...node("a").status, nodeInfo: { kubeletVersion } };
+    const { remarks = [] } = await readOn([{ ...node("a"), status }], application);
+    return remarks.map((each) => `${each.verdict}: ${each.code} ${objectsOf(each)}`);
+  }
+  const numbered = objectOf("v1", "Service", "1-web", { spec: { ports: [{ port: 80 }] } });
+  const overriding = web({ hostnameOverride: "other" });
+  assert.deepEqual(await doubtsOn("v1.34.1", web(), service()), []);
+  assert.deepEqual(await doubtsOn("v1.34.1", web(), numbered), ["unknown: version-differs service/1-web"]);
+  assert.deepEqual(await doubtsOn("v1.34.1", overriding), ["unknown: version-differs deployment/web"]);
+  assert.deepEqual(await doubtsOn("v1.36.0", overriding, numbered), []);
+});
+
+Deno.test("the doubts of bench about storage hold for a survey, and so does what it assumes of storage", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumeClaimTemplates = [{ metadata: { name: "d" }, spec: { ...spec, storageClassName: "disk" } }];
+  const application = [workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates })];
+  const provisioner = "disk.csi.example.com";
+  const clusterWith = (driver: string) => [
+    node("a"),
+    objectOf("storage.k8s.io/v1", "StorageClass", "disk", { provisioner, volumeBindingMode: "WaitForFirstConsumer" }),
+    objectOf("storage.k8s.io/v1", "CSINode", "a", { spec: { drivers: [{ name: driver, nodeID: "a" }] } }),
+  ];
+  const served = await readOn(clusterWith(provisioner), application);
+  assert.deepEqual(served.remarks, []);
+  assert.deepEqual(served.assumedStorage, ["Storage is not fully checked: the dump has no pv or pvc."]);
+  const { remarks = [] } = await readOn(clusterWith("other.example.com"), application);
+  assert.deepEqual(remarks.map(({ code }) => code), ["driver-may-be-missing"]);
 });

@@ -2,7 +2,7 @@
  * Each seed draws a node's limit of disks, disks that pods use, and disks that are still attached without a pod. An
  * added pod with more disks must fit just if the real scheduler gives it the node. The answer may be `unknown` if that
  * pod may preempt, or if one of its own disks is attached. A dump without VolumeAttachments may get a wrong answer, but
- * must say that it lacks them.
+ * must say that it lacks them. The survey must doubt each installation that fails in Kubernetes.
  */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../api/gen/types.ts";
@@ -11,7 +11,9 @@ import { must } from "../../base/assert.ts";
 import type { BenchOptions } from "../../experiments/bench/setup.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import { readCluster } from "../../experiments/input/mod.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
+import { readForCluster } from "../../experiments/survey/release.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { hostLabel, manifestText, node, objectOf, requesting } from "../kit/objects.ts";
 import { chooser } from "../kit/random.ts";
@@ -91,8 +93,11 @@ testWith([...upstreamPrograms(), "kubectl"], "attached disks count towards a nod
   const whole = scratch.write(await cluster.dump("json", "volumeattachments"));
   const partial = scratch.write(await cluster.dump("json"));
   const answers = new Map<string, readonly CapacityAnswer[]>();
+  const dump = await readCluster({ file: whole }, { isForInstallation: true });
+  const passingSurvey = new Set<string>();
   for (const { added } of cases) {
     const add = [scratch.write(manifestText([added]))];
+    if (!(await readForCluster(dump, { add })).remarks?.length) passingSurvey.add(added.metadata?.name ?? "");
     answers.set(added.metadata?.name ?? "", [
       await ask({ input: partial, add }),
       await ask({ input: whole, add }),
@@ -110,6 +115,7 @@ testWith([...upstreamPrograms(), "kubectl"], "attached disks count towards a nod
     const expected = placed.has(name) ? "fits" : "does not fit";
     const isRight = ({ verdict }: CapacityAnswer) => verdict === expected || mayBeUnknown && verdict === "unknown";
     if (!ofWhole.every(isRight)) wrong.push(`${name}: ${expected} in Kubernetes, but ${ofWhole[0]?.summary}`);
+    if (passingSurvey.has(name) !== (ofWhole[0]?.verdict === "fits")) wrong.push(`${name}: the survey differs`);
     if (ofPartial?.verdict !== expected) assert.match(ofPartial?.sentences[0] ?? "", /no volumeattachments/, name);
   }
   assert.deepEqual(wrong, []);

@@ -1,12 +1,14 @@
 /**
  * Each seed draws an application with features that some version of Kubernetes has introduced. `bench --add` gets a dump
  * of the real control plane, and no flag for its version. It must say that the application fits just if that control
- * plane accepts it and keeps its fields.
+ * plane accepts it and keeps its fields. The survey must doubt the other applications, and only those.
  */
 import assert from "node:assert/strict";
 import { CliError } from "../../cluster/system/mod.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import { readCluster } from "../../experiments/input/mod.ts";
+import { readForCluster } from "../../experiments/survey/release.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { manifestText, node, objectOf, workload } from "../kit/objects.ts";
 import { chooser } from "../kit/random.ts";
@@ -55,14 +57,22 @@ function keepsFields(stored: string, { pod = {}, container = {} }: Feature): boo
     Object.keys(container).every((field) => field in spec.containers[0]);
 }
 
-async function fits(input: string, application: string): Promise<boolean> {
+async function fitsInBench(input: string, application: string): Promise<boolean> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-  try {
-    return (await runBench({ input, add: [application] }, hooks)).capacity[0]?.verdict === "fits";
-  } catch (error) {
-    if (error instanceof CliError && error.message.includes(application)) return false;
+  return (await runBench({ input, add: [application] }, hooks)).capacity[0]?.verdict === "fits";
+}
+
+async function fitsInSurvey(file: string, application: string): Promise<boolean> {
+  const dump = await readCluster({ file }, { isForInstallation: true });
+  return !(await readForCluster(dump, { add: [application] })).remarks?.length;
+}
+
+/** Returns undefined if the application is refused as invalid. */
+function ifValid(fits: Promise<boolean>, application: string): Promise<boolean | undefined> {
+  return fits.catch((error) => {
+    if (error instanceof CliError && error.message.includes(application)) return undefined;
     throw error;
-  }
+  });
 }
 
 testWith([...upstreamPrograms(), "kubectl"], "an application is judged by its cluster's version", async () => {
@@ -86,7 +96,11 @@ testWith([...upstreamPrograms(), "kubectl"], "an application is judged by its cl
     );
     const isAccepted = stored !== null && keepsFields(stored, feature);
     seen.add(isAccepted);
-    if (await fits(input, application) !== isAccepted) wrong.push(`${JSON.stringify(feature)}: ${isAccepted}`);
+    const inBench = await ifValid(fitsInBench(input, application), application) ?? false;
+    if (inBench !== isAccepted) wrong.push(`bench: ${JSON.stringify(feature)}: ${isAccepted}`);
+    // The survey reads manifests by the default version's rules, which refuse a few that older versions accept.
+    const inSurvey = await ifValid(fitsInSurvey(input, application), application);
+    if (inSurvey === !isAccepted) wrong.push(`survey: ${JSON.stringify(feature)}: ${isAccepted}`);
   }
   assert.deepEqual(wrong, []);
   assert.equal(seen.size, 2);

@@ -125,6 +125,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("By default, the kubelets' version of Kubernetes drops these fields"),
     "Give your control plane's version with --kubernetes-version, or a newer one if it enables their feature gates.",
   ),
+  "version-differs": withAdvice(
+    listing("The kubelets' version of Kubernetes refuses or changes these objects", withReason),
+    "Ask the cluster with kubectl apply --dry-run=server, because its control plane may be newer or have other feature gates.",
+  ),
 
   "no-requests": ({ about }) =>
     `Such pods fit even on a node whose CPU and memory are all taken. To learn whether there is room for them, set the requests of ${
@@ -628,6 +632,10 @@ function listOf(about: readonly Mention[], textOf = inFull): string {
 
 function inFull({ object, item, reason }: Mention): string {
   return `${item === undefined ? "" : `${item} of `}${object}${reason === undefined ? "" : ` (${reason})`}`;
+}
+
+function withReason({ object, reason }: Mention): string {
+  return `${object} (${reason})`;
 }
 
 function itemAlone({ object, item = object }: Mention): string {

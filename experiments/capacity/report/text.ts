@@ -5,6 +5,7 @@ import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
 import { someOf } from "../../objects/objects.ts";
 import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
+import { assumesStorage } from "../unchecked_storage.ts";
 import * as tables from "./tables.ts";
 
 const maxRows = 25;
@@ -60,10 +61,9 @@ function nodePicture(nodes: readonly NodeResult[], width: number): string {
   return ["Each mark is a node, as high as its most requested resource is full.", ...lines].join("\n");
 }
 
-/** Returns the sentence on unchecked storage if the answer opens with it. The text keeps it beside the verdict. */
+/** Returns the sentences on assumed storage if the answer opens with them. The text keeps them beside the verdict. */
 function limitOf({ verdict, fewestNodes, remarks, sentences }: CapacityAnswer): readonly string[] {
-  const isLimited = remarks.some(({ code }) => code === "volumes-partly-known");
-  return isLimited && verdict === "fits" && fewestNodes === null ? sentences.slice(0, 1) : [];
+  return verdict === "fits" && fewestNodes === null ? sentences.slice(0, remarks.filter(assumesStorage).length) : [];
 }
 
 /** Returns the verdict with as many of its sentences as fit on one line, and the sentences that are left. */
@@ -122,12 +122,15 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
   const { headline, rest } = headlineOf(answer, width);
   // A first sentence that is too long for the line still belongs to the answer.
   const isBare = rest.length === answer.sentences.length;
+  // If all pods of the question have nodes, those without one are other people's, and matter least.
+  const areAllPlaced = answer.pods.unfit + answer.pods.lost + answer.pods.unchecked === 0;
   const findings = [
     ...failures,
-    ...problemLines(answer),
+    ...areAllPlaced ? [] : problemLines(answer),
     ...preemptionLines(answer),
     ...budgetLines(answer),
     ...rest.slice(Number(isBare)),
+    ...areAllPlaced ? problemLines(answer) : [],
     ...tables.caveatsOf(answer),
   ];
   const opening = isBare ? `${headline} ${rest[0] ?? ""}` : headline;

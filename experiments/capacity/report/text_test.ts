@@ -151,3 +151,19 @@ Deno.test("the headline and the table of pools may be exactly as wide as the ter
     ], line);
   }
 });
+
+Deno.test("the text of a fit names an assumed zone beside the verdict, and other people's pending pods last", async () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: "now" };
+  const claim = objectOf("v1", "PersistentVolumeClaim", "data", { spec });
+  const cluster = [
+    ...zonedNodes(3),
+    objectOf("storage.k8s.io/v1", "StorageClass", "now", { provisioner: "disks.example.com" }),
+    objectOf("v1", "Pod", "large", { spec: requesting(999) }),
+  ];
+  const { report } = await adding(cluster, [
+    workload("StatefulSet", "db", 1, requesting(0), { volumeClaimTemplates: [claim] }),
+  ]);
+  const text = capacityText(report);
+  assert.match(text.split("\n").at(-1) ?? "", /^Fits\. .* chooses a zone .*data-db-0\. Storage is not fully checked/);
+  assert.match(text, /No storage driver or kubelet runs[^]*pending before: /);
+});

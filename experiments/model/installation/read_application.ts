@@ -1,5 +1,4 @@
 /** Reads the manifests and charts of `--add` for the cluster into which they would go. */
-import type { Node } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { VersionSettings } from "../../../api/versions/mod.ts";
 import { usageError } from "../../../cluster/system/mod.ts";
@@ -10,6 +9,7 @@ import type { ClusterContents } from "../contents.ts";
 import { type Release, releaseIn } from "../helm/releases.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { apiVersionsOf } from "../writes/custom_resources.ts";
+import { newestKubeletOf } from "./cluster_version.ts";
 
 export interface ReadRelease {
   readonly application: AcceptedInput;
@@ -49,13 +49,4 @@ export function requireApplication(read: AcceptedInput, paths: readonly string[]
   if (given.some(({ kind }) => kind === "Node")) {
     throw usageError(`Cannot use ${paths.join(", ")}: --add takes an application, and this has Nodes`);
   }
-}
-
-/** A dump does not have the apiserver's version, and no kubelet may be newer than that. */
-export function newestKubeletOf(nodes: readonly Node[]): string | undefined {
-  const { compare } = new Intl.Collator("en", { numeric: true });
-  return nodes.flatMap(({ status }) =>
-    /^v1\.\d+\.\d+(?:[-+][\w.+-]+)?$/.exec(status?.nodeInfo?.kubeletVersion ?? "") ?? []
-  )
-    .sort(compare).at(-1);
 }

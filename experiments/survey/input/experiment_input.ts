@@ -27,6 +27,10 @@ export interface ReadInput {
   readonly deleted?: readonly ManifestObject[] | undefined;
   /** The reasons why applying the manifests to the cluster fails, or may end otherwise than it does here. */
   readonly remarks?: readonly Remark[] | undefined;
+  /** The sentences that say what the installation takes for granted about storage. */
+  readonly assumedStorage?: readonly string[] | undefined;
+  /** The sentence that names the kinds which can refuse a new pod, and of which the dump has no object. */
+  readonly unreadRules?: string | undefined;
   readonly fullSimulation?: boolean | undefined;
   /** Returns a path as the findings' experiments must name it. */
   readonly pathOf: (path: string) => string;

@@ -1,7 +1,7 @@
 /** Says which kinds of objects that can refuse a new pod a cluster's dump lacks. */
-import type { Input } from "../input/mod.ts";
 import { ofKind } from "../objects/objects.ts";
 import { isFromCluster } from "../objects/owners.ts";
+import type { Input } from "./types.ts";
 
 const pluralsByKind = {
   Namespace: "Namespaces",
