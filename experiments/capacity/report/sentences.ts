@@ -165,6 +165,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("The manifests change what these volumes or classes offer to claims and nodes, which is not modelled"),
     "State their present values, or apply those changes first and ask again with a new dump.",
   ),
+  "claim-enters-quota": withAdvice(
+    listing("These claims get another VolumeAttributesClass, and whether its quota has room for them is not checked"),
+    "Ask the API with kubectl apply --dry-run=server.",
+  ),
   "pending-claim-may-bind": withAdvice(
     listing("These waiting claims may get a volume that the manifests bring or name, which is not modelled"),
     "Apply the volumes and claims first, and ask again with a new dump.",
@@ -240,6 +244,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "pod-differs": withAdvice(
     listing("These pods have finished or differ from their manifests, and the API refuses most changes of a pod"),
     "Ask the API with kubectl apply --dry-run=server, or delete the pods first.",
+  ),
+  "pod-may-be-adopted": withAdvice(
+    listing("A controller may adopt these pods, and then delete them or its own", withReason),
+    "Give them labels that its selector does not match.",
   ),
   "pod-stays": listing(
     "These pods are unchanged, unless their manifests drop a field that the control plane also sets, such as nodeName",

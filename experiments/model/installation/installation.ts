@@ -32,6 +32,7 @@ import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
 import { mergeRemarks } from "../writes/merge_refusals.ts";
 import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
+import { adoptionRemarks } from "./adopted_pods.ts";
 import { customResourcesInPolicies } from "./api_requests.ts";
 import { newestKubeletOf } from "./cluster_version.ts";
 import { failedRevisionRemarks } from "./failed_revisions.ts";
@@ -290,6 +291,7 @@ export async function installApplication(
         revision: secret.object,
         sentFormOf: sentFormsOf(release),
       }, api),
+      ...adoptionRemarks(given, whole.contents.objects),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unlistedClaimRemarks(given, standIns, contents, whole.contents.objects),

@@ -1,11 +1,13 @@
-/** Doubts the updates of volumes and classes that change what claims can get, because those are not modelled. */
-import type { PersistentVolume, PersistentVolumeClaim } from "../../../api/gen/types.ts";
+/** Doubts the updates of storage that change what claims can get or which quotas count them, because those are not modelled. */
+import type { PersistentVolume, PersistentVolumeClaim, ResourceQuota } from "../../../api/gen/types.ts";
 import { equalJson, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
+import { matchesQuotaScopes } from "../../../api/quota.ts";
+import { persistentVolumeClaims } from "../../../api/resources.ts";
 import { isDefaultClass, requestedSize, storageClassNameOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { volumeZoneLabels } from "../../../scheduler/plugins/volume_zone.ts";
-import { claimsOf, nameOf, ofKind } from "../../objects/objects.ts";
+import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import type { ObjectUpdate } from "./updated_objects.ts";
 
@@ -75,6 +77,19 @@ export function changedStorageRemarks(
     new Set([...changed.map(({ object }) => object), ...lateDefaults].map(nameOf)),
   )
     .map((each) => ({ ...each, doubtsRefusal: expanding.length > 0 || "of pods" }));
+}
+
+/** The model charges an updated claim only for its growth, whereas a quota whose scope it enters charges all of it. */
+export function enteredQuotaRemarks(updates: readonly ObjectUpdate[], objects: readonly KubeObject[]): Remark[] {
+  const quotas = Map.groupBy(ofKind<ResourceQuota>(objects, "ResourceQuota"), namespaceOf);
+  const entering = updates.filter(({ object, before }) =>
+    object.kind === "PersistentVolumeClaim" &&
+    quotas.get(namespaceOf(object))?.some((quota) =>
+      matchesQuotaScopes(quota, persistentVolumeClaims, object) &&
+      !matchesQuotaScopes(quota, persistentVolumeClaims, before)
+    )
+  );
+  return remarkOn("unknown", "claim-enters-quota", entering.map(({ object }) => nameOf(object)));
 }
 
 /** Returns the new default classes that come after a new claim without a class, which admission gives the old default. */

@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
-import { changedStorageRemarks } from "./changed_storage.ts";
+import { changedStorageRemarks, enteredQuotaRemarks } from "./changed_storage.ts";
 
 const claimOf = (spec: object = {}) => objectOf("v1", "PersistentVolumeClaim", "new", { spec });
 const volumeOf = (spec: object, labels = {}) =>
@@ -96,4 +96,20 @@ Deno.test("a new default class is doubted if a claim before it would get the old
   assert.equal(countFor([claimOf(), defaultOf("new")], defaultOf("old")), 1);
   assert.equal(countFor([defaultOf("new"), claimOf()], defaultOf("old")), 0);
   assert.equal(countFor([claimOf(), defaultOf("new")]), 0);
+});
+
+Deno.test("a claim is doubted if its update brings it into the scope of a quota of its namespace", () => {
+  const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["fast"] }];
+  const quotaIn = (namespace: string) =>
+    objectOf("v1", "ResourceQuota", "q", { metadata: { namespace }, spec: { scopeSelector: { matchExpressions } } });
+  const enters = (from: string | undefined, to: string, namespace = "default") => {
+    const update = updateOf(claimOf({ volumeAttributesClassName: to }), claimOf({ volumeAttributesClassName: from }));
+    return enteredQuotaRemarks([update], [quotaIn(namespace)]).length > 0;
+  };
+  assert.deepEqual([enters(undefined, "fast"), enters("slow", "fast")], [true, true]);
+  assert.deepEqual([enters("fast", "fast"), enters("fast", "slow"), enters("slow", "fast", "other")], [
+    false,
+    false,
+    false,
+  ]);
 });

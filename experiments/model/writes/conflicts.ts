@@ -13,7 +13,7 @@ import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
-import { changedStorageRemarks, growingClaimsOf } from "./changed_storage.ts";
+import { changedStorageRemarks, enteredQuotaRemarks, growingClaimsOf } from "./changed_storage.ts";
 import { droppedFieldRemarks, editedFieldRemarks } from "./kept_fields.ts";
 import { assumesExpansion } from "./manifest_refusals.ts";
 import { pendingClaimRemarks } from "./pending_claims.ts";
@@ -128,6 +128,7 @@ export function conflictsOf(
     ),
     ...droppedFieldRemarks(updates),
     ...changedStorageRemarks(updates, given, cluster),
+    ...enteredQuotaRemarks(updates, [...cluster, ...given]),
     ...pendingClaimRemarks(given, cluster),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),

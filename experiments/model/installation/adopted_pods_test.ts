@@ -1,0 +1,22 @@
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+
+async function doubtsOf(kind: string, metadata: object): Promise<string[]> {
+  const cluster = [node("a"), workload(kind, "web", 1, requesting(1)), ...podsOf(kind, "web", ["a"], requesting(1))];
+  const pod: KubeObject = objectOf("v1", "Pod", "bare", { metadata, spec: requesting(1) });
+  const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [pod] });
+  return answerIn(outcome).remarks.filter(({ verdict }) => verdict !== "fits").map(({ code }) => code);
+}
+
+Deno.test("an added pod is doubted if a controller of its namespace would adopt it", async () => {
+  const labels = { app: "web" };
+  for (const kind of ["ReplicaSet", "DaemonSet"]) {
+    assert.deepEqual(await doubtsOf(kind, { labels }), ["pod-may-be-adopted"]);
+    assert.deepEqual(await doubtsOf(kind, { labels: { app: "other" } }), []);
+    assert.deepEqual(await doubtsOf(kind, { labels, namespace: "other" }), []);
+  }
+  // A Deployment's ReplicaSets also select the hash of their template.
+  assert.deepEqual(await doubtsOf("Deployment", { labels }), []);
+});
