@@ -12,6 +12,7 @@ import { unjudgeableOf } from "./causes/not_judged.ts";
 import { unjudgedDrainsOf } from "./eviction_policies.ts";
 import type { Examination } from "./examination.ts";
 import { namedOfKind, type Workload } from "./input/application.ts";
+import type { Omission } from "./input/experiment_input.ts";
 import type { SurveyInput } from "./input/input.ts";
 import { zonesOf } from "./input/nodes.ts";
 import { routesOf, webhooksOf } from "./input/routes.ts";
@@ -51,12 +52,6 @@ export interface ExaminedCoverage extends Coverage {
   readonly omissions: readonly string[];
   /** Whether a workload is judged, or would be but for the end of a slow rollout beside the losses that it got through. */
   readonly isAnyJudged: boolean;
-}
-
-/** Something that the verdict says nothing about, in a few words for the text and in a sentence for the page. */
-interface Omission {
-  readonly topic: string;
-  readonly sentence: string;
 }
 
 export interface CoverageCheck {
@@ -111,7 +106,6 @@ export function coverageOf(
       topic: resource ? `${resource} that the dump lacks` : "parts that the dump lacks",
       sentence: text,
     })),
-    ...input.assumedStorage?.map((sentence) => ({ topic: "storage that the input does not show", sentence })) ?? [],
     ...about(
       missing,
       "workloads without a definition",
@@ -176,9 +170,7 @@ export function coverageOf(
     ),
     ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
     ...limitsOfLosses(input, examination, followed),
-    ...input.unreadRules === undefined
-      ? []
-      : [{ topic: "quotas, limits or classes that the input lacks", sentence: input.unreadRules }],
+    ...input.unchecked ?? [],
     ...input.unreadPolicies === undefined
       ? []
       : [{ topic: "admission policies that the input lacks", sentence: input.unreadPolicies }],

@@ -1,6 +1,7 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
+import { splitKey } from "../../client/cache.ts";
 import { assumesStorage, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
@@ -8,16 +9,16 @@ import { unreadRulesOf } from "../input/unread_rules.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
 import { doubtingDeletions } from "../model/helm/deletions.ts";
 import { otherReleasesOf } from "../model/helm/releases.ts";
-import { versionRemarks } from "../model/installation/cluster_version.ts";
+import { inferredVersionOf, versionRemarks } from "../model/installation/cluster_version.ts";
 import { installApplication, type Installation } from "../model/installation/installation.ts";
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, namespaceOf, objectText, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
-import type { ReadInput } from "./input/experiment_input.ts";
+import type { Omission, ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
 import { obstacleOfMessage } from "./obstacles.ts";
 import { simulationDepsOf } from "./placement/model.ts";
@@ -30,7 +31,7 @@ const removableKinds =
 export async function readForCluster(
   dump: Input,
   options: QuestionOptions,
-): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks" | "assumedStorage" | "unreadRules">> {
+): Promise<Pick<ReadInput, "read" | "dump" | "deleted" | "remarks" | "unchecked">> {
   const present = dump.objects.map(({ object }) => object);
   const contents = contentsOf(dump);
   const { application, release } = await readRelease(present, contents, options, {});
@@ -65,10 +66,9 @@ export async function readForCluster(
     },
     dump: { ...dump, objects: staying },
     deleted,
-    unreadRules: unreadRulesOf(dump),
-    assumedStorage: remarks.filter(assumesStorage).map(sentenceOf),
+    unchecked: uncheckedOf(dump, contents, remarks),
     remarks: [
-      ...versionRemarks(application.objects.map(({ object }) => object), contents.nodes),
+      ...versionRemarks(application.objects.map(({ object }) => object), present, contents.nodes),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
       ...remarks.filter(({ verdict }) => verdict !== "fits"),
       ...release.isRendered
@@ -80,6 +80,15 @@ export async function readForCluster(
         : remarkOn("unknown", "deleted-if-whole-chart", obsolete),
     ],
   };
+}
+
+function uncheckedOf(dump: Input, { nodes }: ClusterContents, remarks: readonly Remark[]): Omission[] {
+  const omissions = remarks.filter(assumesStorage)
+    .map((each) => ({ topic: "storage that the input does not show", sentence: sentenceOf(each) }));
+  const rules = unreadRulesOf(dump);
+  if (rules !== undefined) omissions.push({ topic: "quotas, limits or classes that the input lacks", sentence: rules });
+  inferredVersionOf(nodes, (sentence) => omissions.push({ topic: "your exact version of Kubernetes", sentence }));
+  return omissions;
 }
 
 async function remarksOf(installation: Installation, before: ClusterContents): Promise<Remark[]> {
@@ -115,8 +124,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   );
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
-    // The survey's own runs attach disks, and so find the pods that wait for one which another pod holds.
-    ...remarksOnResult(scenario, result).filter(({ code }) => code !== "disk-may-be-held"),
+    ...remarksOnResult(scenario, result).flatMap((each) => withoutDisksOfRuns(each, scenario.contents)),
     ...[...reasons].map(([name, reason]): Remark => ({
       verdict: dependsOnOrder || doubtful.has(name) || rerun.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
@@ -124,6 +132,16 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     })),
     ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
   ];
+}
+
+/** The survey's own runs find the pods that wait for another pod's disk, but they do not judge Jobs. */
+function withoutDisksOfRuns(remark: Remark, { pods }: ClusterContents): Remark[] {
+  if (remark.code !== "disk-may-be-held") return [remark];
+  const ofJobs = new Set(
+    pods.filter(({ owner }) => owner.kind === "Job" || owner.kind === "CronJob")
+      .flatMap(({ pod }) => claimKeysOf(pod)).map((key) => objectText("persistentvolumeclaim", splitKey(key))),
+  );
+  return remarkOn(remark.verdict, remark.code, remark.about.filter(({ object }) => ofJobs.has(object)));
 }
 
 /** Keeps the last definition of each object, and prefers one that lasts to a hook of its name that Helm deletes. */

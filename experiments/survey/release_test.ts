@@ -106,11 +106,14 @@ async function readOn(cluster: readonly object[], application: readonly object[]
   return await readForCluster(dump, { add: [scratch.write(manifestText(application))] });
 }
 
+function nodeRunning(kubeletVersion: string): object {
+  return { ...node("a"), status: { ...node("a").status, nodeInfo: { kubeletVersion } } };
+}
+
 Deno.test("an object is doubted if the kubelets' version refuses it or drops a field of it", async () => {
   const web = (fields: object = {}) => workload("Deployment", "web", 1, requesting(1, fields));
   async function doubtsOn(kubeletVersion: string, ...application: object[]): Promise<string[]> {
-    const status = { ...node("a").status, nodeInfo: { kubeletVersion } };
-    const { remarks = [] } = await readOn([{ ...node("a"), status }], application);
+    const { remarks = [] } = await readOn([nodeRunning(kubeletVersion)], application);
     return remarks.map((each) => `${each.verdict}: ${each.code} ${objectsOf(each)}`);
   }
   const numbered = objectOf("v1", "Service", "1-web", { spec: { ports: [{ port: 80 }] } });
@@ -119,6 +122,32 @@ Deno.test("an object is doubted if the kubelets' version refuses it or drops a f
   assert.deepEqual(await doubtsOn("v1.34.1", web(), numbered), ["unknown: version-differs service/1-web"]);
   assert.deepEqual(await doubtsOn("v1.34.1", overriding), ["unknown: version-differs deployment/web"]);
   assert.deepEqual(await doubtsOn("v1.36.0", overriding, numbered), []);
+  const stored = await readOn([nodeRunning("v1.34.1"), numbered], [web(), numbered]);
+  assert.deepEqual(stored.remarks, []);
+  assert.deepEqual(stored.unchecked, []);
+  const { unchecked } = await readOn([nodeRunning("v1.28.3")], [web()]);
+  assert.match(unchecked?.[0]?.sentence ?? "", /^The newest kubelet runs v1\.28\.3\./);
+});
+
+Deno.test("a shared disk is doubted only if a Job mounts it, since the survey's runs judge the other pods", async () => {
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    resources: { requests: { storage: "1Gi" } },
+    storageClassName: "disk",
+  };
+  const disks = { provisioner: "ebs.csi.aws.com", volumeBindingMode: "WaitForFirstConsumer" };
+  const cluster = [node("a"), node("b"), objectOf("storage.k8s.io/v1", "StorageClass", "disk", disks)];
+  const volumes = [{ name: "d", persistentVolumeClaim: { claimName: "data" } }];
+  const web = (name: string) => workload("Deployment", name, 1, requesting(1, { volumes }));
+  async function codesWith(other: object): Promise<string[] | undefined> {
+    const claim = objectOf("v1", "PersistentVolumeClaim", "data", { spec });
+    return (await readOn(cluster, [claim, web("web"), other])).remarks?.map(({ code }) => code);
+  }
+  const template = { spec: requesting(1, { volumes, restartPolicy: "Never" }) };
+  assert.deepEqual(await codesWith(objectOf("batch/v1", "Job", "backup", { spec: { template } })), [
+    "disk-may-be-held",
+  ]);
+  assert.deepEqual(await codesWith(web("other")), []);
 });
 
 Deno.test("the doubts of bench about storage hold for a survey, and so does what it assumes of storage", async () => {
@@ -133,7 +162,9 @@ Deno.test("the doubts of bench about storage hold for a survey, and so does what
   ];
   const served = await readOn(clusterWith(provisioner), application);
   assert.deepEqual(served.remarks, []);
-  assert.deepEqual(served.assumedStorage, ["Storage is not fully checked: the dump has no pv or pvc."]);
+  assert.deepEqual(served.unchecked?.map(({ sentence }) => sentence), [
+    "Storage is not fully checked: the dump has no pv or pvc.",
+  ]);
   const { remarks = [] } = await readOn(clusterWith("other.example.com"), application);
   assert.deepEqual(remarks.map(({ code }) => code), ["driver-may-be-missing"]);
 });

@@ -137,7 +137,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
 
   "disk-not-stated": withAdvice(
     listing("No node states its ephemeral-storage, which these request"),
-    "Add it to --node-shape or to the nodes' allocatable resources, as in ephemeral-storage=100Gi.",
+    "Add it to the nodes' allocatable resources or to the --node-shape of bench, as in ephemeral-storage=100Gi.",
   ),
   "claim-made-again": withAdvice(
     listing(

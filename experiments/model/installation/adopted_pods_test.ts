@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { adoptionRemarks } from "./adopted_pods.ts";
 
 async function doubtsOf(kind: string, metadata: object): Promise<string[]> {
   const cluster = [node("a"), workload(kind, "web", 1, requesting(1)), ...podsOf(kind, "web", ["a"], requesting(1))];
@@ -17,6 +18,8 @@ Deno.test("an added pod is doubted if a controller of its namespace would adopt 
     assert.deepEqual(await doubtsOf(kind, { labels: { app: "other" } }), []);
     assert.deepEqual(await doubtsOf(kind, { labels, namespace: "other" }), []);
   }
+  const legacy = objectOf("v1", "ReplicationController", "web", { spec: { selector: labels } });
+  assert.equal(adoptionRemarks([objectOf("v1", "Pod", "bare", { metadata: { labels } })], [legacy]).length, 1);
   // A Deployment's ReplicaSets also select the hash of their template.
   assert.deepEqual(await doubtsOf("Deployment", { labels }), []);
 });

@@ -32,7 +32,11 @@ export function inferredVersionOf(
 }
 
 /** Doubts the objects that were read by the default version's rules, and that the kubelets' version takes otherwise. */
-export function versionRemarks(given: readonly KubeObject[], nodes: readonly Node[]): Remark[] {
+export function versionRemarks(
+  given: readonly KubeObject[],
+  cluster: readonly KubeObject[],
+  nodes: readonly Node[],
+): Remark[] {
   const usual = defaultRules();
   const features = featuresOf(inferredVersionOf(nodes) ?? {});
   if (features.version === usual.features.version) return [];
@@ -51,9 +55,12 @@ export function versionRemarks(given: readonly KubeObject[], nodes: readonly Nod
     }
   }
 
+  const present = new Map(cluster.map((each) => [nameOf(each), each]));
   const mentions = given.filter((each) => usual.serves(each)).flatMap((each) => {
     const reason = differenceIn(each);
-    return reason === undefined ? [] : { object: nameOf(each), reason };
+    const before = present.get(nameOf(each));
+    // A control plane that has stored the same difference is newer than its kubelets, or has the gate enabled.
+    return reason === undefined || before && differenceIn(before) === reason ? [] : { object: nameOf(each), reason };
   });
   return remarkOn("unknown", "version-differs", mentions);
 }

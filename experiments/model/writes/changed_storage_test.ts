@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
-import { objectOf } from "../../../tests/kit/objects.ts";
-import { changedStorageRemarks, enteredQuotaRemarks } from "./changed_storage.ts";
+import { node, objectOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { changedStorageRemarks } from "./changed_storage.ts";
 
 const claimOf = (spec: object = {}) => objectOf("v1", "PersistentVolumeClaim", "new", { spec });
 const volumeOf = (spec: object, labels = {}) =>
@@ -98,18 +99,23 @@ Deno.test("a new default class is doubted if a claim before it would get the old
   assert.equal(countFor([claimOf(), defaultOf("new")]), 0);
 });
 
-Deno.test("a claim is doubted if its update brings it into the scope of a quota of its namespace", () => {
+Deno.test("a claim is doubted if its update brings it into the scope of a quota of its namespace", async () => {
   const matchExpressions = [{ scopeName: "VolumeAttributesClass", operator: "In", values: ["fast"] }];
-  const quotaIn = (namespace: string) =>
-    objectOf("v1", "ResourceQuota", "q", { metadata: { namespace }, spec: { scopeSelector: { matchExpressions } } });
-  const enters = (from: string | undefined, to: string, namespace = "default") => {
-    const update = updateOf(claimOf({ volumeAttributesClassName: to }), claimOf({ volumeAttributesClassName: from }));
-    return enteredQuotaRemarks([update], [quotaIn(namespace)]).length > 0;
-  };
-  assert.deepEqual([enters(undefined, "fast"), enters("slow", "fast")], [true, true]);
-  assert.deepEqual([enters("fast", "fast"), enters("fast", "slow"), enters("slow", "fast", "other")], [
-    false,
-    false,
-    false,
-  ]);
+  const spec = { hard: { persistentvolumeclaims: "1" }, scopeSelector: { matchExpressions } };
+  const bound = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, volumeName: "a" };
+  async function enters(from: string | undefined, to: string, namespace = "default"): Promise<boolean> {
+    const cluster = [
+      node("a"),
+      objectOf("v1", "ResourceQuota", "q", { metadata: { namespace }, spec }),
+      { ...claimOf({ ...bound, volumeAttributesClassName: from }), status: { phase: "Bound" } },
+    ];
+    const app = [claimOf({ ...bound, volumeAttributesClassName: to }), workload("Deployment", "web", 1, requesting(1))];
+    const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": app });
+    return answerIn(outcome).remarks.some(({ code }) => code === "claim-enters-quota");
+  }
+  assert.ok(await enters(undefined, "fast"));
+  assert.ok(await enters("slow", "fast"));
+  assert.ok(!await enters("fast", "fast"));
+  assert.ok(!await enters("fast", "slow"));
+  assert.ok(!await enters("slow", "fast", "other"));
 });

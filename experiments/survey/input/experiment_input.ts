@@ -8,6 +8,12 @@ import type { Remark } from "../../model/remark.ts";
 import type { Fields } from "./application.ts";
 import { defaultClassFile, defaultDisks } from "./default_disks.ts";
 
+/** Something that the verdict says nothing about, in a few words for the text and in a sentence for the page. */
+export interface Omission {
+  readonly topic: string;
+  readonly sentence: string;
+}
+
 /** The files of a survey as they were read. */
 export interface ReadInput {
   readonly paths: readonly string[];
@@ -27,10 +33,8 @@ export interface ReadInput {
   readonly deleted?: readonly ManifestObject[] | undefined;
   /** The reasons why applying the manifests to the cluster fails, or may end otherwise than it does here. */
   readonly remarks?: readonly Remark[] | undefined;
-  /** The sentences that say what the installation takes for granted about storage. */
-  readonly assumedStorage?: readonly string[] | undefined;
-  /** The sentence that names the kinds which can refuse a new pod, and of which the dump has no object. */
-  readonly unreadRules?: string | undefined;
+  /** The check of applying the manifests has taken these for granted. */
+  readonly unchecked?: readonly Omission[] | undefined;
   readonly fullSimulation?: boolean | undefined;
   /** Returns a path as the findings' experiments must name it. */
   readonly pathOf: (path: string) => string;

@@ -48,7 +48,7 @@ export interface SurveySubject extends Pick<ReadInput, "deleted" | "remarks"> {
   readonly updates?: ReadonlyMap<string, WorkloadUpdate> | undefined;
 }
 
-export interface SurveyInput extends SurveySubject, ExperimentInput, Pick<ReadInput, "assumedStorage" | "unreadRules"> {
+export interface SurveyInput extends SurveySubject, ExperimentInput, Pick<ReadInput, "unchecked"> {
   /** The kinds of objects that need an operator or a running pod. */
   readonly skippedKinds: readonly string[];
   /** The gaps of the dump, if there is one. */
@@ -93,8 +93,7 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
     own,
     deleted: input.deleted,
     remarks: input.remarks,
-    unreadRules: input.unreadRules,
-    assumedStorage: input.assumedStorage,
+    unchecked: input.unchecked,
     hasRealNodes: source !== undefined,
     isRunning,
     knowsBudgets: !isRunning || isListed || given.some(({ object }) => object.kind === "PodDisruptionBudget"),
