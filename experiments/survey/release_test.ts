@@ -125,6 +125,10 @@ Deno.test("an object is doubted if the kubelets' version refuses it or drops a f
   const stored = await readOn([nodeRunning("v1.34.1"), numbered], [web(), numbered]);
   assert.deepEqual(stored.remarks, []);
   assert.deepEqual(stored.unchecked, []);
+  const classIn = (version: string) =>
+    objectOf(`storage.k8s.io/${version}`, "VolumeAttributesClass", "fast", { driverName: "d", parameters: { a: "b" } });
+  const beta = await readOn([nodeRunning("v1.33.1"), classIn("v1beta1")], [web(), classIn("v1")]);
+  assert.deepEqual(beta.remarks?.map(({ code }) => code), ["version-differs"]);
   const { unchecked } = await readOn([nodeRunning("v1.28.3")], [web()]);
   assert.match(unchecked?.[0]?.sentence ?? "", /^The newest kubelet runs v1\.28\.3\./);
 });

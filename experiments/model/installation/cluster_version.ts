@@ -55,10 +55,11 @@ export function versionRemarks(
     }
   }
 
-  const present = new Map(cluster.map((each) => [nameOf(each), each]));
+  const keyOf = (object: KubeObject) => `${object.apiVersion} ${nameOf(object)}`;
+  const present = new Map(cluster.map((each) => [keyOf(each), each]));
   const mentions = given.filter((each) => usual.serves(each)).flatMap((each) => {
     const reason = differenceIn(each);
-    const before = present.get(nameOf(each));
+    const before = present.get(keyOf(each));
     // A control plane that has stored the same difference is newer than its kubelets, or has the gate enabled.
     return reason === undefined || before && differenceIn(before) === reason ? [] : { object: nameOf(each), reason };
   });
