@@ -1,5 +1,9 @@
 import assert from "node:assert/strict";
-import { manifestText, zonedNodes } from "../../tests/kit/objects.ts";
+import { manifestText, objectOf, zonedNodes } from "../../tests/kit/objects.ts";
+import { experimentFormat } from "../engine/experiment_file/fields.ts";
+import { readExperiment } from "../engine/experiment_file/read.ts";
+import { Scratch } from "../input/dumps/test_layouts.ts";
+import { ofKind } from "../objects/objects.ts";
 import { survey, type SurveyOptions } from "./of_files.ts";
 import { app, service } from "./testing.ts";
 
@@ -69,3 +73,54 @@ Deno.test("a remark is a finding of the object that it is about, also if its sen
     await Deno.remove(directory, { recursive: true });
   }
 });
+
+const claimSpec = {
+  accessModes: ["ReadWriteOnce"],
+  resources: { requests: { storage: "2Gi" } },
+  storageClassName: "d",
+};
+/** Each of these has an immutable field in which a made-up stand-in would differ. */
+const neededByRunningPods: Record<string, { readonly pod: object; readonly objects: readonly object[] }> = {
+  Secret: {
+    pod: { volumes: [{ name: "v", secret: { secretName: "tls", items: [{ key: "old", path: "old" }] } }] },
+    objects: [objectOf("v1", "Secret", "tls", {
+      type: "kubernetes.io/tls",
+      immutable: true,
+      stringData: { "tls.crt": "a", "tls.key": "b" },
+    })],
+  },
+  RuntimeClass: {
+    pod: { runtimeClassName: "sandbox" },
+    objects: [objectOf("node.k8s.io/v1", "RuntimeClass", "sandbox", { handler: "runsc" })],
+  },
+  PersistentVolumeClaim: {
+    pod: { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data" } }] },
+    objects: [
+      objectOf("storage.k8s.io/v1", "StorageClass", "d", { provisioner: "ebs.csi.aws.com", reclaimPolicy: "Retain" }),
+      objectOf("v1", "PersistentVolumeClaim", "data", { spec: claimSpec }),
+    ],
+  },
+};
+
+for (const [kind, { pod, objects }] of Object.entries(neededByRunningPods)) {
+  Deno.test(`an update may have a ${kind} that running pods need, and that the dump lacks`, async () => {
+    using scratch = new Scratch();
+    const running = app({ on: ["n0"], pod });
+    const file = scratch.write(manifestText([...zonedNodes(3), ...running]));
+    const path = scratch.write(manifestText([...objects, ...running.slice(0, 1)]));
+    const { coverage, findings } = await survey({ ...defaults, paths: [path], cluster: { file } });
+    assert.deepEqual([coverage.judged, findings.filter(({ severity }) => severity === "error")], [
+      ["deployment/web"],
+      [],
+    ]);
+
+    const text = JSON.stringify({
+      ...experimentFormat,
+      cluster: { from: file, manifests: [path] },
+      steps: [{ sleep: "1s" }],
+    });
+    const restored = (await readExperiment(text, "the test")).variants[0]?.cluster?.restored ?? [];
+    const [standIn] = ofKind(restored.map(({ object }) => object), kind);
+    assert.match(JSON.stringify(standIn), /kubernetes\.io\/tls|runsc|2Gi/);
+  });
+}

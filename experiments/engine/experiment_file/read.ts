@@ -23,7 +23,11 @@ import {
 import { resolveConfiguration, upRequestOf } from "../../../cluster/request/mod.ts";
 import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { CliError, toAbsolutePath } from "../../../cluster/system/mod.ts";
-import { type RestoredCluster, restoredCluster } from "../../input/completion/restored_cluster.ts";
+import {
+  type RestoredCluster,
+  restoredCluster,
+  standInDefinitionsIn,
+} from "../../input/completion/restored_cluster.ts";
 import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "../../input/mod.ts";
 import type { Input, ManifestOptions } from "../../input/types.ts";
 import * as limits from "../limits.ts";
@@ -314,7 +318,8 @@ class FileReader {
     );
     const dump = from === undefined
       ? undefined
-      : await this.#at((fromTree ?? tree).line, "cluster.from", () => this.#readDump(from, manifestOptions.recursive));
+      : await this.#at((fromTree ?? tree).line, "cluster.from", () =>
+        this.#readDump(from, input?.objects ?? [], manifestOptions.recursive));
     if (described === undefined) return null;
     const lists = (["nodes", "ports", "images"] as const).filter((name) => configuration[name].length > 0);
     const { request, waitMs } = described;
@@ -336,9 +341,10 @@ class FileReader {
     };
   }
 
-  #readDump(file: string, recursive = false): Promise<RestoredCluster> {
-    return this.#dumps.getOrInsertComputed(`${recursive} ${file}`, async () => {
-      const restored = restoredCluster(await readCluster({ file }, { recursive }));
+  #readDump(file: string, manifests: RestoredCluster["objects"], recursive = false): Promise<RestoredCluster> {
+    const definitions = standInDefinitionsIn(manifests);
+    return this.#dumps.getOrInsertComputed(JSON.stringify([recursive, file, definitions]), async () => {
+      const restored = restoredCluster(await readCluster({ file }, { recursive }), definitions);
       if (restored.nodes.length === 0) throw new ValueError(`${file} has no Node; kubectl get nodes,... prints them`);
       return restored;
     });

@@ -42,15 +42,24 @@ const restoredKinds: ReadonlySet<string> = new Set([
   "ResourceQuota",
 ]);
 
+/** These kinds get stand-ins, and have immutable fields that no pod shows. */
+const kindsWithUnknownFields: ReadonlySet<string> = new Set([
+  "Secret",
+  "RuntimeClass",
+  "StorageClass",
+  "PersistentVolumeClaim",
+]);
+
 /** The node controller sets these taints from the Node's conditions and from `unschedulable`. */
 const derivedTaints = /^node\.(cloudprovider\.)?kubernetes\.io\//;
 
 /**
  * The objects have no owner references to each other, so that their controllers adopt them as they are created.
  * `restoredOwnerOf` names the controller that each pod and ReplicaSet must get.
+ * @param definitions the result of `standInDefinitionsIn` for the manifests that will be applied
  * @throws ValueError for an invalid Node
  */
-export function restoredCluster(dump: Input): RestoredCluster {
+export function restoredCluster(dump: Input, definitions: readonly KubeObject[] = []): RestoredCluster {
   const file = dump.objects[0]?.file ?? "";
   const places = new Map(
     dump.objects.map(({ object, file, line }) => [nameOf(object), { file, ...omitUndefined({ line }) }]),
@@ -75,9 +84,7 @@ export function restoredCluster(dump: Input): RestoredCluster {
   selectNodesOfClaims(objects);
   markDisks(objects, new Attachments(all), assumptions);
   for (const object of objects) clearServerFields(object);
-  const completed = complete({ objects: objects.map(withPlace), assumptions }, [], {
-    keepsPodFields: true,
-  });
+  const completed = completeWith({ objects: objects.map(withPlace), assumptions }, definitions);
   const admitted = clearAdmittedFields(completed.objects.map(({ object }) => object));
   const valid = withValidObjects(completed, rules);
   return {
@@ -87,6 +94,37 @@ export function restoredCluster(dump: Input): RestoredCluster {
     workerNames: nodes.map(({ metadata }) => metadata?.name ?? ""),
     nodes: nodes.map(settingsOf),
   };
+}
+
+/** Returns the objects of manifests that the API would refuse as updates of a made-up stand-in. */
+export function standInDefinitionsIn(manifests: Input["objects"]): KubeObject[] {
+  return manifests.map(({ object }) => object).filter((each) =>
+    isBuiltIn(each) && kindsWithUnknownFields.has(each.kind ?? "")
+  );
+}
+
+/** Completes a dump, and takes each stand-in from the definitions if they have one of its name. */
+function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
+  const completed = complete(dump, [], { keepsPodFields: true });
+  const present = new Set(dump.objects.map(({ object }) => nameOf(object)));
+  const byName = new Map(definitions.map((each) => [nameOf(each), each]));
+  const defined = completed.objects.flatMap((each) => {
+    const name = nameOf(each.object);
+    const object = present.has(name) ? undefined : clone(byName.get(name));
+    if (object === undefined) return [];
+    // The stand-in may get further keys for the running pods, which the update then removes.
+    delete asRecord(object)["immutable"];
+    return { ...each, object };
+  });
+  if (defined.length === 0) return completed;
+  const objects = defined.map(({ object }) => object);
+  selectNodesOfClaims([...objects, ...ofKind(dump.objects.map(({ object }) => object), "Pod")]);
+  const assumed = objects.map((each) => assumption(each, "", "The dump lacks it, so the manifests' object stands in."));
+  // A claim of the definitions may need a class of them in turn.
+  return completeWith(
+    { objects: [...defined, ...dump.objects], assumptions: [...dump.assumptions, ...assumed] },
+    definitions,
+  );
 }
 
 /** Checks what a kubelet registers, since the cluster would wait in vain for a Node that the API refuses. */

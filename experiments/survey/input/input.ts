@@ -7,7 +7,11 @@ import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { prepareCluster } from "../../engine/plan/prepare.ts";
-import { type RestoredCluster, restoredCluster } from "../../input/completion/restored_cluster.ts";
+import {
+  type RestoredCluster,
+  restoredCluster,
+  standInDefinitionsIn,
+} from "../../input/completion/restored_cluster.ts";
 import { kubeconfigNameOf } from "../../input/kubeconfig_source.ts";
 import { maxNodes } from "../../input/limits.ts";
 import type { Assumption, ClusterSource, Gap, Input } from "../../input/mod.ts";
@@ -174,7 +178,7 @@ function onCluster(
   const from = sourceNameOf(source);
   let restored: RestoredCluster;
   try {
-    restored = restoredCluster(dump);
+    restored = restoredCluster(dump, standInDefinitionsIn(manifests.objects));
   } catch (cause) {
     throw cause instanceof ValueError ? usageError(`Cannot use ${from}: ${cause.message}`, { cause }) : cause;
   }
