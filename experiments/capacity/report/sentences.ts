@@ -189,7 +189,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("These workloads may get stuck during the rollouts, because a new pod may find no free node or quota"),
     "Make room, update one workload at a time, or let the rollout remove an old pod first (maxUnavailable). " +
       "If a quota on ReplicaSets or ControllerRevisions is full, raise it. " +
-      "Room does not help if the old pod holds a ReadWriteOncePod claim that the new one needs.",
+      "Room does not help if the old pods keep the new one away, by anti-affinity, a host port or a ReadWriteOncePod claim.",
   ),
   "neighbour-may-start": withAdvice(
     listing(
@@ -407,7 +407,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "namespace-too-late": listing("Helm needs the release's namespace before the chart creates it", itemAlone),
   "owned-by-others": withAdvice(
     listing("Helm would refuse to take over these, which exist and are not the release's"),
-    "Rename them in the chart.",
+    "Rename them in the chart, or leave them out with its values.",
   ),
   "helm-annotations-lacking": listing(
     "kubectl would update these, but Helm would refuse them, because they lack its annotations",

@@ -187,12 +187,13 @@ function scopeText(report: BenchReport, width: number): string {
 }
 
 /** Opens the text of several runs with the worst of their verdicts. */
-function severalText(answers: readonly CapacityAnswer[]): string {
+function severalText(answers: BenchReport["capacity"]): string {
   const having = (verdict: CapacityAnswer["verdict"]) => answers.filter((each) => each.verdict === verdict);
   const worst = [having("does not fit"), having("unknown")].find((own) => own.length > 0) ?? answers;
   const word = tables.verdictWord(must(worst[0], "there are answers"));
   const opening = [word, ...new Set(worst.flatMap(limitOf))].join(" ");
-  return `${opening} That is the answer of ${worst.length} of ${answers.length} runs. The worst run of each scheduler follows.`;
+  const whose = new Set(answers.map(({ scheduler }) => scheduler)).size > 1 ? " of each scheduler" : "";
+  return `${opening} That is the answer of ${worst.length} of ${answers.length} runs. The worst run${whose} follows.`;
 }
 
 /** The text opens with the answer. That of a single run is its last line too, which programs read. */

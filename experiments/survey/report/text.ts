@@ -10,6 +10,8 @@ import { fewOf, lostWith, nodesSummaryOf } from "./tables.ts";
 
 /** A list in the text names this many objects, and counts the others. */
 const namesShown = 3;
+/** The text names its last warnings without explaining them if it would otherwise have more lines than this. */
+const maxLines = 40;
 
 export interface TextOptions {
   /** The directory of the page and the findings' files. Without one, the text holds the patches themselves. */
@@ -21,32 +23,64 @@ export interface TextOptions {
 
 type Report = SurveyReport & { readonly overview: Overview };
 
-export function surveyText(report: Report, { out, hasPage = false, width = defaultTextWidth }: TextOptions): string {
+export function surveyText(report: Report, options: TextOptions): string {
+  // Without a page, the text is the only place for an explanation.
+  const causes = options.out === null ? [] : causesOf(report);
+  const foldable = causes.length - 1 -
+    causes.findLastIndex((own, i) => i === 0 || own.some((each) => mustExplain(each, report)));
+  const isTooLong = (folded: number) =>
+    textOf(report, { ...options, width: defaultTextWidth }, folded).split("\n").length > maxLines;
+  let folded = 0;
+  while (folded < foldable && isTooLong(folded)) folded++;
+  return textOf(report, options, folded);
+}
+
+function mustExplain(finding: Finding, { failOn }: Report): boolean {
+  return isFailing(finding, failOn) || finding.severity === "error" ||
+    [dataNotPersistent, updateIncomplete].some(({ name }) => name === finding.cause);
+}
+
+/** Groups the findings that the text shows by their cause, with the most urgent first. */
+function causesOf(report: Report): Finding[][] {
+  const shown = report.findings.filter((each) => each.accepted === null && isShown(each, report));
+  const ordered = shown.toSorted((a, b) => urgencyOf(b, report) - urgencyOf(a, report));
+  return [...Map.groupBy(ordered, ({ cause }) => cause).values()];
+}
+
+/** @param folded the number of last causes that are only named */
+function textOf(
+  report: Report,
+  { out, hasPage = false, width = defaultTextWidth }: TextOptions,
+  folded: number,
+): string {
   const line = (text: string) => wrapped("", text, width);
   const labelled = (label: string, text: string) => text === "" ? [] : [wrapped(`${label}: `, text, width)];
-  const { shown = [], hidden = [] } = Object.groupBy(
-    report.findings.filter(({ accepted }) => accepted === null),
-    (each) => isShown(each, report) ? "shown" : "hidden",
-  );
-  const ordered = shown.toSorted((a, b) => urgencyOf(b, report) - urgencyOf(a, report));
+  const groups = causesOf(report);
+  const hidden = report.findings.filter((each) => each.accepted === null && !isShown(each, report));
+  // An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied.
+  const mayNotApply = report.green && groups.some(([first]) => first?.cause === updateIncomplete.name);
+  const doubt = mayNotApply ? " The manifests may not apply as given." : "";
   const opening = [
-    line(`${words.outcomeOf(report)}: ${words.verdictOf(report)} ${words.scopeOf(report)}`),
+    line(`${words.outcomeOf(report)}: ${words.verdictOf(report)}${doubt} ${words.scopeOf(report)}`),
     line(words.headOf(report)),
     ...words.incompleteLines(report).map(line),
   ];
-  const causes = [...Map.groupBy(ordered, ({ cause }) => cause).values()].flatMap(([first, ...others]) =>
+  const causes = groups.slice(0, groups.length - folded).flatMap(([first, ...others]) =>
     first === undefined ? [] : [
       ...labelled(first.severity, causeText(first, others)),
       ...out === null ? patchLines(first) : [],
     ]
   );
+  const named = groups.slice(groups.length - folded)
+    .map((own) => `${own[0]?.cause} in ${fewOf(own.map(({ object }) => object), 1)}`);
+  causes.push(...labelled("More warnings", named.length > 0 ? `${named.join("; ")}.` : ""));
   const rest = [
     ...labelled("Nodes", nodesText(report.nodes)),
     ...labelled("Accepted", acceptedText(report)),
     ...labelled("Not judged", listText(report.coverage.unjudged)),
     ...labelled("Not covered", `${[...report.overview.omissions, "the application's code"].join("; ")}.`),
     ...labelled("Details", detailsText(report, hidden.length, { out, hasPage })),
-    ...out === null ? [] : repeatLines(ordered, out),
+    ...out === null ? [] : repeatLines(groups.flat(), out),
   ];
   // Scripts read the last line, so it is never wrapped.
   const closing = [line(words.scopeOf(report)), words.conclusionOf(report)];
@@ -61,12 +95,12 @@ function isShown(finding: Finding, { overview, failOn, only }: Report): boolean 
     only.some((word) => causeNamed(word)?.name === finding.cause);
 }
 
-/** Lost data comes first, then the rollouts that get stuck, and then the other errors. */
+/** Lost data comes first, then the rollouts that get stuck, the other errors, and the updates that may not complete. */
 function urgencyOf({ cause, severity, damage, losses }: Finding, { triedLosses }: Report): number {
-  if (cause === dataNotPersistent.name) return 3;
-  if (severity === "warning") return 0;
+  if (cause === dataNotPersistent.name) return 4;
+  if (severity === "warning") return cause === updateIncomplete.name ? 1 : 0;
   const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
-  return isStuck || cause === updateIncomplete.name ? 2 : 1;
+  return isStuck || cause === updateIncomplete.name ? 3 : 2;
 }
 
 /** Explains the worst finding of a cause, and names the others. */

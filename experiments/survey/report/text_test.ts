@@ -127,3 +127,27 @@ Deno.test("the text says that the blocker of a drain is outside the selection", 
   const nodes = [node("a", { canDrain: false, unjudgedBlockers: ["pod/bare"] })];
   assert.match(log({ nodes }, {}, unwrapped), /blocked on a\. .* outside the surveyed workloads.*: pod\/bare\./);
 });
+
+Deno.test("a survey that passes says at once if the update may not complete", () => {
+  const findings = ["no preStop", "update incomplete"].map((cause) => finding({ cause, severity: "warning" }));
+  const text = log({ findings });
+  assert.match(text, /^Passed: 0 errors, 2 warnings\. The manifests may not apply as given\. 1 of 1 workload judged\./);
+  assert.match(linesOfCauses(text)[0] ?? "", /^warning: update incomplete/);
+  assert.doesNotMatch(log({ findings: findings.slice(0, 1) }), /may not apply/);
+  assert.doesNotMatch(log({ findings: findings.map((each) => ({ ...each, accepted: "known" })) }), /may not apply/);
+});
+
+Deno.test("the last warnings are only named if the text would have more than 40 lines", () => {
+  const explanation = "It has many words. ".repeat(20);
+  const ofCauses = (severity: "error" | "warning") =>
+    Array.from({ length: 12 }, (_, i) => finding({ cause: `cause ${i}`, severity, explanation }));
+  const findings = ofCauses("warning");
+  const text = log({ findings });
+  const { length } = text.split("\n");
+  assert.ok(length > 35 && length <= 40, text);
+  assert.match(text, /^warning: cause 0: /m);
+  assert.match(text.replace(/\s+/g, " "), /More warnings: .* cause 11 in deployment\/web\./);
+  assert.equal(linesOfCauses(log({ findings: ofCauses("error") })).length, 12);
+  assert.equal(linesOfCauses(log({ findings, failOn: "warning" })).length, 12);
+  assert.equal(linesOfCauses(log({ findings }, {}, { out: null })).length, 12);
+});
