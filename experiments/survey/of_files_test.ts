@@ -89,6 +89,16 @@ const neededByRunningPods: Record<string, { readonly pod: object; readonly objec
       stringData: { "tls.crt": "a", "tls.key": "b" },
     })],
   },
+  "Secret with a token": {
+    pod: { volumes: [{ name: "v", secret: { secretName: "token" } }] },
+    objects: [
+      objectOf("v1", "ServiceAccount", "robot"),
+      objectOf("v1", "Secret", "token", {
+        metadata: { annotations: { "kubernetes.io/service-account.name": "robot" } },
+        type: "kubernetes.io/service-account-token",
+      }),
+    ],
+  },
   RuntimeClass: {
     pod: { runtimeClassName: "sandbox" },
     objects: [objectOf("node.k8s.io/v1", "RuntimeClass", "sandbox", { handler: "runsc" })],
@@ -120,7 +130,18 @@ for (const [kind, { pod, objects }] of Object.entries(neededByRunningPods)) {
       steps: [{ sleep: "1s" }],
     });
     const restored = (await readExperiment(text, "the test")).variants[0]?.cluster?.restored ?? [];
-    const [standIn] = ofKind(restored.map(({ object }) => object), kind);
-    assert.match(JSON.stringify(standIn), /kubernetes\.io\/tls|runsc|2Gi/);
+    const [standIn] = ofKind(restored.map(({ object }) => object), kind.replace(/ .*/, ""));
+    assert.match(JSON.stringify(standIn), /kubernetes\.io\/(tls|service-account-token)|runsc|2Gi/);
   });
 }
+
+Deno.test("the running pods of a dump keep their nodes, although the manifests' RuntimeClass selects none", async () => {
+  using scratch = new Scratch();
+  const running = app({ on: ["n0"], pod: { runtimeClassName: "sandbox" } });
+  const fields = { handler: "runsc", scheduling: { nodeSelector: { sandbox: "true" } } };
+  const sandbox = objectOf("node.k8s.io/v1", "RuntimeClass", "sandbox", fields);
+  const file = scratch.write(manifestText([...zonedNodes(3), ...running]));
+  const path = scratch.write(manifestText([sandbox, ...running.slice(0, 1)]));
+  const { coverage } = await survey({ ...defaults, paths: [path], cluster: { file } });
+  assert.deepEqual(coverage.judged, ["deployment/web"]);
+});

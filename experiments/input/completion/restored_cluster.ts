@@ -1,6 +1,6 @@
 /** Turns a dump into the nodes and objects of a cluster with simulated pods, in which every pod keeps its place. */
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, Service } from "../../../api/gen/types.ts";
-import { asRecord, clone } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf, isPodTerminal } from "../../../api/pods.ts";
 import { parseInteger } from "../../../api/quantity.ts";
@@ -110,11 +110,10 @@ function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
   const byName = new Map(definitions.map((each) => [nameOf(each), each]));
   const defined = completed.objects.flatMap((each) => {
     const name = nameOf(each.object);
-    const object = present.has(name) ? undefined : clone(byName.get(name));
-    if (object === undefined) return [];
-    // The stand-in may get further keys for the running pods, which the update then removes.
-    delete asRecord(object)["immutable"];
-    return { ...each, object };
+    const definition = present.has(name) ? undefined : byName.get(name);
+    return definition === undefined
+      ? []
+      : definedStandIns(each.object, definition).map((object) => ({ ...each, object }));
   });
   if (defined.length === 0) return completed;
   const objects = defined.map(({ object }) => object);
@@ -125,6 +124,20 @@ function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
     { objects: [...defined, ...dump.objects], assumptions: [...dump.assumptions, ...assumed] },
     definitions,
   );
+}
+
+/** Returns the object that takes the place of a made-up stand-in, after any that it needs. */
+function definedStandIns(madeUp: KubeObject, definition: KubeObject): KubeObject[] {
+  // The overhead and the nodes of the running pods must not follow the new class.
+  if (definition.kind === "RuntimeClass") return [Object.assign(madeUp, { handler: getPath(definition, "handler") })];
+  const object = clone(definition);
+  // The stand-in may get further keys for the running pods, which the update then removes.
+  delete asRecord(object)["immutable"];
+  // A controller deletes a token whose account is missing.
+  const name = object.metadata?.annotations?.["kubernetes.io/service-account.name"];
+  const account = name &&
+    { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace: namespaceOf(object) } };
+  return account ? [account, object] : [object];
 }
 
 /** Checks what a kubelet registers, since the cluster would wait in vain for a Node that the API refuses. */
