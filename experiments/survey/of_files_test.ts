@@ -135,7 +135,7 @@ for (const [kind, { pod, objects }] of Object.entries(neededByRunningPods)) {
   });
 }
 
-Deno.test("the running pods of a dump keep their nodes, although the manifests' RuntimeClass selects none", async () => {
+Deno.test("a running workload is judged, although the manifests' RuntimeClass selects no node", async () => {
   using scratch = new Scratch();
   const running = app({ on: ["n0"], pod: { runtimeClassName: "sandbox" } });
   const fields = { handler: "runsc", scheduling: { nodeSelector: { sandbox: "true" } } };

@@ -1,5 +1,5 @@
 /** Creates the objects of a dump: first the pods, and then the controllers, which adopt them. */
-import type { ControllerRevision, Pod, StatefulSet } from "../../../api/gen/types.ts";
+import type { ControllerRevision, Pod, Secret, StatefulSet } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
 import { apiVersionOf, namespaces as namespaceResource, nodes, resources } from "../../../api/resources.ts";
@@ -8,6 +8,7 @@ import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../clien
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { applyObject } from "../../../cluster/operations/lifecycle/portable.ts";
 import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
+import { accountNameOf } from "../../../controllers/core/account_token.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import { ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
@@ -55,6 +56,7 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   };
   const namespaces = ofKind(objects, "Namespace");
   await createAll(namespaces.map(withoutPodSecurity), context);
+  await createAll(accountsOfTokens(objects), context);
   await platform.timers.sleep(stageMs, signal);
   await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
@@ -93,6 +95,14 @@ function isPodSecurityLabel(key: string): boolean {
 function withoutPodSecurity(namespace: KubeObject): KubeObject {
   const labels = Object.entries(namespace.metadata?.labels ?? {}).filter(([key]) => !isPodSecurityLabel(key));
   return { ...namespace, metadata: { ...namespace.metadata, labels: Object.fromEntries(labels) } };
+}
+
+/** A controller deletes a token whose account is missing, and a dump's accounts are not restored. */
+function accountsOfTokens(objects: readonly KubeObject[]): KubeObject[] {
+  return ofKind<Secret>(objects, "Secret").flatMap((secret) => {
+    const name = accountNameOf(secret);
+    return name ? { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace: namespaceOf(secret) } } : [];
+  });
 }
 
 async function createAll(

@@ -111,14 +111,14 @@ function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
   const defined = completed.objects.flatMap((each) => {
     const name = nameOf(each.object);
     const definition = present.has(name) ? undefined : byName.get(name);
-    return definition === undefined
-      ? []
-      : definedStandIns(each.object, definition).map((object) => ({ ...each, object }));
+    return definition === undefined ? [] : { ...each, object: definedStandIn(each.object, definition) };
   });
   if (defined.length === 0) return completed;
   const objects = defined.map(({ object }) => object);
   selectNodesOfClaims([...objects, ...ofKind(dump.objects.map(({ object }) => object), "Pod")]);
-  const assumed = objects.map((each) => assumption(each, "", "The dump lacks it, so the manifests' object stands in."));
+  const assumed = objects.map((each) =>
+    assumption(each, "", "The dump lacks it, so a stand-in gets the immutable fields of its manifest.")
+  );
   // A claim of the definitions may need a class of them in turn.
   return completeWith(
     { objects: [...defined, ...dump.objects], assumptions: [...dump.assumptions, ...assumed] },
@@ -126,18 +126,13 @@ function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
   );
 }
 
-/** Returns the object that takes the place of a made-up stand-in, after any that it needs. */
-function definedStandIns(madeUp: KubeObject, definition: KubeObject): KubeObject[] {
+function definedStandIn(madeUp: KubeObject, definition: KubeObject): KubeObject {
   // The overhead and the nodes of the running pods must not follow the new class.
-  if (definition.kind === "RuntimeClass") return [Object.assign(madeUp, { handler: getPath(definition, "handler") })];
+  if (definition.kind === "RuntimeClass") return Object.assign(madeUp, { handler: getPath(definition, "handler") });
   const object = clone(definition);
   // The stand-in may get further keys for the running pods, which the update then removes.
   delete asRecord(object)["immutable"];
-  // A controller deletes a token whose account is missing.
-  const name = object.metadata?.annotations?.["kubernetes.io/service-account.name"];
-  const account = name &&
-    { apiVersion: "v1", kind: "ServiceAccount", metadata: { name, namespace: namespaceOf(object) } };
-  return account ? [account, object] : [object];
+  return object;
 }
 
 /** Checks what a kubelet registers, since the cluster would wait in vain for a Node that the API refuses. */
