@@ -1,7 +1,6 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
-import { splitKey } from "../../client/cache.ts";
 import { assumesStorage, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
@@ -16,7 +15,7 @@ import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, namespaceOf, objectText, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { Omission, ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
@@ -124,7 +123,7 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   );
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
-    ...remarksOnResult(scenario, result).flatMap((each) => withoutDisksOfRuns(each, scenario.contents)),
+    ...remarksOnResult(scenario, result),
     ...[...reasons].map(([name, reason]): Remark => ({
       verdict: dependsOnOrder || doubtful.has(name) || rerun.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
@@ -132,16 +131,6 @@ async function placementRemarks(installation: Installation, before: ClusterConte
     })),
     ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
   ];
-}
-
-/** The survey's own runs find the pods that wait for another pod's disk, but they do not judge Jobs. */
-function withoutDisksOfRuns(remark: Remark, { pods }: ClusterContents): Remark[] {
-  if (remark.code !== "disk-may-be-held") return [remark];
-  const ofJobs = new Set(
-    pods.filter(({ owner }) => owner.kind === "Job" || owner.kind === "CronJob")
-      .flatMap(({ pod }) => claimKeysOf(pod)).map((key) => objectText("persistentvolumeclaim", splitKey(key))),
-  );
-  return remarkOn(remark.verdict, remark.code, remark.about.filter(({ object }) => ofJobs.has(object)));
 }
 
 /** Keeps the last definition of each object, and prefers one that lasts to a hook of its name that Helm deletes. */

@@ -133,7 +133,7 @@ Deno.test("an object is doubted if the kubelets' version refuses it or drops a f
   assert.match(unchecked?.[0]?.sentence ?? "", /^The newest kubelet runs v1\.28\.3\./);
 });
 
-Deno.test("a shared disk is doubted only if a Job mounts it, since the survey's runs judge the other pods", async () => {
+Deno.test("a shared disk is doubted, since the survey's runs try only some placements and judge no Job", async () => {
   const spec = {
     accessModes: ["ReadWriteOnce"],
     resources: { requests: { storage: "1Gi" } },
@@ -151,7 +151,7 @@ Deno.test("a shared disk is doubted only if a Job mounts it, since the survey's 
   assert.deepEqual(await codesWith(objectOf("batch/v1", "Job", "backup", { spec: { template } })), [
     "disk-may-be-held",
   ]);
-  assert.deepEqual(await codesWith(web("other")), []);
+  assert.deepEqual(await codesWith(web("other")), ["disk-may-be-held"]);
 });
 
 Deno.test("the doubts of bench about storage hold for a survey, and so does what it assumes of storage", async () => {

@@ -3,6 +3,7 @@ import type { ControllerRevision, Pod, Secret, StatefulSet } from "../../../api/
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
 import { apiVersionOf, namespaces as namespaceResource, nodes, resources } from "../../../api/resources.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
@@ -61,8 +62,14 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
   const bound = pods.filter(({ spec }) => spec?.nodeName);
-  await createAll(bound, context);
-  let starting = bound.filter(({ metadata }) => metadata?.annotations?.["sauropod.dev/never-ready"] === undefined);
+  const staysUnready = ({ metadata }: Pod) => metadata?.annotations?.["sauropod.dev/never-ready"] !== undefined;
+  // An unready pod may be waiting for a ready pod's disk, and must not get it first.
+  const { late = [], early = [] } = Object.groupBy(
+    bound,
+    (pod) => staysUnready(pod) && claimKeysOf(pod).length > 0 ? "late" : "early",
+  );
+  await createAll(early, context);
+  let starting = bound.filter((pod) => !staysUnready(pod));
   await poll(platform, { timeoutMs: 3 * limits.startTimeoutMs + containers.startMs, intervalMs: 1_000, signal }, () => {
     starting = starting.filter((each) => {
       const pod = view.pods.get(keyOf(each));
@@ -71,6 +78,7 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
     return starting.length === 0;
   });
   if (starting[0] !== undefined) throw notReadyError(`${nameOf(starting[0])} of the dump does not become ready`);
+  await createAll(late, context);
   await createAll(pods.filter(({ spec }) => !spec?.nodeName), context);
   await platform.timers.sleep(stageMs, signal);
   for (const kinds of controllerStages) await stage((kind) => kinds.includes(kind));

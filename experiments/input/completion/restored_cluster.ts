@@ -228,7 +228,8 @@ function selectNodesOfClaims(objects: readonly KubeObject[]): void {
 function markDisks(objects: readonly KubeObject[], attachments: Attachments, assumptions: Assumption[]): void {
   const nodesOfClaims = new Map<string, Set<string>>();
   for (const pod of ofKind<Pod>(objects, "Pod")) {
-    if (!pod.spec?.nodeName) continue;
+    // A pending pod may be waiting for the disk, as in a rollout that is stuck.
+    if (!pod.spec?.nodeName || pod.status?.phase === "Pending") continue;
     for (const key of claimKeysOf(pod)) nodesOfClaims.getOrInsert(key, new Set()).add(pod.spec.nodeName);
   }
   const shared = new Set(

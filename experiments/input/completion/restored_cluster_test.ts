@@ -123,3 +123,24 @@ Deno.test("a restored pod for Windows gets the settings from which Pod Security 
   assert.partialDeepStrictEqual(fieldOf(result, "pod/a", "spec"), { containers: [{ securityContext }] });
   assert.doesNotMatch(JSON.stringify(fieldOf(result, "pod/b", "spec")), /seccompProfile/);
 });
+
+Deno.test("a pod that has not started does not show that its node can share a disk", () => {
+  const spec = {
+    accessModes: ["ReadWriteOnce"],
+    capacity: { storage: "1Gi" },
+    csi: { driver: "disk", volumeHandle: "1" },
+  };
+  const claim = { accessModes: ["ReadWriteOnce"], volumeName: "v", resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "d", persistentVolumeClaim: { claimName: "data" } }];
+  const marks = ["Pending", "Running"].map((phase) => {
+    const objects = restored(
+      node("m"),
+      objectOf("v1", "PersistentVolume", "v", { spec }),
+      objectOf("v1", "PersistentVolumeClaim", "data", { metadata: { namespace: "default" }, spec: claim }),
+      pod("old", { nodeName: "n", volumes }),
+      Object.assign(pod("new", { nodeName: "m", volumes }), { status: { phase } }),
+    ).objects.map(({ object }) => object);
+    return ofKind(objects, "PersistentVolume")[0]?.metadata?.annotations?.[diskAnnotation];
+  });
+  assert.deepEqual(marks, ["true", "false"]);
+});

@@ -83,7 +83,7 @@ function textOf(
     ...out === null ? [] : repeatLines(groups.flat(), out),
   ];
   // Scripts read the last line, so it is never wrapped.
-  const closing = [line(words.scopeOf(report)), words.conclusionOf(report)];
+  const closing = [line(words.scopeOf(report) + doubt), words.conclusionOf(report)];
   return [opening, causes, rest, closing].filter(({ length }) => length > 0).map((lines) => lines.join("\n")).join(
     "\n\n",
   );

@@ -133,6 +133,7 @@ Deno.test("a survey that passes says at once if the update may not complete", ()
   const text = log({ findings });
   assert.match(text, /^Passed: 0 errors, 2 warnings\. The manifests may not apply as given\. 1 of 1 workload judged\./);
   assert.match(linesOfCauses(text)[0] ?? "", /^warning: update incomplete/);
+  assert.match(text, /may not apply as given\.\n0 errors, 2 warnings\.$/);
   assert.doesNotMatch(log({ findings: findings.slice(0, 1) }), /may not apply/);
   assert.doesNotMatch(log({ findings: findings.map((each) => ({ ...each, accepted: "known" })) }), /may not apply/);
 });
