@@ -13,6 +13,7 @@ import {
   nullIfNotFound,
   type RestClient,
 } from "../../../client/mod.ts";
+import { mapLimit } from "../../../platform/async/mod.ts";
 import { cliPlatform } from "../../../cluster/mod.ts";
 import { resourceOfKind } from "../../../experiments/bench/input/workload.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
@@ -202,7 +203,8 @@ export class RealCluster implements AsyncDisposable {
       if (next !== state) {
         lastWriteAtMs = performance.now();
         await Promise.all([
-          ...pods.map((pod) => this.#runPod(pod, stateOf)),
+          // Hundreds of writes at once would wait in a busy apiserver until they time out.
+          mapLimit(pods, 64, (pod) => this.#runPod(pod, stateOf)),
           this.#storage.provision(claims),
           this.#storage.attach(attachments),
           reconcile?.(pods),
