@@ -3,7 +3,6 @@ import type { ControllerRevision, Pod, Secret, StatefulSet } from "../../../api/
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady, isPodTerminal } from "../../../api/pods.ts";
 import { apiVersionOf, namespaces as namespaceResource, nodes, resources } from "../../../api/resources.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { ApiError, isAlreadyExists, keyOf, nullIfNotFound } from "../../../client/mod.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
@@ -12,7 +11,7 @@ import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { accountNameOf } from "../../../controllers/core/account_token.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
-import { ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
+import { mayAwaitDisk, ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
 import { followsManifest } from "../../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { ContainerTimes } from "../experiment_file/types.ts";
@@ -62,14 +61,8 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
   const bound = pods.filter(({ spec }) => spec?.nodeName);
-  const staysUnready = ({ metadata }: Pod) => metadata?.annotations?.["sauropod.dev/never-ready"] !== undefined;
-  // An unready pod may be waiting for a ready pod's disk, and must not get it first.
-  const { late = [], early = [] } = Object.groupBy(
-    bound,
-    (pod) => staysUnready(pod) && claimKeysOf(pod).length > 0 ? "late" : "early",
-  );
-  await createAll(early, context);
-  let starting = bound.filter((pod) => !staysUnready(pod));
+  await createAll(bound.filter((pod) => !mayAwaitDisk(pod)), context);
+  let starting = bound.filter(({ metadata }) => metadata?.annotations?.["sauropod.dev/never-ready"] === undefined);
   await poll(platform, { timeoutMs: 3 * limits.startTimeoutMs + containers.startMs, intervalMs: 1_000, signal }, () => {
     starting = starting.filter((each) => {
       const pod = view.pods.get(keyOf(each));
@@ -78,7 +71,8 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
     return starting.length === 0;
   });
   if (starting[0] !== undefined) throw notReadyError(`${nameOf(starting[0])} of the dump does not become ready`);
-  await createAll(late, context);
+  // These come after the pods that hold their disks, which would otherwise have to wait for them.
+  await createAll(bound.filter(mayAwaitDisk), context);
   await createAll(pods.filter(({ spec }) => !spec?.nodeName), context);
   await platform.timers.sleep(stageMs, signal);
   for (const kinds of controllerStages) await stage((kind) => kinds.includes(kind));

@@ -15,7 +15,7 @@ import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind } from "../../object
 import { ApiRules } from "../api_rules.ts";
 import type { Input } from "../types.ts";
 import { complete } from "./complete.ts";
-import { clearAdmittedFields, placeholderPod, restorePods } from "./restored_pods.ts";
+import { clearAdmittedFields, mayAwaitDisk, placeholderPod, restorePods } from "./restored_pods.ts";
 
 export interface RestoredCluster extends Input {
   readonly workerNames: readonly string[];
@@ -216,7 +216,9 @@ function nodeAssumptions(node: Node): Assumption[] {
 
 /** A claim whose volume is not in the dump gets a new one, which must be where its pod is. */
 function selectNodesOfClaims(objects: readonly KubeObject[]): void {
-  const pods = ofKind<Pod>(objects, "Pod");
+  // The last pod of a claim decides, so those that have started come last.
+  const pods = ofKind<Pod>(objects, "Pod").filter(({ spec }) => spec?.nodeName)
+    .sort((a, b) => Number(mayAwaitDisk(b)) - Number(mayAwaitDisk(a)));
   const nodes = new Map(pods.flatMap((pod) => claimKeysOf(pod).map((key) => [key, pod.spec?.nodeName] as const)));
   for (const { metadata = {} } of ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")) {
     const node = nodes.get(`${metadata.namespace}/${metadata.name}`);
@@ -228,8 +230,7 @@ function selectNodesOfClaims(objects: readonly KubeObject[]): void {
 function markDisks(objects: readonly KubeObject[], attachments: Attachments, assumptions: Assumption[]): void {
   const nodesOfClaims = new Map<string, Set<string>>();
   for (const pod of ofKind<Pod>(objects, "Pod")) {
-    // A pending pod may be waiting for the disk, as in a rollout that is stuck.
-    if (!pod.spec?.nodeName || pod.status?.phase === "Pending") continue;
+    if (!pod.spec?.nodeName || mayAwaitDisk(pod)) continue;
     for (const key of claimKeysOf(pod)) nodesOfClaims.getOrInsert(key, new Set()).add(pod.spec.nodeName);
   }
   const shared = new Set(

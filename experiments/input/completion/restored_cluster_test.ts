@@ -144,3 +144,18 @@ Deno.test("a pod that has not started does not show that its node can share a di
   });
   assert.deepEqual(marks, ["true", "false"]);
 });
+
+Deno.test("a volume that the dump lacks is made on the node of its running pod, and not of one that waits", () => {
+  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
+  const volumes = [{ name: "d", persistentVolumeClaim: { claimName: "data" } }];
+  const pods = [
+    pod("old", { nodeName: "n", volumes }),
+    Object.assign(pod("new", { nodeName: "m", volumes }), { status: { phase: "Pending" } }),
+    pod("unplaced", { nodeName: "", volumes }),
+  ];
+  for (const order of [pods, pods.toReversed()]) {
+    const claim = objectOf("v1", "PersistentVolumeClaim", "data", { metadata: { namespace: "default" }, spec });
+    const objects = restored(node("m"), claim, ...order).objects.map(({ object }) => object);
+    assert.deepEqual(Object.values(ofKind(objects, "PersistentVolumeClaim")[0]?.metadata?.annotations ?? {}), ["n"]);
+  }
+});

@@ -22,6 +22,7 @@ import {
   podAffinityTerms,
   sortedJson,
 } from "../../../api/pods.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, ofKind, ownerNameOf, podPartOf } from "../../objects/objects.ts";
@@ -35,6 +36,13 @@ export const standInOwnerVersion = "stand-in.sauropod.dev/v1";
 
 /** An owner gets a new UID when it is restored, so this annotation stands for the reference until then. */
 export const ownerAnnotation = "sauropod.dev/restored-owner";
+
+const pendingAnnotation = "sauropod.dev/restored-pending";
+
+/** Returns whether a restored pod with claims was pending on its node, where it may have waited for another pod's disk. */
+export function mayAwaitDisk({ metadata }: KubeObject): boolean {
+  return metadata?.annotations?.[pendingAnnotation] !== undefined;
+}
 
 /** Returns the controller of a restored object that has no owner reference, such as `replicaset/shop/web-5d4f`. */
 export function restoredOwnerOf({ metadata }: KubeObject): string | undefined {
@@ -109,6 +117,7 @@ function restorePod(pod: Pod, owner: OwnerReference | undefined): void {
   const annotations = metadata.annotations ??= {};
   if (spec?.nodeName && pod.status?.phase !== undefined && !isPodReady(pod)) {
     annotations["sauropod.dev/never-ready"] = "true";
+    if (pod.status.phase === "Pending" && claimKeysOf(pod).length > 0) annotations[pendingAnnotation] = "true";
   }
   // A simulated container of a Job, or one that need not be restarted, would end at once. It can run no longer than this.
   if (spec?.restartPolicy !== "Always" || owner?.kind === "Job") annotations["sauropod.dev/exit-after"] = "576h";

@@ -13,9 +13,9 @@ import {
   nullIfNotFound,
   type RestClient,
 } from "../../../client/mod.ts";
-import { mapLimit } from "../../../platform/async/mod.ts";
 import { cliPlatform } from "../../../cluster/mod.ts";
 import { resourceOfKind } from "../../../experiments/bench/input/workload.ts";
+import { mapLimit } from "../../../platform/async/mod.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import { startUpstream, type Upstream } from "../upstream.ts";
 import { RealStorage } from "./real_storage.ts";
