@@ -39,7 +39,8 @@ export function remarksOnResult(
   const moved = new Set([...replaced, ...pods.filter(({ outcome }) => outcome === "moved")]);
   // A preempted pod is deleted, and not evicted.
   const drained = pods.filter(({ isEvicted, source }) => isEvicted && !simulation.nodes.has(source.from ?? ""));
-  const starting = [...added, ...waitingPodsOf(scenario, pods)];
+  const waiting = waitingPodsOf(scenario, pods);
+  const starting = [...added, ...waiting];
   const moving = [...moved].map(({ source, pod }) => ({ ...source, pod }));
   const hasUnfit = pods.some(({ outcome }) => outcome === "unfit");
   const allRemarks = [
@@ -56,7 +57,7 @@ export function remarksOnResult(
     replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
     unstatedDiskRemarks(scenario, result, pods),
-    sharedDiskRemarks(scenario, simulation, added),
+    sharedDiskRemarks(scenario, simulation, added, scenario.applied.size > 0 ? waiting : []),
     volumeDriverRemarks(contents, simulation, starting, moving),
     attachedDiskRemarks(contents, simulation, [...starting, ...moving]),
     uncheckedStorageRemarks(scenario, [...starting, ...moving]),

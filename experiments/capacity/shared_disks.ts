@@ -19,18 +19,21 @@ interface Disk extends Pick<ClaimStorage, "claim" | "volume"> {
 }
 
 /**
- * Doubts the ReadWriteOnce claims that an added pod may need on a second node, and names others that need one.
+ * Doubts the ReadWriteOnce claims that a pod of the application may need on a second node, and names others that need one.
  * @param added the pods of the manifests, with those that take the place of an old pod
+ * @param waiting the pods of the application that the cluster has already, and that have yet to start
  */
 export function sharedDiskRemarks(
   scenario: CapacityScenario,
   simulation: Simulation,
   added: readonly ClusterPod[],
+  waiting: readonly ClusterPod[],
 ): Remark[] {
   const { contents, rollouts: { successors } } = scenario;
   const candidates = disksOf(contents);
   if (candidates.length === 0) return [];
   const created = byClaim(added);
+  const awaited = byClaim(waiting);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),
   );
@@ -70,9 +73,10 @@ export function sharedDiskRemarks(
   });
   const { doubted = [], assumed = [], others = [] } = Object.groupBy(disks, (disk) => {
     const { attachment, claim } = disk;
-    if (attachment === "none" || !created.has(keyOf(claim)) || !isSpread(disk) && !mayStartElsewhere(disk)) {
-      return "others";
-    }
+    const mayWait = created.has(keyOf(claim))
+      ? isSpread(disk) || mayStartElsewhere(disk)
+      : awaited.has(keyOf(claim)) && isSpread(disk);
+    if (attachment === "none" || !mayWait) return "others";
     return attachment === "required" ? "doubted" : "assumed";
   });
   const spread = others.filter((disk) => disk.claim.spec?.accessModes !== undefined && isSpread(disk));

@@ -1,5 +1,6 @@
 /** `tests/soak/installation_test.ts` compares such cases with Kubernetes's attach-detach controller. */
 import assert from "node:assert/strict";
+import fc from "fast-check";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { hostLabel } from "../objects/shapes.ts";
@@ -169,4 +170,17 @@ Deno.test("replicas that share a new disk are doubted on any two nodes, since th
   const handMade = volume("directory", { hostPath: { path: "/data" } }, "");
   assert.equal(await verdictFor("example.com", ["a", "b"], handMade), doubted);
   assert.equal(await verdictFor("kubernetes.io/no-provisioner", ["a", "b"], handMade), "fits");
+});
+
+Deno.test("applying a workload again is doubted if one of its pods waits for a disk on another node", async () => {
+  const pod = fc.tuple(fc.constantFrom("n0", "n1"), fc.constantFrom("Running", "Pending"));
+  const property = fc.asyncProperty(fc.array(pod, { minLength: 1, maxLength: 3 }), async (present) => {
+    const nodesOf = (pods: typeof present) => new Set(pods.map(([name]) => name)).size;
+    const isStuck = nodesOf(present) > 1 && nodesOf(present.filter(([, phase]) => phase === "Running")) < 2;
+    const web = workload("Deployment", "web", present.length, requesting(1, mounting));
+    const status = { replicas: present.length, updatedReplicas: present.length };
+    const answer = await answerFor(web, { present, others: [{ ...web, status }] });
+    assert.equal(answer, isStuck ? "unknown: disk-may-be-held" : "fits");
+  });
+  await fc.assert(property, { seed: 1, numRuns: 20 });
 });

@@ -122,6 +122,7 @@ export type PlainCode =
   | "second-installation"
   | "route-loses-service"
   | "deleted-if-whole-chart"
+  | "claim-deleted"
   // Custom resources
   | "custom-refused"
   | "crd-never-created"

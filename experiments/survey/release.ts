@@ -15,7 +15,7 @@ import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, namespaceOf, ofKind, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { Omission, ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
@@ -52,6 +52,7 @@ export async function readForCluster(
   const isNameMissing = release.isRendered && options.releaseName === undefined;
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
+  const claims = new Set(ofKind(present, "PersistentVolumeClaim").map(nameOf));
   const caveats = release.objects.size > 0 ? installation.remarks.filter(({ verdict }) => verdict === "fits") : [];
   return {
     read: {
@@ -68,6 +69,7 @@ export async function readForCluster(
     unchecked: uncheckedOf(dump, contents, remarks),
     remarks: [
       ...versionRemarks(application.objects.map(({ object }) => object), present, contents.nodes),
+      ...remarkOn("unknown", "claim-deleted", release.deleted.intersection(claims)),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
       ...remarks.filter(({ verdict }) => verdict !== "fits"),
       ...release.isRendered

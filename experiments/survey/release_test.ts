@@ -6,7 +6,7 @@ import { readCluster } from "../input/mod.ts";
 import { withMetadata } from "../model/helm/testing.ts";
 import { objectsOf } from "../model/remark.ts";
 import { readForCluster } from "./release.ts";
-import { app, clusterOf, service } from "./testing.ts";
+import { app, clusterOf, disk, service } from "./testing.ts";
 
 Deno.test("plain manifests delete nothing, and get a remark only if their own pods do not fit", async () => {
   const dump = await clusterOf([app({ name: "old" }), app({ name: "pending", on: [""], cpu: 9 })]);
@@ -171,4 +171,22 @@ Deno.test("the doubts of bench about storage hold for a survey, and so does what
   ]);
   const { remarks = [] } = await readOn(clusterWith("other.example.com"), application);
   assert.deepEqual(remarks.map(({ code }) => code), ["driver-may-be-missing"]);
+});
+
+Deno.test("an upgrade that deletes a claim gets a remark, because its data may be lost", async () => {
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+  const web = workload("Deployment", "web", 1, requesting(1));
+  const claimWith = (name: string, policy: string) => {
+    const [claim = {}, volume = {}] = disk("ReadWriteOnce", {}, name);
+    return [
+      withMetadata(claim, { labels, annotations: { ...annotations, "helm.sh/resource-policy": policy } }),
+      volume,
+    ];
+  };
+  const installed = [withMetadata(web, { labels, annotations }), ...claimWith("old", ""), ...claimWith("kept", "keep")];
+  const { remarks = [] } = await readOn([node("a"), ...installed], [withMetadata(web, { labels })]);
+  assert.deepEqual(remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf), [
+    "persistentvolumeclaim/old",
+  ]);
 });

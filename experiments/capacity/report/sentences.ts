@@ -217,8 +217,9 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "These terminating pods and unfinished rollouts count as they are, but may soon free room or quota",
   ),
   "neighbour-lacks-pods": listing("These other workloads lack pods, which may take nodes before yours do"),
-  "strategy-keeps-settings": listing(
-    "Server-side apply, as by Helm 4, refuses the new strategy of these, unless you remove their rollingUpdate first",
+  "strategy-keeps-settings": withAdvice(
+    listing("Server-side apply, as by Helm 4, refuses the new strategy of these"),
+    "First set its type, and rollingUpdate to null, in one kubectl patch.",
   ),
   "claim-annotations-change": withAdvice(
     listing(
@@ -258,7 +259,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "disk-may-be-held": withAdvice(
     listing("A new pod may never start, because a pod on another node may hold one of these ReadWriteOnce claims"),
-    "Use a ReadWriteMany volume, or only one pod for each claim. A Deployment then also needs the strategy Recreate.",
+    "Use a ReadWriteMany volume, or only one pod for each claim. A Deployment then also needs the strategy Recreate, or maxSurge 0.",
   ),
   "disk-assumed-free": withAdvice(
     listing("Pods on two nodes may need these claims, and the input does not show whether their volumes allow that"),
@@ -450,6 +451,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "route-loses-service": withAdvice(
     listing("The upgrade deletes the Service of these routes, so their requests fail"),
     "Keep that Service, or change the routes.",
+  ),
+  "claim-deleted": withAdvice(
+    listing("Helm deletes these claims if the chart no longer has them, and their data may be lost"),
+    "To keep them, first annotate them with helm.sh/resource-policy=keep.",
   ),
   "deleted-if-whole-chart": withAdvice(
     listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),
