@@ -32,7 +32,7 @@ export function sharedDiskRemarks(
   const { contents, rollouts: { successors } } = scenario;
   const candidates = disksOf(contents);
   if (candidates.length === 0) return [];
-  const created = byClaim(added);
+  const created = byClaim([...added, ...waiting.filter(({ from }) => from === null)]);
   const awaited = byClaim(waiting);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),

@@ -184,3 +184,11 @@ Deno.test("applying a workload again is doubted if one of its pods waits for a d
   });
   await fc.assert(property, { seed: 1, numRuns: 20 });
 });
+
+Deno.test("applying a workload again is doubted if a pod that shares its disk has no node yet", async () => {
+  const web = workload("Deployment", "web", 2, requesting(1, mounting));
+  // The other node is so full that the simulation prefers the disk's node.
+  const busy = podsOf("Deployment", "busy", ["n1"], requesting(6));
+  const others = [{ ...web, status: { replicas: 2, updatedReplicas: 2 } }, ...busy];
+  assert.equal(await answerFor(web, { present: [["n0", "Running"], ["", "Pending"]], others }), doubted);
+});

@@ -5,7 +5,7 @@ import { readExperiment } from "../engine/experiment_file/read.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
 import { ofKind } from "../objects/objects.ts";
 import { survey, type SurveyOptions } from "./of_files.ts";
-import { app, service } from "./testing.ts";
+import { app, disk, service, withDisk } from "./testing.ts";
 
 const defaults: SurveyOptions = {
   paths: [],
@@ -144,4 +144,16 @@ Deno.test("a running workload is judged, although the manifests' RuntimeClass se
   const path = scratch.write(manifestText([sandbox, ...running.slice(0, 1)]));
   const { coverage } = await survey({ ...defaults, paths: [path], cluster: { file } });
   assert.deepEqual(coverage.judged, ["deployment/web"]);
+});
+
+Deno.test("a ready pod keeps its disk when a dump is restored, although an unready one on another node has it too", async () => {
+  using scratch = new Scratch();
+  const [deployment = {}, first = {}, second = {}] = app({ ...withDisk, on: ["n0", "n1"] });
+  const unready = { ...first, status: { phase: "Running", conditions: [{ type: "Ready", status: "False" }] } };
+  const [claim = {}] = disk();
+  const spec = { ...claimSpec, volumeName: "absent" };
+  const file = scratch.write(manifestText([...zonedNodes(3), deployment, unready, second, { ...claim, spec }]));
+  const path = scratch.write(manifestText(app({ name: "other" }).slice(0, 1)));
+  const { coverage } = await survey({ ...defaults, paths: [path], cluster: { file } });
+  assert.deepEqual(coverage.judged, ["deployment/other"]);
 });

@@ -11,7 +11,7 @@ import { notReadyError, usageError } from "../../../cluster/system/portable.ts";
 import { accountNameOf } from "../../../controllers/core/account_token.ts";
 import { templatePatch } from "../../../controllers/core/controller_revision.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
-import { mayAwaitDisk, ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
+import { diskRankOf, ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
 import { followsManifest } from "../../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import type { ContainerTimes } from "../experiment_file/types.ts";
@@ -61,7 +61,8 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   await stage((kind) => kind !== "Namespace" && kind !== "Pod" && !laterKinds.includes(kind));
   // The scheduler must know where the running pods are before it sees a pending one.
   const bound = pods.filter(({ spec }) => spec?.nodeName);
-  await createAll(bound.filter((pod) => !mayAwaitDisk(pod)), context);
+  const { 0: first = [], ...later } = Object.groupBy(bound, diskRankOf);
+  await createAll(first, context);
   let starting = bound.filter(({ metadata }) => metadata?.annotations?.["sauropod.dev/never-ready"] === undefined);
   await poll(platform, { timeoutMs: 3 * limits.startTimeoutMs + containers.startMs, intervalMs: 1_000, signal }, () => {
     starting = starting.filter((each) => {
@@ -72,7 +73,10 @@ export async function restore(dump: readonly ManifestObject[], context: RestoreC
   });
   if (starting[0] !== undefined) throw notReadyError(`${nameOf(starting[0])} of the dump does not become ready`);
   // These come after the pods that hold their disks, which would otherwise have to wait for them.
-  await createAll(bound.filter(mayAwaitDisk), context);
+  for (const wave of Object.values(later)) {
+    await createAll(wave ?? [], context);
+    await platform.timers.sleep(stageMs, signal);
+  }
   await createAll(pods.filter(({ spec }) => !spec?.nodeName), context);
   await platform.timers.sleep(stageMs, signal);
   for (const kinds of controllerStages) await stage((kind) => kinds.includes(kind));

@@ -15,7 +15,7 @@ import { isBuiltIn, nameOf, namespaceOf, objectText, ofKind } from "../../object
 import { ApiRules } from "../api_rules.ts";
 import type { Input } from "../types.ts";
 import { complete } from "./complete.ts";
-import { clearAdmittedFields, mayAwaitDisk, placeholderPod, restorePods } from "./restored_pods.ts";
+import { clearAdmittedFields, diskRankOf, mayAwaitDisk, placeholderPod, restorePods } from "./restored_pods.ts";
 
 export interface RestoredCluster extends Input {
   readonly workerNames: readonly string[];
@@ -216,9 +216,9 @@ function nodeAssumptions(node: Node): Assumption[] {
 
 /** A claim whose volume is not in the dump gets a new one, which must be where its pod is. */
 function selectNodesOfClaims(objects: readonly KubeObject[]): void {
-  // The last pod of a claim decides, so those that have started come last.
+  // The last pod of a claim decides, so the one that holds its disk comes last.
   const pods = ofKind<Pod>(objects, "Pod").filter(({ spec }) => spec?.nodeName)
-    .sort((a, b) => Number(mayAwaitDisk(b)) - Number(mayAwaitDisk(a)));
+    .sort((a, b) => diskRankOf(b) - diskRankOf(a));
   const nodes = new Map(pods.flatMap((pod) => claimKeysOf(pod).map((key) => [key, pod.spec?.nodeName] as const)));
   for (const { metadata = {} } of ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")) {
     const node = nodes.get(`${metadata.namespace}/${metadata.name}`);

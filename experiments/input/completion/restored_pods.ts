@@ -44,6 +44,12 @@ export function mayAwaitDisk({ metadata }: KubeObject): boolean {
   return metadata?.annotations?.[pendingAnnotation] !== undefined;
 }
 
+/** Ranks the pods that mount a claim by how likely they are to hold its disk: ready ones, unready ones, and pending ones. */
+export function diskRankOf(pod: Pod): number {
+  const isUnready = pod.metadata?.annotations?.["sauropod.dev/never-ready"] !== undefined;
+  return mayAwaitDisk(pod) ? 2 : Number(isUnready && claimKeysOf(pod).length > 0);
+}
+
 /** Returns the controller of a restored object that has no owner reference, such as `replicaset/shop/web-5d4f`. */
 export function restoredOwnerOf({ metadata }: KubeObject): string | undefined {
   return metadata?.ownerReferences?.length ? undefined : metadata?.annotations?.[ownerAnnotation];
