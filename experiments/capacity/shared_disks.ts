@@ -32,7 +32,8 @@ export function sharedDiskRemarks(
   const { contents, rollouts: { successors } } = scenario;
   const candidates = disksOf(contents);
   if (candidates.length === 0) return [];
-  const created = byClaim([...added, ...waiting.filter(({ from }) => from === null)]);
+  // The last pod of a workload stands for its template, and an added pod has the manifest's.
+  const created = byClaim([...waiting.filter(({ from }) => from === null), ...added]);
   const awaited = byClaim(waiting);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),
