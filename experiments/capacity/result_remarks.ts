@@ -118,19 +118,22 @@ function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Rema
 /**
  * The model does not make a deleted claim again, as a StatefulSet does, so it cannot tell whether such a pod returns.
  * The claims of a stuck rollout are named too, because the advice to remove an old pod first would delete their data.
+ * So are the application's claims, since applying it does not stop their deletion.
  */
 function terminatingClaimRemarks(
-  { contents }: CapacityScenario,
+  { contents, applied }: CapacityScenario,
   { stuckRollouts = [] }: Result,
   pods: readonly JudgedPod[],
 ): Remark[] {
   const waiting = pods.filter(({ outcome, source }) => outcome === "unfit" && source.owner.kind === "StatefulSet");
   const needed = new Set(waiting.flatMap(({ source }) => claimKeysOf(source.pod)));
-  const stuck = new Set(stuckRollouts);
-  const ofStuck = [...contents.pods, ...contents.replaced].filter(({ owner }) => stuck.has(ownerText(owner)));
-  const used = needed.union(new Set(ofStuck.flatMap(({ pod }) => claimKeysOf(pod))));
+  const owners = new Set([...stuckRollouts, ...applied]);
+  const mounting = [...contents.pods, ...contents.replaced].filter(({ owner }) => owners.has(ownerText(owner)));
+  const used = needed.union(new Set(mounting.flatMap(({ pod }) => claimKeysOf(pod))));
   const claims = ofKind(contents.objects, "PersistentVolumeClaim")
-    .filter((each) => each.metadata?.deletionTimestamp !== undefined && used.has(keyOf(each)));
+    .filter((each) =>
+      each.metadata?.deletionTimestamp !== undefined && (used.has(keyOf(each)) || applied.has(nameOf(each)))
+    );
   const doubtsRefusal = claims.some((each) => needed.has(keyOf(each)));
   return remarkOn("unknown", "claim-made-again", claims.map(nameOf)).map((each) => ({ ...each, doubtsRefusal }));
 }

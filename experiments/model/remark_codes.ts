@@ -37,6 +37,7 @@ export type PlainCode =
   | "omitted-fields-removed"
   | "update-partly-checked"
   | "storage-may-change"
+  | "being-deleted"
   | "storage-changes"
   | "claim-enters-quota"
   | "pending-claim-may-bind"

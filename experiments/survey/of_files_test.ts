@@ -157,3 +157,16 @@ Deno.test("a ready pod keeps its disk when a dump is restored, although an unrea
   const { coverage } = await survey({ ...defaults, paths: [path], cluster: { file } });
   assert.deepEqual(coverage.judged, ["deployment/other"]);
 });
+
+Deno.test("--only with a workload keeps the findings on the release, and drops those on another workload alone", async () => {
+  using scratch = new Scratch();
+  const file = scratch.write(manifestText([...zonedNodes(3), service({ clusterIP: "10.96.0.9" }, "old")]));
+  async function blamedWith(...others: object[]): Promise<string[]> {
+    const path = scratch.write(manifestText([...others, ...app().slice(0, 1)]));
+    const only = ["installation", "deployment/web"];
+    const { findings } = await survey({ ...defaults, paths: [path], cluster: { file }, only });
+    return findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
+  }
+  assert.deepEqual(await blamedWith(service({ clusterIP: "172.31.0.9" }, "far")), ["service/far"]);
+  assert.deepEqual(await blamedWith(...app({ name: "other", pod: { schedulerName: "absent" } }).slice(0, 1)), []);
+});

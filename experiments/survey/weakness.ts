@@ -30,6 +30,8 @@ export interface Diagnosis {
 export interface Doubt extends Diagnosis {
   readonly blamed: Named;
   readonly workload?: Workload | undefined;
+  /** Whether it concerns the manifests as a whole, so that no selection of objects leaves it out. */
+  readonly isOfRelease?: boolean;
 }
 
 export interface Cause {

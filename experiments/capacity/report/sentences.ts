@@ -161,6 +161,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("The API refuses a change to the path, handle or parameters of these, which the dump hides"),
     "Give a dump that is not redacted, or use --kubeconfig.",
   ),
+  "being-deleted": withAdvice(
+    listing("The cluster is deleting these objects, and applying their manifests does not stop that"),
+    "Wait until they are gone, and ask again with a new dump.",
+  ),
   "storage-changes": withAdvice(
     listing("The manifests change what these volumes or classes offer to claims and nodes, which is not modelled"),
     "State their present values, or apply those changes first and ask again with a new dump.",

@@ -1,7 +1,7 @@
 /** Finds the manifests that the API refuses because of an object that the cluster has. The casts follow a check of the kind. */
 import type { Job, Pod } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
-import type { KubeObject } from "../../../api/meta.ts";
+import { isBeingDeleted, type KubeObject } from "../../../api/meta.ts";
 import { allContainers } from "../../../api/pods.ts";
 import { tryParseQuantity } from "../../../api/quantity.ts";
 import { ValueError } from "../../../base/values/mod.ts";
@@ -9,7 +9,7 @@ import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import type { ApiRules } from "../../input/api_rules.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { storageKinds } from "../../input/value_hashes.ts";
-import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
+import { groupOf, isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import { managingReleaseOf, ownerOf, type Release } from "../helm/releases.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
@@ -129,6 +129,7 @@ export function conflictsOf(
     ...droppedFieldRemarks(updates),
     ...changedStorageRemarks(updates, given, cluster),
     ...enteredQuotaRemarks(updates, [...cluster, ...given]),
+    ...remarkOn("unknown", "being-deleted", deletedObjectsOf(given, cluster)),
     ...pendingClaimRemarks(given, cluster),
     ...editedFieldRemarks(updates, input, release),
     ...serviceRemarks(given, cluster),
@@ -214,4 +215,15 @@ function changedRequestsOf(pod: Pod, before: Pod, written: Pod = pod): string | 
     })
   );
   return isChanged ? "an update cannot change a pod's requests" : undefined;
+}
+
+/** The API accepts an update of such an object, and removes it all the same. Claims and pods have remarks of their own. */
+function deletedObjectsOf(given: readonly KubeObject[], cluster: readonly KubeObject[]): string[] {
+  const keyOf = (object: KubeObject) => `${groupOf(object)} ${nameOf(object)}`;
+  const deleted = new Set(
+    cluster.filter((each) => isBeingDeleted(each) && each.kind !== "PersistentVolumeClaim" && each.kind !== "Pod").map(
+      keyOf,
+    ),
+  );
+  return given.filter((each) => !isHook(each) && deleted.has(keyOf(each))).map(nameOf);
 }

@@ -46,6 +46,7 @@ export const updateIncomplete: Cause = {
       return found.length === 0 ? [] : [{
         blamed: workload ?? named(each),
         workload,
+        isOfRelease: own.some((remark) => !isOnlyAbout(workload, remark)),
         severity: found.some(({ severity }) => severity === "error") ? "error" : "warning",
         explanation: found.map(({ explanation }) => explanation).join(" "),
         remedy: advice(found.map(({ remedy }) => remedy.advice).join(" ")),
@@ -53,6 +54,11 @@ export const updateIncomplete: Cause = {
     });
   },
 };
+
+function isOnlyAbout(workload: Workload | undefined, remark: Remark): boolean {
+  const names = objectsOf(remark);
+  return names.length === 1 && names[0] === workload?.name;
+}
 
 function diagnosis(severity: Severity, explanation: string, text: string): Diagnosis {
   return { severity, explanation, remedy: advice(text) };
