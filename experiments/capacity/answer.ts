@@ -25,8 +25,7 @@ import { ownerText } from "../objects/owners.ts";
 import { counted } from "../report/text.ts";
 import { type JudgedPod, judgedPodsOf, outcomeOf, type Result } from "./outcomes.ts";
 import { sentenceOf } from "./report/sentences.ts";
-import { remarksOnResult } from "./result_remarks.ts";
-import { assumesStorage } from "./unchecked_storage.ts";
+import { limitsFit, remarksOnResult } from "./result_remarks.ts";
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
   // The cast is safe, because every outcome is mapped.
@@ -91,7 +90,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const uncheckedAdmission = remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)).map(sentenceOf);
   const verdict = doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits";
   // The text never leaves out the first sentence. A search keeps that place for its number of nodes.
-  const opening = verdict === "fits" && fewestNodes === null ? remarks.filter(assumesStorage) : doubts;
+  const opening = verdict === "fits" && fewestNodes === null ? remarks.filter(limitsFit) : doubts;
   // The summary begins with what limits or decides the verdict.
   const sentences = [
     ...opening.map(sentenceOf),

@@ -1,4 +1,6 @@
 /** Gathers the remarks on an installation and on the placement that follows it, for `bench` and for the survey. */
+import { isBeingDeleted } from "../../api/meta.ts";
+import { podCondition } from "../../api/pods.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf, splitKey } from "../../client/cache.ts";
 import { exceeds, requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
@@ -20,7 +22,7 @@ import { ownerText } from "../objects/owners.ts";
 import { attachedDiskRemarks } from "./attached_disks.ts";
 import { type JudgedPod, judgedPodsOf, type Result } from "./outcomes.ts";
 import { sharedDiskRemarks } from "./shared_disks.ts";
-import { uncheckedStorageRemarks } from "./unchecked_storage.ts";
+import { assumesStorage, uncheckedStorageRemarks } from "./unchecked_storage.ts";
 import { volumeDriverRemarks } from "./volume_drivers.ts";
 
 export function remarksOnResult(
@@ -56,6 +58,7 @@ export function remarksOnResult(
     }),
     replacedInjectionRemarks(contents.pods, replaced.map(({ source }) => source), scenario.remarks),
     evictionPolicyRemarks(contents.objects, drained.map(({ pod }) => pod)),
+    unreadyPodRemarks(scenario),
     unstatedDiskRemarks(scenario, result, pods),
     sharedDiskRemarks(scenario, simulation, added, scenario.applied.size > 0 ? waiting : []),
     volumeDriverRemarks(contents, simulation, starting, moving),
@@ -106,6 +109,20 @@ function unblockedPodRemarks({ applied, contents }: CapacityScenario, pods: read
     ...remarkOn("fits", "neighbour-placed-first", ownersOf(unschedulable)),
     ...remarkOn("fits", "neighbour-storage-lacking", ownersOf(guessed)),
   ].map((each) => ({ ...each, doubtsRefusal: "of pods" }));
+}
+
+/** A dump does not show why a pod is not ready, so no answer can say whether applying the manifests repairs it. */
+function unreadyPodRemarks({ contents, applied }: CapacityScenario): Remark[] {
+  const unready = [...contents.pods, ...contents.replaced].filter(({ pod, from, owner }) =>
+    from !== null && applied.has(ownerText(owner)) && !isBeingDeleted(pod) &&
+    podCondition(pod, "Ready")?.status === "False"
+  );
+  return remarkOn("fits", "recovery-unchecked", new Set(unready.map(({ owner }) => ownerText(owner))));
+}
+
+/** Returns whether a remark limits a fit so much that the text keeps it beside the verdict. */
+export function limitsFit(remark: { readonly code: string }): boolean {
+  return assumesStorage(remark) || remark.code === "recovery-unchecked";
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {

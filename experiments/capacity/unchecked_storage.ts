@@ -38,7 +38,7 @@ export function uncheckedStorageRemarks(
   return remarkOn("fits", "volumes-partly-known", deciding.filter((kind) => !contents.listedKinds.has(kind)));
 }
 
-/** Returns whether a remark says that a fit rests on storage which may well be otherwise, so that no text may omit it. */
+/** Returns whether a remark says that a fit rests on storage which may well be otherwise. */
 export function assumesStorage({ code }: { readonly code: string }): boolean {
   return code === "volumes-partly-known" || code === "zone-assumed";
 }

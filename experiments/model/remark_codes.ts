@@ -38,6 +38,7 @@ export type PlainCode =
   | "update-partly-checked"
   | "storage-may-change"
   | "being-deleted"
+  | "recovery-unchecked"
   | "storage-changes"
   | "claim-enters-quota"
   | "pending-claim-may-bind"

@@ -1,7 +1,7 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
-import { assumesStorage, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
+import { assumesStorage, limitsFit, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { unreadRulesOf } from "../input/unread_rules.ts";
@@ -84,8 +84,10 @@ export async function readForCluster(
 }
 
 function uncheckedOf(dump: Input, { nodes }: ClusterContents, remarks: readonly Remark[]): Omission[] {
-  const omissions = remarks.filter(assumesStorage)
-    .map((each) => ({ topic: "storage that the input does not show", sentence: sentenceOf(each) }));
+  const omissions = remarks.filter(limitsFit).map((each) => ({
+    topic: assumesStorage(each) ? "storage that the input does not show" : "the recovery of unready pods",
+    sentence: sentenceOf(each),
+  }));
   const rules = unreadRulesOf(dump);
   if (rules !== undefined) omissions.push({ topic: "quotas, limits or classes that the input lacks", sentence: rules });
   inferredVersionOf(nodes, (sentence) => omissions.push({ topic: "your exact version of Kubernetes", sentence }));

@@ -161,6 +161,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("The API refuses a change to the path, handle or parameters of these, which the dump hides"),
     "Give a dump that is not redacted, or use --kubeconfig.",
   ),
+  "recovery-unchecked": listing("These have pods that are not ready now, and whether they recover is not checked"),
   "being-deleted": withAdvice(
     listing("The cluster is deleting these objects, and applying their manifests does not stop that"),
     "Wait until they are gone, and ask again with a new dump.",

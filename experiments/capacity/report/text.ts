@@ -5,7 +5,7 @@ import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
 import { someOf } from "../../objects/objects.ts";
 import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
-import { assumesStorage } from "../unchecked_storage.ts";
+import { limitsFit } from "../result_remarks.ts";
 import * as tables from "./tables.ts";
 
 const maxRows = 25;
@@ -61,9 +61,9 @@ function nodePicture(nodes: readonly NodeResult[], width: number): string {
   return ["Each mark is a node, as high as its most requested resource is full.", ...lines].join("\n");
 }
 
-/** Returns the sentences on assumed storage if the answer opens with them. The text keeps them beside the verdict. */
+/** Returns the sentences that limit a fit if the answer opens with them. The text keeps them beside the verdict. */
 function limitOf({ verdict, fewestNodes, remarks, sentences }: CapacityAnswer): readonly string[] {
-  return verdict === "fits" && fewestNodes === null ? sentences.slice(0, remarks.filter(assumesStorage).length) : [];
+  return verdict === "fits" && fewestNodes === null ? sentences.slice(0, remarks.filter(limitsFit).length) : [];
 }
 
 /** Returns the verdict with as many of its sentences as fit on one line, and the sentences that are left. */

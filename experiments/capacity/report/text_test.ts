@@ -167,3 +167,18 @@ Deno.test("the text of a fit names an assumed zone beside the verdict, and other
   assert.match(text.split("\n").at(-1) ?? "", /^Fits\. .* chooses a zone .*data-db-0\. Storage is not fully checked/);
   assert.match(text, /No storage driver or kubelet runs[^]*pending before: /);
 });
+
+Deno.test("a fit says beside the verdict that the application has pods which are not ready", async () => {
+  const web = workload("Deployment", "web", 1, requesting(1));
+  async function lastLineWith(owner: string, ready: string): Promise<string | undefined> {
+    const status = { phase: "Running", conditions: [{ type: "Ready", status: ready }] };
+    const pods = podsOf("Deployment", owner, ["n0"], requesting(1)).map((pod) => ({ ...pod, status }));
+    return capacityText((await adding([...zonedNodes(2), ...pods], [web])).report).split("\n").at(-1);
+  }
+  assert.match(
+    await lastLineWith("web", "False") ?? "",
+    /^Fits\. These have pods that are not ready.*: deployment\/web\./,
+  );
+  assert.doesNotMatch(await lastLineWith("web", "True") ?? "", /not ready/);
+  assert.doesNotMatch(await lastLineWith("other", "False") ?? "", /not ready/);
+});
