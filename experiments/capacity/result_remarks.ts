@@ -144,8 +144,11 @@ function terminatingClaimRemarks(
 ): Remark[] {
   const waiting = pods.filter(({ outcome, source }) => outcome === "unfit" && source.owner.kind === "StatefulSet");
   const needed = new Set(waiting.flatMap(({ source }) => claimKeysOf(source.pod)));
-  const owners = new Set([...stuckRollouts, ...applied]);
-  const mounting = [...contents.pods, ...contents.replaced].filter(({ owner }) => owners.has(ownerText(owner)));
+  const stuck = new Set(stuckRollouts);
+  const mounting = [
+    ...[...contents.pods, ...contents.replaced].filter(({ owner }) => stuck.has(ownerText(owner))),
+    ...contents.pods.filter(({ owner }) => applied.has(ownerText(owner))),
+  ];
   const used = needed.union(new Set(mounting.flatMap(({ pod }) => claimKeysOf(pod))));
   const claims = ofKind(contents.objects, "PersistentVolumeClaim")
     .filter((each) =>
