@@ -1,10 +1,9 @@
 /** Gathers the remarks on an installation and on the placement that follows it, for `bench` and for the survey. */
 import { isBeingDeleted } from "../../api/meta.ts";
-import { podCondition } from "../../api/pods.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { keyOf, splitKey } from "../../client/cache.ts";
 import { exceeds, requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
-import type { ClusterPod } from "../model/contents.ts";
+import { type ClusterPod, isFailing } from "../model/contents.ts";
 import { replacedInjectionRemarks } from "../model/injection_doubts.ts";
 import {
   evictionPolicyRemarks,
@@ -113,10 +112,8 @@ function unblockedPodRemarks({ applied, contents }: CapacityScenario, pods: read
 
 /** A dump does not show why a pod is not ready, so no answer can say whether applying the manifests repairs it. */
 function unreadyPodRemarks({ contents, applied }: CapacityScenario): Remark[] {
-  const unready = [...contents.pods, ...contents.replaced].filter(({ pod, from, owner }) =>
-    from !== null && applied.has(ownerText(owner)) && !isBeingDeleted(pod) &&
-    podCondition(pod, "Ready")?.status === "False"
-  );
+  const unready = [...contents.pods, ...contents.replaced]
+    .filter((each) => applied.has(ownerText(each.owner)) && !isBeingDeleted(each.pod) && isFailing(each));
   return remarkOn("fits", "recovery-unchecked", new Set(unready.map(({ owner }) => ownerText(owner))));
 }
 

@@ -61,9 +61,8 @@ export function sightingsOf(
   // Doubts about data, and about the replacements of running pods, concern every loss.
   const ofLosses = causes.filter((each) => each === dataNotPersistent || scene.subject.isRunning && each === notJudged);
   const doubts = doubtsOf(scene, selection.hasLoss(installation) ? causes : ofLosses);
-  const ofInput = [...standing.flatMap((each) => explain(each, scene, causes)), ...doubts].filter(
-    selection.hasObjectOf,
-  );
+  const ofInput = [...standing.flatMap((each) => explain(each, scene, causes)), ...doubts]
+    .flatMap((each) => selection.hasObjectOf(each) ? each : each.ofRelease ? { ...each, ...each.ofRelease } : []);
   return [
     ...ofInput.map((weakness) => ({ weakness, loss })),
     ...unfinished.map(sightingOfUnfinished),

@@ -170,3 +170,21 @@ Deno.test("--only with a workload keeps the findings on the release, and drops t
   assert.deepEqual(await blamedWith(service({ clusterIP: "172.31.0.9" }, "far")), ["service/far"]);
   assert.deepEqual(await blamedWith(...app({ name: "other", pod: { schedulerName: "absent" } }).slice(0, 1)), []);
 });
+
+Deno.test("a finding on the release does not bring along those of the workload under which it is listed", async () => {
+  using scratch = new Scratch();
+  const file = scratch.write(manifestText(zonedNodes(3)));
+  const ofScheduler = (name: string) => app({ name, pod: { schedulerName: "absent" } }).slice(0, 1);
+  const gated = app({ name: "a", pod: { schedulerName: "absent", schedulingGates: [{ name: "wait" }] } }).slice(0, 1);
+  const path = scratch.write(manifestText([...gated, ...ofScheduler("web")]));
+  const { findings } = await survey({
+    ...defaults,
+    paths: [path],
+    cluster: { file },
+    only: ["installation", "deployment/web"],
+  });
+  const [finding] = findings.filter(({ cause }) => cause === "update incomplete");
+  assert.equal(finding?.object, "deployment/a");
+  assert.match(finding.explanation, /^Schedulers that have placed no pod/);
+  assert.doesNotMatch(finding.explanation, /gate/);
+});

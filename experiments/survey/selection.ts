@@ -21,7 +21,7 @@ export interface Selection {
   readonly hasWorkload: (workload: Workload) => boolean;
   /** Whether a pod is selected by its place and its names, also if its workload is unknown. */
   readonly hasPod: (pod: Pod) => boolean;
-  readonly hasObjectOf: (weakness: Pick<Weakness, "blamed" | "workload" | "isOfRelease">) => boolean;
+  readonly hasObjectOf: (weakness: Pick<Weakness, "blamed" | "workload">) => boolean;
   readonly hasCause: (cause: string) => boolean;
 }
 
@@ -111,8 +111,8 @@ export function selectionOf(words: readonly string[], subject: SurveySubject, na
         `namespace/${workload.namespace}`,
         ...workload.budgets.map(({ name }) => name),
       ),
-    hasObjectOf: ({ blamed, workload: { name = "" } = {}, isOfRelease = false }) =>
-      isOfRelease || servedNames.has(name) || owners.has(name) ||
+    hasObjectOf: ({ blamed, workload: { name = "" } = {} }) =>
+      servedNames.has(name) || owners.has(name) ||
       allows(chosen.objects, blamed.name, name, `namespace/${blamed.namespace}`),
     hasCause: (cause) => allows(chosen.causes, cause),
   };

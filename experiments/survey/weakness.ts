@@ -30,8 +30,8 @@ export interface Diagnosis {
 export interface Doubt extends Diagnosis {
   readonly blamed: Named;
   readonly workload?: Workload | undefined;
-  /** Whether it concerns the manifests as a whole, so that no selection of objects leaves it out. */
-  readonly isOfRelease?: boolean;
+  /** This part concerns more than the blamed workload, so no selection of objects leaves it out. */
+  readonly ofRelease?: Diagnosis | undefined;
 }
 
 export interface Cause {

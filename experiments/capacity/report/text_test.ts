@@ -179,6 +179,7 @@ Deno.test("a fit says beside the verdict that the application has pods which are
     await lastLineWith("web", "False") ?? "",
     /^Fits\. These have pods that are not ready.*: deployment\/web\./,
   );
+  assert.match(await lastLineWith("web", "Unknown") ?? "", /not ready/);
   assert.doesNotMatch(await lastLineWith("web", "True") ?? "", /not ready/);
   assert.doesNotMatch(await lastLineWith("other", "False") ?? "", /not ready/);
 });

@@ -46,7 +46,7 @@ export const updateIncomplete: Cause = {
       return found.length === 0 ? [] : [{
         blamed: workload ?? named(each),
         workload,
-        isOfRelease: own.some((remark) => !isOnlyAbout(workload, remark)),
+        ofRelease: ofRemarks(own.filter((remark) => !isOnlyAbout(workload, remark)), isCertain)[0],
         severity: found.some(({ severity }) => severity === "error") ? "error" : "warning",
         explanation: found.map(({ explanation }) => explanation).join(" "),
         remedy: advice(found.map(({ remedy }) => remedy.advice).join(" ")),
@@ -55,9 +55,8 @@ export const updateIncomplete: Cause = {
   },
 };
 
-function isOnlyAbout(workload: Workload | undefined, remark: Remark): boolean {
-  const names = objectsOf(remark);
-  return names.length === 1 && names[0] === workload?.name;
+function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {
+  return about.length > 0 && about.every((each) => (each.workload ?? each.object) === workload?.name);
 }
 
 function diagnosis(severity: Severity, explanation: string, text: string): Diagnosis {
