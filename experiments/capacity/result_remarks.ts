@@ -119,7 +119,7 @@ function unreadyPodRemarks({ contents, applied }: CapacityScenario): Remark[] {
 
 /** Returns whether a remark limits a fit so much that the text keeps it beside the verdict. */
 export function limitsFit(remark: { readonly code: string }): boolean {
-  return assumesStorage(remark) || remark.code === "recovery-unchecked";
+  return assumesStorage(remark) || remark.code === "recovery-unchecked" || remark.code === "claim-deleted";
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {

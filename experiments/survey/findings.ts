@@ -3,6 +3,7 @@ import { must } from "../../base/assert.ts";
 import { dataNotPersistent } from "./causes/data_not_persistent.ts";
 import { causes as allCauses } from "./causes/mod.ts";
 import { notJudged } from "./causes/not_judged.ts";
+import { updateIncomplete } from "./causes/update_incomplete.ts";
 import { namesText } from "./coverage.ts";
 import { type UnjudgedDrain, unjudgedDrainsOf } from "./eviction_policies.ts";
 import type { Evidence, TrafficFigures } from "./evidence.ts";
@@ -58,8 +59,10 @@ export function sightingsOf(
 ): Sighting[] {
   const { scene } = model;
   const loss = scene.subject.isRunning ? { ...installation, name: "present state" } : installation;
-  // Doubts about data, and about the replacements of running pods, concern every loss.
-  const ofLosses = causes.filter((each) => each === dataNotPersistent || scene.subject.isRunning && each === notJudged);
+  // Doubts about data, about an update, and about the replacements of running pods concern every loss.
+  const ofLosses = causes.filter((each) =>
+    each === dataNotPersistent || each === updateIncomplete || scene.subject.isRunning && each === notJudged
+  );
   const doubts = doubtsOf(scene, selection.hasLoss(installation) ? causes : ofLosses);
   const ofInput = [...standing.flatMap((each) => explain(each, scene, causes)), ...doubts]
     .flatMap((each) => selection.hasObjectOf(each) ? each : each.ofRelease ? { ...each, ...each.ofRelease } : []);

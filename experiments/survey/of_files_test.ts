@@ -3,6 +3,7 @@ import { manifestText, objectOf, zonedNodes } from "../../tests/kit/objects.ts";
 import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { readExperiment } from "../engine/experiment_file/read.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
+import { withMetadata } from "../model/helm/testing.ts";
 import { ofKind } from "../objects/objects.ts";
 import { survey, type SurveyOptions } from "./of_files.ts";
 import { app, disk, service, withDisk } from "./testing.ts";
@@ -187,4 +188,34 @@ Deno.test("a finding on the release does not bring along those of the workload u
   assert.equal(finding?.object, "deployment/a");
   assert.match(finding.explanation, /^Schedulers that have placed no pod/);
   assert.doesNotMatch(finding.explanation, /gate/);
+});
+
+Deno.test("a claim that Helm may delete is a finding of its own, whichever losses and objects are selected", async () => {
+  using scratch = new Scratch();
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+  const [web = {}, ...pods] = app();
+  const [claim = {}, volume = {}] = disk();
+  const installed = [web, claim].map((each) => withMetadata(each, { labels, annotations }));
+  const file = scratch.write(manifestText([...zonedNodes(3), ...installed, ...pods, volume]));
+  const path = scratch.write(manifestText([withMetadata(web, { labels })]));
+  for (const only of [["installation"], ["drain", "n2"], ["node", "n2", "deployment/web"]]) {
+    const { findings } = await survey({ ...defaults, paths: [path], cluster: { file }, only });
+    const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
+    assert.deepEqual(blamed, ["persistentvolumeclaim/data"], `${only}`);
+  }
+});
+
+Deno.test("a running workload whose claim is being deleted is an error, although no other node could take its pod", async () => {
+  using scratch = new Scratch();
+  const [claim = {}, volume = {}] = disk();
+  async function errorsWith(metadata: object): Promise<string[]> {
+    const file = scratch.write(
+      manifestText([...zonedNodes(1), ...app({ ...withDisk, on: ["n0"] }), withMetadata(claim, metadata), volume]),
+    );
+    const { findings } = await survey({ ...defaults, cluster: { file }, only: ["drain", "data-not-persistent"] });
+    return findings.map(({ severity, object }) => `${severity}: ${object}`);
+  }
+  assert.deepEqual(await errorsWith({ deletionTimestamp: "2026-01-01T00:00:00Z" }), ["error: deployment/web"]);
+  assert.deepEqual(await errorsWith({}), []);
 });

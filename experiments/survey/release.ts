@@ -15,7 +15,7 @@ import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, namespaceOf, ofKind, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { Omission, ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
@@ -36,7 +36,9 @@ export async function readForCluster(
   const { application, release } = await readRelease(present, contents, options, {});
   const setup = { version: {}, schedulerNames: ["default-scheduler"], keepsEdits: true };
   const installation = await installApplication({ application, release }, dump, contents, options, setup);
-  const remarks = await remarksOf(installation, contents);
+  // A loss of data does not keep an application from fitting, but it is a weakness.
+  const remarks = (await remarksOf(installation, contents))
+    .map((each): Remark => each.code === "claim-deleted" ? { ...each, verdict: "unknown" } : each);
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
   ).intersection(release.deleted);
@@ -52,7 +54,6 @@ export async function readForCluster(
   const isNameMissing = release.isRendered && options.releaseName === undefined;
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
-  const claims = new Set(ofKind(present, "PersistentVolumeClaim").map(nameOf));
   const caveats = release.objects.size > 0 ? installation.remarks.filter(({ verdict }) => verdict === "fits") : [];
   return {
     read: {
@@ -69,7 +70,6 @@ export async function readForCluster(
     unchecked: uncheckedOf(dump, contents, remarks),
     remarks: [
       ...versionRemarks(application.objects.map(({ object }) => object), present, contents.nodes),
-      ...remarkOn("unknown", "claim-deleted", release.deleted.intersection(claims)),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
       ...remarks.filter(({ verdict }) => verdict !== "fits"),
       ...release.isRendered
@@ -84,7 +84,7 @@ export async function readForCluster(
 }
 
 function uncheckedOf(dump: Input, { nodes }: ClusterContents, remarks: readonly Remark[]): Omission[] {
-  const omissions = remarks.filter(limitsFit).map((each) => ({
+  const omissions = remarks.filter((each) => each.verdict === "fits" && limitsFit(each)).map((each) => ({
     topic: assumesStorage(each) ? "storage that the input does not show" : "the recovery of unready pods",
     sentence: sentenceOf(each),
   }));

@@ -11,9 +11,11 @@ import { type Remark, remarkOn } from "../remark.ts";
 import type { Release } from "./releases.ts";
 
 export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
+  const claims = new Set(ofKind(contents.objects, "PersistentVolumeClaim").map(nameOf));
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
+    ...remarkOn("fits", "claim-deleted", release.deleted.intersection(claims)),
   ];
 }
 

@@ -1,5 +1,11 @@
 import type { Container, Volume, VolumeMount } from "../../../api/gen/types.ts";
+import { isBeingDeleted } from "../../../api/meta.ts";
+import { claimKeysOf } from "../../../api/volume_binding.ts";
+import { keyOf } from "../../../client/cache.ts";
+import { ofKind, someOf } from "../../objects/objects.ts";
 import type { Workload } from "../input/application.ts";
+import type { SurveySubject } from "../input/input.ts";
+import { workloadNameOf } from "../input/running_application.ts";
 import { isJob } from "../input/workloads.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Cause, Doubt } from "../weakness.ts";
@@ -38,11 +44,33 @@ const sidePaths = /backup|dump|initdb|\blogs?\b/;
 
 export const dataNotPersistent: Cause = {
   name: "data not persistent",
-  meaning: "A database keeps its files in a place that is deleted with its pod.",
+  meaning: "A database keeps its files in a place that is deleted with its pod, or a pod's claim is being deleted.",
   checks: {},
-  doubts: ({ subject }) =>
-    subject.application.workloads.filter((each) => each.replicas !== 0 && !isJob(each)).flatMap(doubtsOf),
+  doubts: ({ subject }) => [
+    ...ofDeletedClaims(subject),
+    ...subject.application.workloads.filter((each) => each.replicas !== 0 && !isJob(each)).flatMap(doubtsOf),
+  ],
 };
+
+/** Only a running cluster has such claims. For an update, the model's remarks name them. */
+function ofDeletedClaims({ contents, application }: SurveySubject): Doubt[] {
+  const deleted = new Set(ofKind(contents?.objects ?? [], "PersistentVolumeClaim").filter(isBeingDeleted).map(keyOf));
+  if (contents === undefined || deleted.size === 0) return [];
+  // A pod that is ending too, as in a scale-down, was meant to lose its claim.
+  const lasting = contents.pods.filter(({ pod, from }) => from !== null && !isBeingDeleted(pod));
+  const podsByWorkload = Map.groupBy(lasting, ({ owner }) => workloadNameOf(owner));
+  return application.workloads.flatMap((workload): Doubt[] => {
+    const mounted = new Set(podsByWorkload.get(workload.name)?.flatMap(({ pod }) => claimKeysOf(pod)));
+    const claims = [...mounted.intersection(deleted)];
+    return claims.length === 0 ? [] : [{
+      blamed: workload,
+      workload,
+      severity: "error",
+      explanation: `These claims are being deleted, so their data may be lost when its pods end: ${someOf(claims)}.`,
+      remedy: advice("Save that data before a drain or a rollout."),
+    }];
+  });
+}
 
 function doubtsOf(workload: Workload): Doubt[] {
   const { containers = [], volumes = [] } = workload.template.spec ?? {};

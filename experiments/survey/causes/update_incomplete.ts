@@ -19,8 +19,11 @@ export const updateIncomplete: Cause = {
     "An update may be refused, does not finish by itself, keeps fields of others, or ends what the present pods do.",
   checks: {},
   doubts(scene) {
-    const { updates, remarks = [], application: { objects, workloads } } = scene.subject;
+    const { updates, remarks = [], given, application: { objects: applied, workloads } } = scene.subject;
     if (updates === undefined) return [];
+    // A deleted claim has its own finding, so that accepting a workload's findings cannot hide the loss of its data.
+    const deleted = new Set(remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf));
+    const objects = [...applied, ...given.filter(({ object }) => deleted.has(nameOf(object)))];
     const names = new Set(objects.map(({ object }) => nameOf(object)));
     // A finding needs an object, so the first workload stands for the release as a whole.
     const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
