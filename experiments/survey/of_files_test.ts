@@ -1,5 +1,7 @@
 import assert from "node:assert/strict";
 import { manifestText, objectOf, zonedNodes } from "../../tests/kit/objects.ts";
+import { benchOn } from "../bench/test_cluster.ts";
+import { capacityText } from "../capacity/report/text.ts";
 import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { readExperiment } from "../engine/experiment_file/read.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
@@ -196,14 +198,17 @@ Deno.test("a claim that Helm may delete is a finding of its own, whichever losse
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
   const [web = {}, ...pods] = app();
   const [claim = {}, volume = {}] = disk();
-  const installed = [web, claim].map((each) => withMetadata(each, { labels, annotations }));
-  const file = scratch.write(manifestText([...zonedNodes(3), ...installed, ...pods, volume]));
+  const [cache = {}, ofCache = {}] = disk("ReadWriteOnce", {}, "cache");
+  const installed = [web, claim, cache].map((each) => withMetadata(each, { labels, annotations }));
+  const file = scratch.write(manifestText([...zonedNodes(3), ...installed, ...pods, volume, ofCache]));
   const path = scratch.write(manifestText([withMetadata(web, { labels })]));
   for (const only of [["installation"], ["drain", "n2"], ["node", "n2", "deployment/web"]]) {
     const { findings } = await survey({ ...defaults, paths: [path], cluster: { file }, only });
     const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
-    assert.deepEqual(blamed, ["persistentvolumeclaim/data"], `${only}`);
+    assert.deepEqual(blamed.sort(), ["persistentvolumeclaim/cache", "persistentvolumeclaim/data"], `${only}`);
   }
+  const outcome = await benchOn([...zonedNodes(3), ...installed, ...pods, volume, ofCache], { add: [path] });
+  assert.match(capacityText(outcome.report).split("\n").at(-1) ?? "", /^Fits\. Helm deletes these claims .*\/data\./);
 });
 
 Deno.test("a running workload whose claim is being deleted is an error, although no other node could take its pod", async () => {

@@ -54,7 +54,9 @@ export async function readForCluster(
   const isNameMissing = release.isRendered && options.releaseName === undefined;
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
-  const caveats = release.objects.size > 0 ? installation.remarks.filter(({ verdict }) => verdict === "fits") : [];
+  const caveats = release.objects.size > 0
+    ? installation.remarks.filter(({ verdict, code }) => verdict === "fits" && code !== "claim-deleted")
+    : [];
   return {
     read: {
       objects,

@@ -21,15 +21,15 @@ export const updateIncomplete: Cause = {
   doubts(scene) {
     const { updates, remarks = [], given, application: { objects: applied, workloads } } = scene.subject;
     if (updates === undefined) return [];
-    // A deleted claim has its own finding, so that accepting a workload's findings cannot hide the loss of its data.
-    const deleted = new Set(remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf));
+    // Each deleted claim has its own finding, so that accepting another object cannot hide the loss of its data.
+    const deleted = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
     const objects = [...applied, ...given.filter(({ object }) => deleted.has(nameOf(object)))];
-    const names = new Set(objects.map(({ object }) => nameOf(object)));
+    const names = new Set(applied.map(({ object }) => nameOf(object)));
     // A finding needs an object, so the first workload stands for the release as a whole.
     const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
     const remarksByName = Map.groupBy(
-      remarks,
-      (remark) => objectsOf(remark).find((name) => names.has(name)) ?? release,
+      remarks.flatMap((each) => isOfClaims(each) ? each.about.map((one) => ({ ...each, about: [one] })) : each),
+      (remark) => objectsOf(remark).find((name) => isOfClaims(remark) || names.has(name)) ?? release,
     );
     const doubts = new Set(remarks.map(({ doubtsRefusal }) => doubtsRefusal));
     const isCertain = ({ code }: Remark) => !doubts.has(true) && !(doubts.has("of pods") && code === "pods-do-not-fit");
@@ -57,6 +57,10 @@ export const updateIncomplete: Cause = {
     });
   },
 };
+
+function isOfClaims({ code }: Remark): boolean {
+  return code === "claim-deleted";
+}
 
 function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {
   return about.length > 0 && about.every((each) => (each.workload ?? each.object) === workload?.name);

@@ -154,7 +154,7 @@ Deno.test("an edit of a default stays, unless the manifest states that field", a
   const cluster = [{ ...live, metadata: { ...live.metadata, annotations } }, pods];
   const found = async (spec: object) =>
     causesOf(await update(cluster, [app({ ...next, spec })], { only: ["rollout"] }));
-  assert.deepEqual(await found({}), ["error deployment/web: rollout stops all replicas"]);
+  assert.deepEqual(await found({}), ["error deployment/web: rollout stops all replicas", incomplete]);
   assert.deepEqual(await found({ strategy: { type: "RollingUpdate" } }), []);
 });
 
