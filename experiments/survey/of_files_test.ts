@@ -224,3 +224,16 @@ Deno.test("a running workload whose claim is being deleted is an error, although
   assert.deepEqual(await errorsWith({ deletionTimestamp: "2026-01-01T00:00:00Z" }), ["error: deployment/web"]);
   assert.deepEqual(await errorsWith({}), []);
 });
+
+Deno.test("a terminating claim that an updated workload mounts is a finding of that claim", async () => {
+  using scratch = new Scratch();
+  const [claim = {}, volume = {}] = disk("ReadWriteMany");
+  const ending = withMetadata(claim, { deletionTimestamp: "2026-01-01T00:00:00Z" });
+  const [web = {}, ...pods] = app({ ...withDisk, on: ["n0"] });
+  const present = { ...web, status: { replicas: 1, updatedReplicas: 1 } };
+  const file = scratch.write(manifestText([...zonedNodes(3), present, ...pods, ending, volume]));
+  const path = scratch.write(manifestText([...app({ name: "a" }).slice(0, 1), web]));
+  const { findings } = await survey({ ...defaults, paths: [path], cluster: { file } });
+  const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
+  assert.deepEqual(blamed, ["persistentvolumeclaim/data"]);
+});

@@ -1,4 +1,5 @@
 import assert from "node:assert/strict";
+import type { OwnerReference } from "../../api/gen/types.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { manifestText, node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
@@ -189,4 +190,22 @@ Deno.test("an upgrade that deletes a claim gets a remark, because its data may b
   assert.deepEqual(remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf), [
     "persistentvolumeclaim/old",
   ]);
+});
+
+Deno.test("a claim is deleted with the StatefulSet that owns it, and stays if it has no owner", async () => {
+  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+  const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+  const web = workload("Deployment", "web", 1, requesting(1));
+  const db = workload("StatefulSet", "db", 1, requesting(1));
+  const [claim = {}, volume = {}] = disk();
+  async function deletedWith(ownerReferences: OwnerReference[]): Promise<string[]> {
+    const installed = [web, db].map((each) => withMetadata(each, { labels, annotations }));
+    const cluster = [node("a"), ...installed, withMetadata(claim, { ownerReferences }), volume];
+    const { remarks = [] } = await readOn(cluster, [withMetadata(web, { labels })]);
+    return remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf);
+  }
+  assert.deepEqual(await deletedWith([{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db" }]), [
+    "persistentvolumeclaim/data",
+  ]);
+  assert.deepEqual(await deletedWith([]), []);
 });

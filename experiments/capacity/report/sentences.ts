@@ -458,8 +458,8 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Keep that Service, or change the routes.",
   ),
   "claim-deleted": withAdvice(
-    listing("Helm deletes these claims if the chart no longer has them, and their data may be lost"),
-    "To keep them, first annotate them with helm.sh/resource-policy=keep.",
+    listing("Helm deletes these claims if the chart no longer has them or their owner, and their data may be lost"),
+    "To keep them, first annotate them with helm.sh/resource-policy=keep, or set their StatefulSet's whenDeleted to Retain.",
   ),
   "deleted-if-whole-chart": withAdvice(
     listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),

@@ -11,11 +11,18 @@ import { type Remark, remarkOn } from "../remark.ts";
 import type { Release } from "./releases.ts";
 
 export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
-  const claims = new Set(ofKind(contents.objects, "PersistentVolumeClaim").map(nameOf));
+  // A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it.
+  const claims = ofKind(contents.objects, "PersistentVolumeClaim").filter((claim) => {
+    const owners = claim.metadata?.ownerReferences?.map(({ kind, name }) => ({
+      kind,
+      metadata: { ...claim.metadata, name },
+    }));
+    return [claim, ...owners ?? []].some((each) => release.deleted.has(nameOf(each)));
+  });
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
-    ...remarkOn("fits", "claim-deleted", release.deleted.intersection(claims)),
+    ...remarkOn("fits", "claim-deleted", claims.map(nameOf)),
   ];
 }
 

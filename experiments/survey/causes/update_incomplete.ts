@@ -23,8 +23,9 @@ export const updateIncomplete: Cause = {
     if (updates === undefined) return [];
     // Each deleted claim has its own finding, so that accepting another object cannot hide the loss of its data.
     const deleted = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
-    const objects = [...applied, ...given.filter(({ object }) => deleted.has(nameOf(object)))];
     const names = new Set(applied.map(({ object }) => nameOf(object)));
+    const unstated = deleted.difference(names);
+    const objects = [...applied, ...given.filter(({ object }) => unstated.has(nameOf(object)))];
     // A finding needs an object, so the first workload stands for the release as a whole.
     const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
     const remarksByName = Map.groupBy(
@@ -59,7 +60,7 @@ export const updateIncomplete: Cause = {
 };
 
 function isOfClaims({ code }: Remark): boolean {
-  return code === "claim-deleted";
+  return code === "claim-deleted" || code === "claim-made-again";
 }
 
 function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {

@@ -10,7 +10,7 @@ import { fewOf, lostWith, nodesSummaryOf } from "./tables.ts";
 
 /** A list in the text names this many objects, and counts the others. */
 const namesShown = 3;
-/** The text names its last warnings without explaining them if it would otherwise have more lines than this. */
+/** The text names its last findings without explaining them if it would otherwise have more lines than this. */
 const maxLines = 40;
 
 export interface TextOptions {
@@ -25,19 +25,26 @@ type Report = SurveyReport & { readonly overview: Overview };
 
 export function surveyText(report: Report, options: TextOptions): string {
   // Without a page, the text is the only place for an explanation.
-  const causes = options.out === null ? [] : causesOf(report);
-  const foldable = causes.length - 1 -
-    causes.findLastIndex((own, i) => i === 0 || own.some((each) => mustExplain(each, report)));
-  const isTooLong = (folded: number) =>
-    textOf(report, { ...options, width: defaultTextWidth }, folded).split("\n").length > maxLines;
-  let folded = 0;
-  while (folded < foldable && isTooLong(folded)) folded++;
+  const [, ...later] = options.out === null ? [] : causesOf(report);
+  const foldable = later.flatMap(([first]) => first?.cause ?? [])
+    .filter((cause) => cause !== dataNotPersistent.name && cause !== updateIncomplete.name);
+  const folded = new Set<string>();
+  for (const cause of foldable.toReversed()) {
+    if (textOf(report, { ...options, width: defaultTextWidth }, folded).split("\n").length <= maxLines) break;
+    folded.add(cause);
+  }
   return textOf(report, options, folded);
 }
 
-function mustExplain(finding: Finding, { failOn }: Report): boolean {
-  return isFailing(finding, failOn) || finding.severity === "error" ||
-    [dataNotPersistent, updateIncomplete].some(({ name }) => name === finding.cause);
+function isUpdateOfClaim({ cause, object }: Finding): boolean {
+  return cause === updateIncomplete.name && object.startsWith("persistentvolumeclaim/");
+}
+
+/** An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied. */
+function doubtText({ green }: Report, shown: readonly Finding[]): string {
+  if (!green) return "";
+  if (shown.some(isUpdateOfClaim)) return " The update may fail or lose data.";
+  return shown.some(({ cause }) => cause === updateIncomplete.name) ? " The manifests may not apply as given." : "";
 }
 
 /** Groups the findings that the text shows by their cause, with the most urgent first. */
@@ -47,33 +54,32 @@ function causesOf(report: Report): Finding[][] {
   return [...Map.groupBy(ordered, ({ cause }) => cause).values()];
 }
 
-/** @param folded the number of last causes that are only named */
+/** @param folded the causes that are only named */
 function textOf(
   report: Report,
   { out, hasPage = false, width = defaultTextWidth }: TextOptions,
-  folded: number,
+  folded: ReadonlySet<string>,
 ): string {
   const line = (text: string) => wrapped("", text, width);
   const labelled = (label: string, text: string) => text === "" ? [] : [wrapped(`${label}: `, text, width)];
   const groups = causesOf(report);
   const hidden = report.findings.filter((each) => each.accepted === null && !isShown(each, report));
-  // An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied.
-  const mayNotApply = report.green && groups.some(([first]) => first?.cause === updateIncomplete.name);
-  const doubt = mayNotApply ? " The manifests may not apply as given." : "";
+  const doubt = doubtText(report, groups.flat());
+  const isFolded = ([first]: readonly Finding[]) => folded.has(first?.cause ?? "");
   const opening = [
     line(`${words.outcomeOf(report)}: ${words.verdictOf(report)}${doubt} ${words.scopeOf(report)}`),
     line(words.headOf(report)),
     ...words.incompleteLines(report).map(line),
   ];
-  const causes = groups.slice(0, groups.length - folded).flatMap(([first, ...others]) =>
+  const causes = groups.filter((own) => !isFolded(own)).flatMap(([first, ...others]) =>
     first === undefined ? [] : [
       ...labelled(first.severity, causeText(first, others)),
       ...out === null ? patchLines(first) : [],
     ]
   );
-  const named = groups.slice(groups.length - folded)
-    .map((own) => `${own[0]?.cause} in ${fewOf(own.map(({ object }) => object), 1)}`);
-  causes.push(...labelled("More warnings", named.length > 0 ? `${named.join("; ")}.` : ""));
+  const named = groups.filter(isFolded)
+    .map((own) => `${own[0]?.cause} in ${fewOf(own.map(({ object }) => object), 1)} (${own[0]?.severity})`);
+  causes.push(...labelled("More findings", named.length > 0 ? `${named.join("; ")}.` : ""));
   const rest = [
     ...labelled("Nodes", nodesText(report.nodes)),
     ...labelled("Accepted", acceptedText(report)),
@@ -96,11 +102,13 @@ function isShown(finding: Finding, { overview, failOn, only }: Report): boolean 
 }
 
 /** Lost data comes first, then the rollouts that get stuck, the other errors, and the updates that may not complete. */
-function urgencyOf({ cause, severity, damage, losses }: Finding, { triedLosses }: Report): number {
-  if (cause === dataNotPersistent.name) return 4;
-  if (severity === "warning") return cause === updateIncomplete.name ? 1 : 0;
+function urgencyOf(finding: Finding, { triedLosses }: Report): number {
+  const { cause, severity, damage, losses } = finding;
+  if (cause === dataNotPersistent.name) return 5;
+  // A warning on a claim is about lost data or a stuck rollout. It stays behind an error of its own cause.
+  if (severity === "warning") return isUpdateOfClaim(finding) ? 3 : Number(cause === updateIncomplete.name);
   const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
-  return isStuck || cause === updateIncomplete.name ? 3 : 2;
+  return isStuck || cause === updateIncomplete.name ? 4 : 2;
 }
 
 /** Explains the worst finding of a cause, and names the others. */

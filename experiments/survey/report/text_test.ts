@@ -138,7 +138,7 @@ Deno.test("a survey that passes says at once if the update may not complete", ()
   assert.doesNotMatch(log({ findings: findings.map((each) => ({ ...each, accepted: "known" })) }), /may not apply/);
 });
 
-Deno.test("the last warnings are only named if the text would have more than 40 lines", () => {
+Deno.test("the last findings are only named if the text would have more than 40 lines", () => {
   const explanation = "It has many words. ".repeat(20);
   const ofCauses = (severity: "error" | "warning") =>
     Array.from({ length: 12 }, (_, i) => finding({ cause: `cause ${i}`, severity, explanation }));
@@ -147,8 +147,20 @@ Deno.test("the last warnings are only named if the text would have more than 40 
   const { length } = text.split("\n");
   assert.ok(length > 35 && length <= 40, text);
   assert.match(text, /^warning: cause 0: /m);
-  assert.match(text.replace(/\s+/g, " "), /More warnings: .* cause 11 in deployment\/web\./);
-  assert.equal(linesOfCauses(log({ findings: ofCauses("error") })).length, 12);
-  assert.equal(linesOfCauses(log({ findings, failOn: "warning" })).length, 12);
+  assert.match(text.replace(/\s+/g, " "), /More findings: .* cause 11 in deployment\/web \(warning\)\./);
+  const ofErrors = log({
+    findings: [...ofCauses("error"), finding({ cause: "update incomplete", severity: "warning" })],
+  });
+  assert.ok(ofErrors.split("\n").length <= 40, ofErrors);
+  assert.match(ofErrors.replace(/\s+/g, " "), /warning: update incomplete: .* cause 11 in deployment\/web \(error\)\./);
   assert.equal(linesOfCauses(log({ findings }, {}, { out: null })).length, 12);
+});
+
+Deno.test("an update's finding on a claim comes before the errors, and a survey that passes says that data may be lost", () => {
+  const ofClaim = finding({ cause: "update incomplete", severity: "warning", object: "persistentvolumeclaim/data" });
+  assert.match(
+    linesOfCauses(log({ green: false, findings: [finding(), ofClaim] }))[0] ?? "",
+    /^warning: update incomplete/,
+  );
+  assert.match(log({ findings: [ofClaim] }), /^Passed: 0 errors, 1 warning\. The update may fail or lose data\./);
 });
