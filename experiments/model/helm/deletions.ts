@@ -22,7 +22,7 @@ export function deletionRemarks(release: Release, contents: ClusterContents): Re
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
-    ...remarkOn("fits", "claim-deleted", claims.map(nameOf)),
+    ...remarkOn("fits", "claim-deleted", new Set(claims.map(nameOf))),
   ];
 }
 

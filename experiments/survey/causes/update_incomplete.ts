@@ -25,7 +25,10 @@ export const updateIncomplete: Cause = {
     const deleted = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
     const names = new Set(applied.map(({ object }) => nameOf(object)));
     const unstated = deleted.difference(names);
-    const objects = [...applied, ...given.filter(({ object }) => unstated.has(nameOf(object)))];
+    const objects = [
+      ...applied,
+      ...[...given, ...scene.subject.deleted ?? []].filter(({ object }) => unstated.has(nameOf(object))),
+    ];
     // A finding needs an object, so the first workload stands for the release as a whole.
     const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
     const remarksByName = Map.groupBy(

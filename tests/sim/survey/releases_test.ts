@@ -2,7 +2,7 @@
 import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
-import { app, budget, ingress, type Objects, service } from "../../../experiments/survey/testing.ts";
+import { app, budget, disk, ingress, type Objects, service } from "../../../experiments/survey/testing.ts";
 import { zonedNodes } from "../../kit/objects.ts";
 import { surveyOf, type TestOptions } from "./manifests.ts";
 
@@ -56,6 +56,15 @@ Deno.test("what an upgrade deletes frees its room, and leaves the cluster's Serv
   assert.match(found, /^error service\/web: selector matches nothing/);
   assert.match(found, /^warning .*depend on helm upgrade deleting these.*deployment\/web/m);
   assert.match(await upgrade([installed(app(), service()), ingress("web", { number: 80 })], app()), /^error .*ingress/);
+});
+
+Deno.test("a claim that goes with its deleted StatefulSet is a finding", async () => {
+  const [claim = {}, volume = {}] = disk();
+  const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db" }];
+  const present = [installed(app(), app({ kind: "StatefulSet", name: "db" })), volume];
+  const found = await upgrade([...present, withMetadata([claim], { ownerReferences })], app());
+  assert.match(found, /^warning persistentvolumeclaim\/data: update incomplete: .*data may be lost/);
+  assert.equal(await upgrade([...present, claim], app()), "");
 });
 
 Deno.test("what Helm refuses is an error, and what it may refuse or reuse is a warning", async () => {
