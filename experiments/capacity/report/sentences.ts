@@ -459,7 +459,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "claim-deleted": withAdvice(
     listing("Helm deletes these claims if the chart no longer has them or their owner, and their data may be lost"),
-    "To keep a claim of a StatefulSet, first set its whenDeleted to Retain in the cluster. Annotate any other with helm.sh/resource-policy=keep.",
+    "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster. Annotate any other claim with helm.sh/resource-policy=keep.",
   ),
   "deleted-if-whole-chart": withAdvice(
     listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),
