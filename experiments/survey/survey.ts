@@ -407,7 +407,9 @@ function findingOf(
 function patchFileOf(patch: KubeObject, name: string, { application }: SurveyInput): PatchFile {
   const isNew = patch.kind === "PodDisruptionBudget" && !application.budgets.some(({ name }) => name === nameOf(patch));
   const comment = isNew ? "# This is a whole object, to be added to the manifests, and no patch.\n" : "";
-  return { name, text: comment + stringify(patch, { aliasDuplicateObjects: false }), isNewObject: isNew };
+  // Kubernetes reads YAML 1.1, in which a label such as `yes` is a boolean unless it has quotes.
+  const text = stringify(patch, { aliasDuplicateObjects: false, compat: "yaml-1.1" });
+  return { name, text: comment + text, isNewObject: isNew };
 }
 
 function unmeasuredOf({ application }: SurveyInput, { services }: Coverage): string[] {

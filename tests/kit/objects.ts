@@ -98,6 +98,7 @@ export function deployment(
   };
 }
 
+/** Kubernetes reads YAML 1.1, so a string such as `yes` gets quotes. */
 export function manifestText(objects: readonly object[]): string {
-  return objects.map((each) => stringify(each, { aliasDuplicateObjects: false })).join("---\n");
+  return objects.map((each) => stringify(each, { aliasDuplicateObjects: false, compat: "yaml-1.1" })).join("---\n");
 }

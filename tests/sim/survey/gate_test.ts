@@ -108,6 +108,15 @@ Deno.test("a patch copies no header of a probe, and sets no replicas beside an a
   assert.doesNotMatch(finding?.patch?.text ?? "", /\breplicas:/);
 });
 
+Deno.test("a patch quotes the labels that kubectl would read as booleans", async () => {
+  const labels = { on: "yes" };
+  const objects = [
+    web({ labels, spec: { selector: { matchLabels: labels } }, pod: { topologySpreadConstraints: [] } }),
+  ];
+  const { findings: [finding] } = await surveyOf(objects, { ...small, only: ["node"] });
+  assert.match(finding?.patch?.text ?? "", /"on": "yes"/);
+});
+
 Deno.test("a survey blames no probe that is there when a control plane is lost in a rollout", async () => {
   const only = ["loss of control-plane-2 in a rollout"];
   assert.deepEqual((await surveyOf([web(), service(), budget()], { seed: 13, only })).findings, []);
