@@ -4,7 +4,7 @@ import { getPath } from "../../api/json_value.ts";
 import type { Labels } from "../../api/labels.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { controllerOf, isMirrorPod } from "../../api/pods.ts";
-import { objectText } from "./objects.ts";
+import { nameOf, objectText } from "./objects.ts";
 
 /** The outermost owner of some pods, or a pod that has none. */
 export interface PodOwner {
@@ -39,6 +39,11 @@ function isController({ apiVersion = "v1", kind = "" }: Pick<KubeObject, "apiVer
 
 export function ownerText({ kind, namespace, name }: Omit<PodOwner, "object">): string {
   return objectText(kind.toLowerCase(), { namespace, name });
+}
+
+/** Returns the names that `nameOf` gives an object's direct owners, which are taken to be in its namespace. */
+export function ownerNamesOf({ metadata }: KubeObject): string[] {
+  return metadata?.ownerReferences?.map(({ kind, name }) => nameOf({ kind, metadata: { ...metadata, name } })) ?? [];
 }
 
 export class Owners {

@@ -5,20 +5,16 @@
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
-import { ownerText } from "../../objects/owners.ts";
+import { ownerNamesOf, ownerText } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import type { Release } from "./releases.ts";
 
 export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
-  // A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it.
-  const claims = ofKind(contents.objects, "PersistentVolumeClaim").filter((claim) => {
-    const owners = claim.metadata?.ownerReferences?.map(({ kind, name }) => ({
-      kind,
-      metadata: { ...claim.metadata, name },
-    }));
-    return [claim, ...owners ?? []].some((each) => release.deleted.has(nameOf(each)));
-  });
+  // A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One
+  // deleted owner is enough here, because the dump may not show whether the others stay.
+  const claims = ofKind(contents.objects, "PersistentVolumeClaim")
+    .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => release.deleted.has(name)));
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),

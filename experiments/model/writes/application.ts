@@ -11,7 +11,7 @@ import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { revisionOf } from "../../../controllers/core/stateful_pods.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
-import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
+import { ownerNamesOf, ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
 import { runsToCompletion } from "../helm/hooks.ts";
@@ -273,8 +273,7 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
   const hasPods = contents.pods.length + contents.finished.length > 0;
   const withPods = new Set(contents.pods.map(({ owner }) => ownerText(owner)));
   const names = new Set(contents.objects.map(nameOf));
-  const isOwned = ({ metadata }: KubeObject) =>
-    metadata?.ownerReferences?.some(({ kind, name }) => names.has(nameOf({ kind, metadata: { ...metadata, name } })));
+  const isOwned = (object: KubeObject) => ownerNamesOf(object).some((name) => names.has(name));
   const podless = contents.objects.filter((each) =>
     podPartOf(each) !== undefined && each.kind !== "CronJob" && !withPods.has(nameOf(each)) && !isOwned(each) &&
     replicasOf(each) > 0
