@@ -39,7 +39,7 @@ import { type RemedyTrial, tryRemedies } from "./remedies/remedy_trials.ts";
 import { markedImpact, markedImpacts, type ReportedImpact, type TriedLoss, triedLossOf } from "./report/rows.ts";
 import type { LossRunOptions } from "./runs/runner.ts";
 import { type Selection, selectionOf } from "./selection.ts";
-import type { Severity } from "./weakness.ts";
+import type { Risk, Severity } from "./weakness.ts";
 
 export interface JudgeOptions extends LossRunOptions, ModelOptions {
   /** The losses, places, objects and causes to look at. By default all are. */
@@ -162,6 +162,8 @@ export interface Overview {
   readonly omissions: readonly string[];
   /** The warnings that offer nothing to do. */
   readonly informational: ReadonlySet<Finding>;
+  /** The findings on an update that are about a claim, with what each puts at risk. */
+  readonly risks: ReadonlyMap<Finding, Risk>;
   /** The lines of the entries of `--accept` that match no finding. */
   readonly unusedAcceptedLines: readonly number[];
 }
@@ -308,6 +310,10 @@ export async function judge(
     overview: {
       omissions,
       informational: new Set(findings.filter((_, i) => cases[i]?.weakness.isInformational)),
+      risks: new Map(findings.flatMap((each, i) => {
+        const risk = cases[i]?.weakness.risk;
+        return risk === undefined ? [] : [[each, risk] as const];
+      })),
       unusedAcceptedLines: unused.map(({ line }) => line),
     },
     inputFiles: findings.length === 0 ? {} : input.files,

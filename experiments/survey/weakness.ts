@@ -8,6 +8,9 @@ import type { Scene } from "./scene.ts";
 /** An error follows from the input alone. A warning also depends on the application's code, a stand-in or a coincidence. */
 export type Severity = "error" | "warning";
 
+/** An update may delete a claim with its data, or its new pods may wait for a claim. */
+export type Risk = "lost data" | "stuck rollout";
+
 export interface Suggestion {
   readonly advice: string;
   /** Strategic merge patches, and whole objects that the input lacks. It is empty if only a person can choose. */
@@ -32,6 +35,7 @@ export interface Doubt extends Diagnosis {
   readonly workload?: Workload | undefined;
   /** This part concerns more than the blamed workload, so no selection of objects leaves it out. */
   readonly ofRelease?: Diagnosis | undefined;
+  readonly risk?: Risk | undefined;
 }
 
 export interface Cause {

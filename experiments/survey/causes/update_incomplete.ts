@@ -1,6 +1,7 @@
 import type { Pod, PodTemplateSpec, Service } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { sentenceOf } from "../../capacity/portable.ts";
 import { objectsOf, type Remark } from "../../model/remark.ts";
@@ -11,7 +12,7 @@ import { changesTemplate, isHeld, type WorkloadUpdate } from "../input/updates.t
 import { whyQuorum } from "../input/workloads.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Diagnosis, Doubt, Severity } from "../weakness.ts";
+import type { Cause, Diagnosis, Doubt, Risk, Severity } from "../weakness.ts";
 
 export const updateIncomplete: Cause = {
   name: "update incomplete",
@@ -21,10 +22,10 @@ export const updateIncomplete: Cause = {
   doubts(scene) {
     const { updates, remarks = [], given, application: { objects: applied, workloads } } = scene.subject;
     if (updates === undefined) return [];
-    // Each deleted claim has its own finding, so that accepting another object cannot hide the loss of its data.
-    const deleted = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
+    // Each claim that may be lost has its own finding, so that accepting another object cannot hide that loss.
+    const lostClaims = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
     const names = new Set(applied.map(({ object }) => nameOf(object)));
-    const unstated = deleted.difference(names);
+    const unstated = lostClaims.difference(names);
     const objects = [
       ...applied,
       ...[...given, ...scene.subject.deleted ?? []].filter(({ object }) => unstated.has(nameOf(object))),
@@ -54,6 +55,7 @@ export const updateIncomplete: Cause = {
         blamed: workload ?? named(each),
         workload,
         ofRelease: ofRemarks(own.filter((remark) => !isOnlyAbout(workload, remark)), isCertain)[0],
+        risk: riskOf(each.object, lostClaims),
         severity: found.some(({ severity }) => severity === "error") ? "error" : "warning",
         explanation: found.map(({ explanation }) => explanation).join(" "),
         remedy: advice(found.map(({ remedy }) => remedy.advice).join(" ")),
@@ -64,6 +66,11 @@ export const updateIncomplete: Cause = {
 
 function isOfClaims({ code }: Remark): boolean {
   return code === "claim-deleted" || code === "claim-made-again";
+}
+
+function riskOf(object: KubeObject, lostClaims: ReadonlySet<string>): Risk | undefined {
+  if (object.kind !== "PersistentVolumeClaim") return undefined;
+  return lostClaims.has(nameOf(object)) ? "lost data" : "stuck rollout";
 }
 
 function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {

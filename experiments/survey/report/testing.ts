@@ -3,6 +3,7 @@ import assert from "node:assert/strict";
 import type { FindingOutage } from "../findings.ts";
 import type { NodeRow } from "../node_table.ts";
 import type { Finding, Overview, SurveyReport } from "../survey.ts";
+import type { Risk } from "../weakness.ts";
 import { surveyFiles } from "./files.ts";
 import type { ReportedImpact, TriedLoss } from "./rows.ts";
 import { surveyText, type TextOptions } from "./text.ts";
@@ -85,7 +86,12 @@ export function log(
   overview: Partial<Overview> = {},
   options: Partial<TextOptions> = {},
 ): string {
-  const empty = { omissions: [], informational: new Set<Finding>(), unusedAcceptedLines: [] };
+  const empty = {
+    omissions: [],
+    informational: new Set<Finding>(),
+    risks: new Map<Finding, Risk>(),
+    unusedAcceptedLines: [],
+  };
   return surveyText({ ...report(fields), overview: { ...empty, ...overview } }, { out: "out", ...options });
 }
 

@@ -36,14 +36,10 @@ export function surveyText(report: Report, options: TextOptions): string {
   return textOf(report, options, folded);
 }
 
-function isUpdateOfClaim({ cause, object }: Finding): boolean {
-  return cause === updateIncomplete.name && object.startsWith("persistentvolumeclaim/");
-}
-
 /** An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied. */
-function doubtText({ green }: Report, shown: readonly Finding[]): string {
+function doubtText({ green, overview }: Report, shown: readonly Finding[]): string {
   if (!green) return "";
-  if (shown.some(isUpdateOfClaim)) return " The update may fail or lose data.";
+  if (shown.some((each) => overview.risks.get(each) === "lost data")) return " The update may fail or lose data.";
   return shown.some(({ cause }) => cause === updateIncomplete.name) ? " The manifests may not apply as given." : "";
 }
 
@@ -101,12 +97,14 @@ function isShown(finding: Finding, { overview, failOn, only }: Report): boolean 
     only.some((word) => causeNamed(word)?.name === finding.cause);
 }
 
-/** Lost data comes first, then the rollouts that get stuck, the other errors, and the updates that may not complete. */
-function urgencyOf(finding: Finding, { triedLosses }: Report): number {
+/**
+ * Data that is not persistent comes first. Then follow the rollouts and updates that fail, an update's warnings on
+ * claims, the other errors, an update's other warnings, and the rest.
+ */
+function urgencyOf(finding: Finding, { triedLosses, overview }: Report): number {
   const { cause, severity, damage, losses } = finding;
   if (cause === dataNotPersistent.name) return 5;
-  // A warning on a claim is about lost data or a stuck rollout. It stays behind an error of its own cause.
-  if (severity === "warning") return isUpdateOfClaim(finding) ? 3 : Number(cause === updateIncomplete.name);
+  if (severity === "warning") return overview.risks.has(finding) ? 3 : Number(cause === updateIncomplete.name);
   const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
   return isStuck || cause === updateIncomplete.name ? 4 : 2;
 }

@@ -156,11 +156,13 @@ Deno.test("the last findings are only named if the text would have more than 40 
   assert.equal(linesOfCauses(log({ findings }, {}, { out: null })).length, 12);
 });
 
-Deno.test("an update's finding on a claim comes before the errors, and a survey that passes says that data may be lost", () => {
+Deno.test("an update's finding on a claim comes before the errors, and a survey that passes says what is at risk", () => {
   const ofClaim = finding({ cause: "update incomplete", severity: "warning", object: "persistentvolumeclaim/data" });
-  assert.match(
-    linesOfCauses(log({ green: false, findings: [finding(), ofClaim] }))[0] ?? "",
-    /^warning: update incomplete/,
-  );
-  assert.match(log({ findings: [ofClaim] }), /^Passed: 0 errors, 1 warning\. The update may fail or lose data\./);
+  for (const risk of ["lost data", "stuck rollout"] as const) {
+    const overview = { risks: new Map([[ofClaim, risk]]) };
+    const [first = ""] = linesOfCauses(log({ green: false, findings: [finding(), ofClaim] }, overview));
+    assert.match(first, /^warning: update incomplete/);
+    const doubt = risk === "lost data" ? "The update may fail or lose data." : "The manifests may not apply as given.";
+    assert.ok(log({ findings: [ofClaim] }, overview).startsWith(`Passed: 0 errors, 1 warning. ${doubt}`));
+  }
 });
