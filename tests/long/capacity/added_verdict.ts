@@ -5,6 +5,12 @@ import { runBench } from "../../../experiments/bench_command.ts";
 import type { Scratch } from "../../../experiments/input/dumps/test_layouts.ts";
 import { manifestText } from "../../kit/objects.ts";
 
+/** Returns the files of a chart whose templates are the given objects. */
+export function chartOf(objects: readonly KubeObject[]): Map<string, string> {
+  const description = "apiVersion: v2\nname: app\nversion: 1.0.0\n";
+  return new Map([["Chart.yaml", description], ["templates/all.yaml", manifestText(objects)]]);
+}
+
 /** @param release if given, the manifests are a chart that is installed under this name */
 export async function verdictOnManifests(
   dump: readonly KubeObject[],
@@ -12,9 +18,7 @@ export async function verdictOnManifests(
   scratch: Scratch,
   release?: { readonly releaseName: string; readonly namespace: string; readonly resetValues: boolean },
 ): Promise<"fits" | "does not fit" | "unknown"> {
-  const text = manifestText(manifests);
-  const chart = new Map([["Chart.yaml", "apiVersion: v2\nname: app\nversion: 1.0.0\n"], ["templates/all.yaml", text]]);
-  const add = [scratch.write(release === undefined ? text : chart)];
+  const add = [scratch.write(release === undefined ? manifestText(manifests) : chartOf(manifests))];
   const options = { input: scratch.write(manifestText(dump)), add, ...release };
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
   const [answer] = (await runBench({ virtual: true, ...options }, hooks)).capacity;

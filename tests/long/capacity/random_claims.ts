@@ -1,0 +1,163 @@
+/** Draws two versions of a chart whose claims an upgrade may delete, and the edits that somebody makes between them. */
+import type { PodSpec } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { hostLabel, objectOf, requesting, workload } from "../../kit/objects.ts";
+import { type Choose, chooser } from "../../kit/random.ts";
+import { hostDrivers } from "./real_storage.ts";
+
+/** Runs kubectl in the namespace of a case, and returns its output. */
+type Kubectl = (...args: string[]) => Promise<string>;
+
+export interface ClaimsCase {
+  readonly namespace: string;
+  readonly description: string;
+  readonly installed: readonly KubeObject[];
+  readonly upgraded: readonly KubeObject[];
+  /** Changes the installed objects before the dump. */
+  readonly edit: (kubectl: Kubectl) => Promise<void>;
+  /** The claims of the replicas that a scale-down removes. The manual says that their loss goes unnoticed. */
+  readonly scaledAway: ReadonlySet<string>;
+  /**
+   * An answer may name these claims or not. They have a second owner, or they are terminating already and the next
+   * version does not use them.
+   */
+  readonly undecided: ReadonlySet<string>;
+}
+
+type Part = Omit<ClaimsCase, "namespace">;
+
+export const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "local", {
+  provisioner: hostDrivers.unlimited,
+  volumeBindingMode: "WaitForFirstConsumer",
+});
+
+const claimSpec = {
+  accessModes: ["ReadWriteOnce"],
+  storageClassName: "local",
+  resources: { requests: { storage: "1Gi" } },
+};
+const resourcePolicy = "helm.sh/resource-policy";
+
+function withPolicy(object: KubeObject, policy: string | undefined): KubeObject {
+  const annotations = policy === undefined ? {} : { annotations: { [resourcePolicy]: policy } };
+  return { ...object, metadata: { ...object.metadata, ...annotations } };
+}
+
+function podSpecOf(namespace: string, more: Partial<PodSpec> = {}): PodSpec {
+  return requesting(0.1, { nodeSelector: { [hostLabel]: namespace }, ...more });
+}
+
+/** The edits that apply to any object of a chart that has a claim or is one. */
+async function editInCommon(kubectl: Kubectl, edit: string, object: string, claim: string): Promise<void> {
+  if (edit === "annotated") await kubectl("annotate", "--overwrite", object, `${resourcePolicy}=keep`);
+  if (edit === "unannotated") await kubectl("annotate", object, `${resourcePolicy}-`);
+  if (edit === "claim deleted") await kubectl("delete", "pvc", claim, "--wait=false");
+}
+
+function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
+  const policy = choose(undefined, undefined, undefined, "keep", "Keep");
+  const edit = choose("none", "none", "none", "annotated", "unannotated", "claim deleted");
+  const change = choose("kept", "dropped", "dropped", "renamed", "unmounted");
+  const isMounted = edit === "claim deleted" || choose(true, true, false);
+  const claim = (claimName: string) =>
+    withPolicy(objectOf("v1", "PersistentVolumeClaim", claimName, { spec: claimSpec }), policy);
+  const deployment = (...claims: string[]) => {
+    const volumes = claims.map((claimName) => ({ name: "data", persistentVolumeClaim: { claimName } }));
+    const strategy = { type: "Recreate" };
+    return isMounted
+      ? [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace, { volumes }), { strategy })]
+      : [];
+  };
+  const [first, second] = [`${name}-files`, `${name}-next`];
+  const installed = [claim(first), ...deployment(first)];
+  const versions = {
+    kept: installed,
+    dropped: [],
+    renamed: [claim(second), ...deployment(second)],
+    unmounted: deployment(),
+  };
+  return {
+    description: `${name}: a claim, policy ${policy}, edit ${edit}, ${change}`,
+    installed,
+    upgraded: versions[change],
+    edit: (kubectl) => editInCommon(kubectl, edit, `pvc/${first}`, first),
+    scaledAway: new Set(),
+    undecided: new Set(edit === "claim deleted" && change !== "kept" ? [first] : []),
+  };
+}
+
+function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
+  const retention = { whenDeleted: choose("Delete", "Delete", "Retain"), whenScaled: choose("Delete", "Retain") };
+  const templates = choose(["data"], ["data"], ["data", "logs"]);
+  const replicas = choose(1, 2, 3);
+  const start = choose(0, 0, 0, 4);
+  const policy = choose(undefined, undefined, undefined, undefined, "keep");
+  const policyOfClaims = choose(undefined, undefined, "keep");
+  const change = choose("kept", "dropped", "renamed", "renamed", "shrunk", "made a Deployment");
+  const stays = change === "kept" || change === "shrunk";
+  // Helm 4 refuses to overwrite the fields that another manager has set.
+  const editsOfSpec = stays ? [] : ["retention switched", "scaled down"];
+  const edit = choose("none", "none", "annotated", "unannotated", "claim deleted", "second owner", ...editsOfSpec);
+  const statefulSet = (setName: string, count: number) =>
+    withPolicy(
+      workload("StatefulSet", `${namespace}/${setName}`, count, podSpecOf(namespace), {
+        podManagementPolicy: "Parallel",
+        ordinals: { start },
+        persistentVolumeClaimRetentionPolicy: retention,
+        volumeClaimTemplates: templates.map((each) =>
+          withPolicy({ metadata: { name: each }, spec: claimSpec } as KubeObject, policyOfClaims)
+        ),
+      }),
+      policy,
+    );
+  const installed = [statefulSet(name, replicas)];
+  const versions = {
+    kept: installed,
+    dropped: [],
+    renamed: [statefulSet(`${name}-next`, replicas)],
+    shrunk: [statefulSet(name, replicas - 1)],
+    "made a Deployment": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace))],
+  };
+  const firstClaim = `data-${name}-${start}`;
+  const patch = (kubectl: Kubectl, spec: object) =>
+    kubectl("patch", "sts", name, "--type=merge", `--patch=${JSON.stringify({ spec })}`);
+  return {
+    description: `${name}: a StatefulSet, ${Object.values(retention)}, policy ${policy}, edit ${edit}, ${change}`,
+    installed,
+    upgraded: versions[change],
+    async edit(kubectl) {
+      await editInCommon(kubectl, edit, `sts/${name}`, firstClaim);
+      if (edit === "scaled down") await patch(kubectl, { replicas: replicas - 1 });
+      if (edit === "retention switched") {
+        const whenDeleted = retention.whenDeleted === "Delete" ? "Retain" : "Delete";
+        await patch(kubectl, { persistentVolumeClaimRetentionPolicy: { whenDeleted } });
+      }
+      if (edit !== "second owner") return;
+      const uid = await kubectl("create", "configmap", name, "--output=jsonpath={.metadata.uid}");
+      const metadata = { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name, uid }] };
+      await kubectl("patch", "pvc", firstClaim, `--patch=${JSON.stringify({ metadata })}`);
+    },
+    scaledAway: new Set(change === "shrunk" ? templates.map((each) => `${each}-${name}-${start + replicas - 1}`) : []),
+    undecided: new Set(edit === "second owner" || edit === "claim deleted" && !stays ? [firstClaim] : []),
+  };
+}
+
+export function claimsCaseOf(seed: number): ClaimsCase {
+  const choose = chooser(seed);
+  const namespace = `case-${seed}`;
+  const parts = ["a", "b", "c"].slice(choose(0, 1, 2))
+    .map((name) => choose(statedClaimOf, statefulSetOf, statefulSetOf)(choose, namespace, name));
+  // Both commands need a workload, so one stays in every version.
+  const web = workload("Deployment", `${namespace}/web`, 1, podSpecOf(namespace));
+  return {
+    namespace,
+    description: parts.map(({ description }) => description).join("; "),
+    installed: [web, ...parts.flatMap(({ installed }) => installed)],
+    upgraded: [web, ...parts.flatMap(({ upgraded }) => upgraded)],
+    async edit(kubectl) {
+      for (const { edit } of parts) await edit(kubectl);
+    },
+    scaledAway: new Set(parts.flatMap(({ scaledAway }) => [...scaledAway])),
+    undecided: new Set(parts.flatMap(({ undecided }) => [...undecided])),
+  };
+}
