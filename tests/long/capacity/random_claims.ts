@@ -56,7 +56,8 @@ async function editInCommon(kubectl: Kubectl, edit: string, object: string, clai
 
 function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
   const policy = choose(undefined, undefined, undefined, "keep", "Keep");
-  const edit = choose("none", "none", "none", "annotated", "unannotated", "claim deleted");
+  // Helm 4 refuses to overwrite a value that another manager has changed.
+  const edit = choose("none", "none", "none", policy === "Keep" ? "none" : "annotated", "unannotated", "claim deleted");
   const change = choose("kept", "dropped", "dropped", "renamed", "unmounted");
   const isMounted = edit === "claim deleted" || choose(true, true, false);
   const claim = (claimName: string) =>
