@@ -192,3 +192,15 @@ Deno.test("applying a workload again is doubted if a pod that shares its disk ha
   const others = [{ ...web, status: { replicas: 2, updatedReplicas: 2 } }, ...busy];
   assert.equal(await answerFor(web, { present: [["n0", "Running"], ["", "Pending"]], others }), doubted);
 });
+
+Deno.test("a new pod is judged by its own node selector, and not by that of an older pod that waits", async () => {
+  const pinned = requesting(1, { ...mounting, nodeSelector: { [hostLabel]: "n0" } });
+  const spec = { updateStrategy: { type: "OnDelete" }, podManagementPolicy: "Parallel" };
+  const others = [
+    workload("StatefulSet", "db", 2, requesting(1, mounting), spec),
+    ...podsOf("StatefulSet", "db", ["n0", ""], pinned),
+    ...podsOf("Deployment", "busy", ["n1"], requesting(8)),
+  ];
+  const manifest = workload("StatefulSet", "db", 3, requesting(1, mounting), spec);
+  assert.match(await answerFor(manifest, { present: [], others }), /^unknown.*disk-may-be-held/);
+});
