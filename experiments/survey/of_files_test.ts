@@ -203,9 +203,10 @@ Deno.test("a claim that Helm may delete is a finding of its own, whichever losse
   const file = scratch.write(manifestText([...zonedNodes(3), ...installed, ...pods, volume, ofCache]));
   const path = scratch.write(manifestText([withMetadata(web, { labels })]));
   for (const only of [["installation"], ["drain", "n2"], ["node", "n2", "deployment/web"]]) {
-    const { findings } = await survey({ ...defaults, paths: [path], cluster: { file }, only });
+    const { findings, overview } = await survey({ ...defaults, paths: [path], cluster: { file }, only });
     const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
     assert.deepEqual(blamed.sort(), ["persistentvolumeclaim/cache", "persistentvolumeclaim/data"], `${only}`);
+    assert.deepEqual([...overview.risks.values()], ["lost data", "lost data"]);
   }
   const outcome = await benchOn([...zonedNodes(3), ...installed, ...pods, volume, ofCache], { add: [path] });
   assert.match(capacityText(outcome.report).split("\n").at(-1) ?? "", /^Fits\. Helm deletes these claims .*\/data\./);
@@ -233,7 +234,17 @@ Deno.test("a terminating claim that an updated workload mounts is a finding of t
   const present = { ...web, status: { replicas: 1, updatedReplicas: 1 } };
   const file = scratch.write(manifestText([...zonedNodes(3), present, ...pods, ending, volume]));
   const path = scratch.write(manifestText([...app({ name: "a" }).slice(0, 1), web]));
-  const { findings } = await survey({ ...defaults, paths: [path], cluster: { file } });
+  const { findings, overview } = await survey({ ...defaults, paths: [path], cluster: { file } });
   const blamed = findings.filter(({ cause }) => cause === "update incomplete").map(({ object }) => object);
   assert.deepEqual(blamed, ["persistentvolumeclaim/data"]);
+  assert.deepEqual([...overview.risks.values()], ["lost data"]);
+});
+
+Deno.test("a disk that an old pod may hold puts the update at risk, and not the data", async () => {
+  using scratch = new Scratch();
+  const [claim = {}, volume = {}] = disk();
+  const file = scratch.write(manifestText([...zonedNodes(6), ...app({ ...withDisk, on: ["n0"] }), claim, volume]));
+  const path = scratch.write(manifestText([claim, ...app({ ...withDisk, on: ["n0"], cpu: 2 }).slice(0, 1)]));
+  const { overview } = await survey({ ...defaults, paths: [path], cluster: { file } });
+  assert.deepEqual([...overview.risks.values()], ["failed update"]);
 });

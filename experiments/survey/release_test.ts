@@ -204,8 +204,10 @@ Deno.test("a claim is deleted with the StatefulSet that owns it, and stays if it
     const { remarks = [] } = await readOn(cluster, [withMetadata(web, { labels })]);
     return remarks.filter(({ code }) => code === "claim-deleted").flatMap(objectsOf);
   }
-  assert.deepEqual(await deletedWith([{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db" }]), [
-    "persistentvolumeclaim/data",
-  ]);
+  const owner = { apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db" };
+  const staying = { apiVersion: "apps/v1", kind: "Deployment", name: "web", uid: "web" };
+  assert.deepEqual(await deletedWith([owner]), ["persistentvolumeclaim/data"]);
+  assert.deepEqual(await deletedWith([staying, owner]), ["persistentvolumeclaim/data"]);
+  assert.deepEqual(await deletedWith([staying]), []);
   assert.deepEqual(await deletedWith([]), []);
 });

@@ -8,8 +8,8 @@ import type { Scene } from "./scene.ts";
 /** An error follows from the input alone. A warning also depends on the application's code, a stand-in or a coincidence. */
 export type Severity = "error" | "warning";
 
-/** An update may delete a claim with its data, or its new pods may wait for a claim. */
-export type Risk = "lost data" | "stuck rollout";
+/** An update may delete a claim with its data, or may fail because of a claim. */
+export type Risk = "lost data" | "failed update";
 
 export interface Suggestion {
   readonly advice: string;

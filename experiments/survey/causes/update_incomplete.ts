@@ -70,7 +70,7 @@ function isOfClaims({ code }: Remark): boolean {
 
 function riskOf(object: KubeObject, lostClaims: ReadonlySet<string>): Risk | undefined {
   if (object.kind !== "PersistentVolumeClaim") return undefined;
-  return lostClaims.has(nameOf(object)) ? "lost data" : "stuck rollout";
+  return lostClaims.has(nameOf(object)) ? "lost data" : "failed update";
 }
 
 function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {

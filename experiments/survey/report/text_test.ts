@@ -158,7 +158,7 @@ Deno.test("the last findings are only named if the text would have more than 40 
 
 Deno.test("an update's finding on a claim comes before the errors, and a survey that passes says what is at risk", () => {
   const ofClaim = finding({ cause: "update incomplete", severity: "warning", object: "persistentvolumeclaim/data" });
-  for (const risk of ["lost data", "stuck rollout"] as const) {
+  for (const risk of ["lost data", "failed update"] as const) {
     const overview = { risks: new Map([[ofClaim, risk]]) };
     const [first = ""] = linesOfCauses(log({ green: false, findings: [finding(), ofClaim] }, overview));
     assert.match(first, /^warning: update incomplete/);
