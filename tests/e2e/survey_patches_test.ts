@@ -40,7 +40,7 @@ Deno.test("the real Kustomize makes no quoted number of a patch for a quoted per
   const loose = budget({ maxUnavailable: "51%" });
   const { workload } = await fixture([app({ spec: { strategy } }), loose]);
   const patches = [rollOneByOne(workload), ...workload.budgets.map(allowOneEviction)].flatMap((each) => each.patches)
-    .map((each) => ({ patch: stringify(each) }));
+    .map((each) => ({ patch: stringify(each, { compat: "yaml-1.1" }) }));
   await Deno.writeTextFile(`${test.home}/kustomization.yaml`, stringify({ resources: ["app.yaml"], patches }));
   // The percentages of a dump may be defaults that the manifest lacks.
   for (const spec of [{ strategy }, {}]) {

@@ -15,7 +15,7 @@ export type Files = ReadonlyMap<string, string | Uint8Array>;
 function print(value: unknown, format: Format, indent = 4): string {
   return format === "json"
     ? `${JSON.stringify(value, null, indent)}\n`
-    : stringify(value, { indentSeq: false, sortMapEntries: true, aliasDuplicateObjects: false });
+    : stringify(value, { indentSeq: false, sortMapEntries: true, aliasDuplicateObjects: false, compat: "yaml-1.1" });
 }
 
 function select({ objects }: GeneratedCluster, type: string, namespace?: string): KubeObject[] {
