@@ -119,6 +119,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     shrunk: [statefulSet(name, replicas - 1)],
     "made a Deployment": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace))],
   };
+  const isOwnedTwice = edit === "second owner" && retention.whenDeleted === "Delete";
   const firstClaim = `data-${name}-${start}`;
   const patch = (kubectl: Kubectl, spec: object) =>
     kubectl("patch", "sts", name, "--type=merge", `--patch=${JSON.stringify({ spec })}`);
@@ -139,7 +140,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
       await kubectl("patch", "pvc", firstClaim, `--patch=${JSON.stringify({ metadata })}`);
     },
     scaledAway: new Set(change === "shrunk" ? templates.map((each) => `${each}-${name}-${start + replicas - 1}`) : []),
-    undecided: new Set(edit === "second owner" || edit === "claim deleted" && !stays ? [firstClaim] : []),
+    undecided: new Set(!stays && (edit === "claim deleted" || isOwnedTwice) ? [firstClaim] : []),
   };
 }
 

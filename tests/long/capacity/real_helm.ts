@@ -28,6 +28,18 @@ export async function putHelmOnPath(directory: string): Promise<Disposable> {
   return { [Symbol.dispose]: () => Deno.env.set("PATH", before) };
 }
 
+/** Returns a command for the Helm that {@linkcode putHelmOnPath} has put into that directory. */
+export function helmCommand(directory: string, kubeconfig: string, args: string[]): Deno.Command {
+  return new Deno.Command(`${directory}/bin/helm`, {
+    args,
+    clearEnv: true,
+    env: { HOME: directory, KUBECONFIG: kubeconfig },
+    stdin: "null",
+    stdout: "piped",
+    stderr: "piped",
+  });
+}
+
 export class RealHelm implements AsyncDisposable {
   readonly #cluster: RealCluster;
   readonly #directory: string;
@@ -90,14 +102,8 @@ export class RealHelm implements AsyncDisposable {
     const value = `--${kebabCase(release.valueOption)}=${this.#valueOf(release)}`;
     const none = this.#emptyValuesOf(release).map((file) => `--values=${file}`);
     const values = verb === "upgrade" && release.reusesValues ? none : [value];
-    return new Deno.Command(`${this.#directory}/bin/helm`, {
-      args: [verb, releaseName, chart, `--namespace=${release.namespace}`, ...values, ...flags],
-      clearEnv: true,
-      env: { HOME: this.#directory, KUBECONFIG: verb === "template" ? "/dev/null" : this.#cluster.kubeconfig },
-      stdin: "null",
-      stdout: "piped",
-      stderr: "piped",
-    }).spawn();
+    const args = [verb, releaseName, chart, `--namespace=${release.namespace}`, ...values, ...flags];
+    return helmCommand(this.#directory, verb === "template" ? "/dev/null" : this.#cluster.kubeconfig, args).spawn();
   }
 
   async installEarlier(release: Release): Promise<void> {
