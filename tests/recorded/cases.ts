@@ -52,8 +52,7 @@ async function writeFiles(directory: string, files: StoredInput["files"]): Promi
 function fileText(path: string, objects: readonly object[]): string {
   if (path.endsWith(".json")) return JSON.stringify({ apiVersion: "v1", items: objects, kind: "List" }, null, 4);
   const source = /^chart\/.+\//.test(path) ? `# Source: ${path}\n` : "";
-  return objects.map((each) => `---\n${source}${stringify(each, { aliasDuplicateObjects: false, compat: "yaml-1.1" })}`)
-    .join("");
+  return objects.map((each) => `---\n${source}${stringify(each, { aliasDuplicateObjects: false })}`).join("");
 }
 
 /** Returns each virtual `bench` and `chaos` command of the released commits once. It reads today's examples. */
