@@ -69,7 +69,8 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
       ? [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace, { volumes }), { strategy })]
       : [];
   };
-  const [first, second] = [`${name}-files`, `${name}-next`];
+  const first = `${name}-files`;
+  const second = `${name}-next`;
   const installed = [claim(first), ...deployment(first)];
   const versions = {
     kept: installed,
