@@ -18,7 +18,7 @@ import { uncheckedAdmissionCodes } from "../model/installation/unmodelled_admiss
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
-import { objectsOf, type Overcount, type Remark, remarkOn } from "../model/remark.ts";
+import { losesData, objectsOf, type Overcount, type Remark, remarkOn } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
 import { nameOf, namespaceOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
@@ -88,6 +88,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
   const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
   const unsized = withoutRequests(scenario, pods, fewestNodes !== null);
   const uncheckedAdmission = remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)).map(sentenceOf);
+  const lostData = remarks.filter(losesData).map(sentenceOf);
   const verdict = doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits";
   // The text never leaves out the first sentence. A search keeps that place for its number of nodes.
   const opening = verdict === "fits" && fewestNodes === null ? remarks.filter(limitsFit) : doubts;
@@ -109,6 +110,7 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     summary: sentences.join(" "),
     sentences,
     ...uncheckedAdmission.length > 0 && { uncheckedAdmission },
+    ...lostData.length > 0 && { lostData },
     remarks: [...remarks, ...unsized.remarks].map((each) => ({
       code: each.code,
       verdict: each.verdict,

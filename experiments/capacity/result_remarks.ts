@@ -13,7 +13,7 @@ import {
 import { judgeControlPlane } from "../model/placement/control_plane.ts";
 import { neighbourRemarks, temporaryUseRemarks } from "../model/placement/neighbours.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
-import { type Remark, remarkOn } from "../model/remark.ts";
+import { isDeletionByUpdate, type Remark, remarkOn } from "../model/remark.ts";
 import { defaultsRemarks } from "../model/uncertain_defaults.ts";
 import { claimKeysWithStandInClass } from "../model/volumes.ts";
 import { nameOf, objectText, ofKind } from "../objects/objects.ts";
@@ -119,7 +119,7 @@ function unreadyPodRemarks({ contents, applied }: CapacityScenario): Remark[] {
 
 /** Returns whether a remark limits a fit so much that the text keeps it beside the verdict. */
 export function limitsFit(remark: { readonly code: string }): boolean {
-  return assumesStorage(remark) || remark.code === "recovery-unchecked" || remark.code === "claim-deleted";
+  return assumesStorage(remark) || remark.code === "recovery-unchecked" || isDeletionByUpdate(remark);
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {

@@ -64,3 +64,13 @@ export function remarkOn<Code extends Remark["code"]>(
 export function objectsOf({ about }: Remark): string[] {
   return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
 }
+
+/** Returns whether a remark names claims that are deleted with their data. */
+export function losesData({ code }: { readonly code: string }): boolean {
+  return isDeletionByUpdate({ code }) || code === "claim-made-again";
+}
+
+/** Returns whether a remark names claims that the update itself deletes, which does not keep its pods from fitting. */
+export function isDeletionByUpdate({ code }: { readonly code: string }): boolean {
+  return code === "claim-deleted" || code === "hook-claim-deleted" || code === "claim-scaled-away";
+}

@@ -60,6 +60,7 @@ export type PlainCode =
   | "recreated"
   | "pod-differs"
   | "pod-may-be-adopted"
+  | "orphan-may-be-adopted"
   | "pod-stays"
   | "incomplete-in-input"
   | "default-class-kept"
@@ -92,6 +93,7 @@ export type PlainCode =
   | "surge-unchecked"
   | "updated-by-hand"
   | "claim-quota-kept"
+  | "claim-scaled-away"
   | "rollout-assumed"
   // Helm
   | "labelled-as-other-release"
@@ -125,6 +127,7 @@ export type PlainCode =
   | "route-loses-service"
   | "deleted-if-whole-chart"
   | "claim-deleted"
+  | "hook-claim-deleted"
   // Custom resources
   | "custom-refused"
   | "crd-never-created"

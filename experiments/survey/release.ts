@@ -13,7 +13,7 @@ import { installApplication, type Installation } from "../model/installation/ins
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
-import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
+import { isDeletionByUpdate, objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { assumption } from "../objects/assumption.ts";
 import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
@@ -38,7 +38,7 @@ export async function readForCluster(
   const installation = await installApplication({ application, release }, dump, contents, options, setup);
   // A loss of data does not keep an application from fitting, but it is a weakness.
   const remarks = (await remarksOf(installation, contents))
-    .map((each): Remark => each.code === "claim-deleted" ? { ...each, verdict: "unknown" } : each);
+    .map((each): Remark => isDeletionByUpdate(each) ? { ...each, verdict: "unknown" } : each);
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
   ).intersection(release.deleted);
@@ -55,7 +55,7 @@ export async function readForCluster(
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
   const caveats = release.objects.size > 0
-    ? installation.remarks.filter(({ verdict, code }) => verdict === "fits" && code !== "claim-deleted")
+    ? installation.remarks.filter((each) => each.verdict === "fits" && !isDeletionByUpdate(each))
     : [];
   return {
     read: {

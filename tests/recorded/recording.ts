@@ -21,7 +21,7 @@ interface Lines {
 /** These fields of JSON and columns of CSV hold sentences. */
 const sentenceFields = new RegExp(
   "(^|\\.)(assumed|caveats|excuses|explanation|fullReason|notCovered|notes|obstacle|problems|reason|remedy|summary|" +
-    "sentences|unboundReason|warnings|why\\w*|(message|help|fullDescription)\\.text|timeline\\[\\]\\.cause)(\\[\\])?$",
+    "lostData|sentences|unboundReason|warnings|why\\w*|(message|help|fullDescription)\\.text|timeline\\[\\]\\.cause)(\\[\\])?$",
 );
 /** A longer list is recorded as a digest. */
 const itemsMax = 12;

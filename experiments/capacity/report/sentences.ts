@@ -18,6 +18,7 @@ const storageKindNames: Readonly<Record<string, string>> = {
   CSINode: "csinodes",
   PersistentVolume: "pv",
   PersistentVolumeClaim: "pvc",
+  StatefulSet: "sts",
   StorageClass: "sc",
   VolumeAttachment: "volumeattachments",
 };
@@ -255,6 +256,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("A controller may adopt these pods, and then delete them or its own", withReason),
     "Give them labels that its selector does not match.",
   ),
+  "orphan-may-be-adopted": withAdvice(
+    listing("An added workload may adopt these instead of creating its own pods, or find their names taken"),
+    "Check that its selector matches them. If it does, it needs no room for those replicas until it updates them.",
+  ),
   "pod-stays": listing(
     "These pods are unchanged, unless their manifests drop a field that the control plane also sets, such as nodeName",
   ),
@@ -365,6 +370,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "claim-quota-kept": listing(
     "These StatefulSets delete claims when they shrink, but this answer still counts those claims against the quota",
   ),
+  "claim-scaled-away": withAdvice(
+    listing("A StatefulSet deletes these claims when it shrinks, and their data may be lost"),
+    "To keep them, set its whenScaled to Retain in the manifests.",
+  ),
   "rollout-assumed": listing("Taken to roll out, because the dump is redacted and may hide that nothing changes"),
 
   // Helm
@@ -460,6 +469,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "claim-deleted": withAdvice(
     listing("Helm deletes these claims if the chart no longer has them or their owner, and their data may be lost"),
     "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster. Annotate any other claim with helm.sh/resource-policy=keep.",
+  ),
+  "hook-claim-deleted": withAdvice(
+    listing("Helm deletes these claims because they are hooks, and their data may be lost"),
+    "Save that data first.",
   ),
   "deleted-if-whole-chart": withAdvice(
     listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),

@@ -114,9 +114,10 @@ function budgetLines(answer: CapacityAnswer): string[] {
 }
 
 /**
- * Returns the answer, and below it a line for each finding. What keeps pods from running comes first.
- * @param room the lines that this may take at the default width. The first finding is always shown, and so is
- * admission that was not run.
+ * Returns the answer, and below it a line for each finding. Lost data comes first, and then what keeps pods from
+ * running.
+ * @param room the lines that this may take at the default width. Lost data and the first other finding are always
+ * shown, and so is admission that was not run.
  */
 function findingsText(answer: CapacityAnswer, failures: readonly string[], width: number, room: number): string {
   const { headline, rest } = headlineOf(answer, width);
@@ -124,12 +125,16 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
   const isBare = rest.length === answer.sentences.length;
   // If all pods of the question have nodes, those without one are other people's, and matter least.
   const areAllPlaced = answer.pods.unfit + answer.pods.lost + answer.pods.unchecked === 0;
+  const { losses = [], others = [] } = Object.groupBy(
+    rest.slice(Number(isBare)),
+    (each) => answer.lostData?.includes(each) ? "losses" : "others",
+  );
   const findings = [
     ...failures,
     ...areAllPlaced ? [] : problemLines(answer),
     ...preemptionLines(answer),
     ...budgetLines(answer),
-    ...rest.slice(Number(isBare)),
+    ...others,
     ...areAllPlaced ? problemLines(answer) : [],
     ...tables.caveatsOf(answer),
   ];
@@ -138,7 +143,7 @@ function findingsText(answer: CapacityAnswer, failures: readonly string[], width
     const shown = findings.filter((each, i) => i < count || answer.uncheckedAdmission?.includes(each));
     const hidden = findings.length - shown.length;
     const more = hidden > 0 ? [`${counted(hidden, "more finding")}, which ${listedElsewhere}.`] : [];
-    const lines = [...shown, ...more].map((each) => wrapped("- ", each, columns));
+    const lines = [...losses, ...shown, ...more].map((each) => wrapped("- ", each, columns));
     return [wrapped("", opening, columns), ...lines].join("\n");
   };
   let count = findings.length;

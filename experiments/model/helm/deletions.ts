@@ -54,3 +54,11 @@ export function doubtingDeletions(remarks: readonly Remark[]): Remark[] {
     each.code === "taken-as-deleted" ? { code: "deletion-needed", verdict: "unknown", about: each.about } : each
   );
 }
+
+/** Returns the names of the claims that the garbage collector deletes, because Helm deletes all their owners. */
+export function collectedClaimsOf({ deleted }: Release, { objects }: ClusterContents): Set<string> {
+  const isCollected = (owners: readonly string[]) => owners.length > 0 && owners.every((name) => deleted.has(name));
+  return new Set(
+    ofKind(objects, "PersistentVolumeClaim").filter((each) => isCollected(ownerNamesOf(each))).map(nameOf),
+  );
+}

@@ -14,6 +14,7 @@ import { replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { isStorageObject } from "../volumes.ts";
+import { collectedClaimsOf } from "./deletions.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, runsToCompletion, stepsOf } from "./hooks.ts";
 import type { Release } from "./releases.ts";
 
@@ -93,10 +94,11 @@ export function prerequisiteRemarks(
 
   run(pre);
   main.forEach(create);
-  for (const name of release.deleted) deleted.set(name, lacking.afterUpgrade);
+  const dropped = release.deleted.union(collectedClaimsOf(release, contents));
+  for (const name of dropped) deleted.set(name, lacking.afterUpgrade);
   run(post);
   main.filter((each) => podPartOf(each) !== undefined).forEach(start);
-  const others = needsOfOthers(release, given, contents, release.deleted.intersection(deleted));
+  const others = needsOfOthers(release, given, contents, dropped.intersection(deleted));
   lacking.afterUpgrade.push(...others.ofWorkloads);
   // A claim is not deleted while a pod with a node has it, even one that has finished.
   const heldBefore = new Set(ofKind<Pod>(cluster, "Pod").filter(({ spec }) => spec?.nodeName).flatMap(namesUsedBy));

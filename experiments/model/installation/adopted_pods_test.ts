@@ -23,3 +23,23 @@ Deno.test("an added pod is doubted if a controller of its namespace would adopt 
   // A Deployment's ReplicaSets also select the hash of their template.
   assert.deepEqual(await doubtsOf("Deployment", { labels }), []);
 });
+
+Deno.test("an added workload is doubted if it may adopt pods of the cluster, or needs their names", async () => {
+  async function verdictOn(kind: string, metadata: object): Promise<string> {
+    const orphan = objectOf("v1", "Pod", "db-0", { metadata, spec: requesting(5, { nodeName: "a" }) });
+    const manifests = { "app.yaml": [workload(kind, "db", 1, requesting(5))] };
+    const outcome = await benchOn([node("a"), orphan], (at) => ({ add: [`${at}/app.yaml`] }), manifests);
+    const { verdict, remarks } = answerIn(outcome);
+    assert.equal(remarks.some(({ code }) => code === "orphan-may-be-adopted"), verdict === "unknown");
+    return verdict;
+  }
+  const labels = { app: "db" };
+  for (const kind of ["StatefulSet", "ReplicaSet", "DaemonSet"]) {
+    assert.equal(await verdictOn(kind, { labels }), "unknown");
+  }
+  assert.equal(await verdictOn("StatefulSet", { labels: { app: "other" } }), "unknown");
+  assert.equal(await verdictOn("StatefulSet", { labels, namespace: "other" }), "does not fit");
+  assert.equal(await verdictOn("ReplicaSet", { labels: { app: "other" } }), "does not fit");
+  assert.equal(await verdictOn("Deployment", { labels }), "does not fit");
+  assert.equal(await verdictOn("Deployment", { labels: { ...labels, "pod-template-hash": "abc" } }), "unknown");
+});

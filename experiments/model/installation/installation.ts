@@ -32,13 +32,14 @@ import { manifestRefusalsOf } from "../writes/manifest_refusals.ts";
 import { mergeRemarks } from "../writes/merge_refusals.ts";
 import type { ObjectUpdate } from "../writes/updated_objects.ts";
 import { unchangedWorkloadsOf, updatesOf } from "../writes/updates.ts";
-import { adoptionRemarks } from "./adopted_pods.ts";
+import { adoptionRemarks, orphanRemarks } from "./adopted_pods.ts";
 import { customResourcesInPolicies } from "./api_requests.ts";
 import { newestKubeletOf } from "./cluster_version.ts";
 import { failedRevisionRemarks } from "./failed_revisions.ts";
 import { withSteps } from "./hook_stages.ts";
 import { type ReadRelease, readRelease, requireApplication } from "./read_application.ts";
 import { namesThatMayExist, refusalRemarks } from "./refusals.ts";
+import { scaleDownRemarks } from "./stateful_members.ts";
 import { admissionRemarks } from "./unmodelled_admission.ts";
 import { unlistedClaimRemarks, unlocatedVolumeRemarks } from "./unlisted_claims.ts";
 import { schedulerRemarks, storageRemarks } from "./unmodelled_programs.ts";
@@ -143,6 +144,9 @@ export async function installApplication(
     .filter((name) => !refused.has(name));
   const onMerges = await mergeRemarks(api.server, objectUpdates);
   const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
+  const statedReplicas = new Map(
+    given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
+  );
   const whole = await withSteps(
     { ...contents, assumptions },
     stepsOf(objects, release.isUpgrade),
@@ -152,9 +156,7 @@ export async function installApplication(
       api,
       refused,
       unchanged,
-      statedReplicas: new Map(
-        given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
-      ),
+      statedReplicas,
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
@@ -173,7 +175,8 @@ export async function installApplication(
   const terminating = whole.contents.pods.map(({ pod }) => pod).filter((pod) =>
     pod.metadata?.deletionTimestamp !== undefined && limited.has(namespaceOf(pod))
   );
-  const updates = updatesOf(objects.filter((each) => names.has(nameOf(each))), {
+  const applied = objects.filter((each) => names.has(nameOf(each)));
+  const updates = updatesOf(applied, {
     cluster,
     before: contents,
     after: whole.contents,
@@ -258,6 +261,12 @@ export async function installApplication(
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
       ...deletionRemarks(release, contents),
+      ...remarkOn(
+        "fits",
+        "hook-claim-deleted",
+        presentNames.intersection(new Set(ofKind(deletedHooks, "PersistentVolumeClaim").map(nameOf))),
+      ),
+      ...scaleDownRemarks(applied, statedReplicas, present),
       ...failedRevisionRemarks(release, present, [...objectUpdates.values()]),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,
@@ -292,6 +301,7 @@ export async function installApplication(
         sentFormOf: sentFormsOf(release),
       }, api),
       ...adoptionRemarks(given, whole.contents.objects),
+      ...orphanRemarks(applied, present),
       ...schedulerRemarks(given, contents, schedulerNames),
       ...storageRemarks(given, standIns, contents, whole.contents.objects),
       ...unlistedClaimRemarks(given, standIns, contents, whole.contents.objects),

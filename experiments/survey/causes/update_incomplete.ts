@@ -4,7 +4,7 @@ import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { isPodReady } from "../../../api/pods.ts";
 import { sentenceOf } from "../../capacity/portable.ts";
-import { objectsOf, type Remark } from "../../model/remark.ts";
+import { losesData, objectsOf, type Remark } from "../../model/remark.ts";
 import { effectOf } from "../../model/writes/updated_objects.ts";
 import { nameOf, podPartOf, someOf } from "../../objects/objects.ts";
 import { named, namedOfKind, selectorOfService, targetOfPort, type Workload } from "../input/application.ts";
@@ -23,18 +23,19 @@ export const updateIncomplete: Cause = {
     const { updates, remarks = [], given, application: { objects: applied, workloads } } = scene.subject;
     if (updates === undefined) return [];
     // Each claim that may be lost has its own finding, so that accepting another object cannot hide that loss.
-    const lostClaims = new Set(remarks.filter(isOfClaims).flatMap(objectsOf));
+    const lostClaims = new Set(remarks.filter(losesData).flatMap(objectsOf));
     const names = new Set(applied.map(({ object }) => nameOf(object)));
     const unstated = lostClaims.difference(names);
     const objects = [
       ...applied,
       ...[...given, ...scene.subject.deleted ?? []].filter(({ object }) => unstated.has(nameOf(object))),
     ];
+    const known = new Set(objects.map(({ object }) => nameOf(object)));
     // A finding needs an object, so the first workload stands for the release as a whole.
     const release = nameOf((workloads[0] ?? objects[0])?.object ?? {});
     const remarksByName = Map.groupBy(
-      remarks.flatMap((each) => isOfClaims(each) ? each.about.map((one) => ({ ...each, about: [one] })) : each),
-      (remark) => objectsOf(remark).find((name) => isOfClaims(remark) || names.has(name)) ?? release,
+      remarks.flatMap((each) => losesData(each) ? each.about.map((one) => ({ ...each, about: [one] })) : each),
+      (remark) => objectsOf(remark).find((name) => (losesData(remark) ? known : names).has(name)) ?? release,
     );
     const doubts = new Set(remarks.map(({ doubtsRefusal }) => doubtsRefusal));
     const isCertain = ({ code }: Remark) => !doubts.has(true) && !(doubts.has("of pods") && code === "pods-do-not-fit");
@@ -55,7 +56,7 @@ export const updateIncomplete: Cause = {
         blamed: workload ?? named(each),
         workload,
         ofRelease: ofRemarks(own.filter((remark) => !isOnlyAbout(workload, remark)), isCertain)[0],
-        risk: riskOf(each.object, lostClaims),
+        risk: riskOf(each.object, own),
         severity: found.some(({ severity }) => severity === "error") ? "error" : "warning",
         explanation: found.map(({ explanation }) => explanation).join(" "),
         remedy: advice(found.map(({ remedy }) => remedy.advice).join(" ")),
@@ -64,13 +65,9 @@ export const updateIncomplete: Cause = {
   },
 };
 
-function isOfClaims({ code }: Remark): boolean {
-  return code === "claim-deleted" || code === "claim-made-again";
-}
-
-function riskOf(object: KubeObject, lostClaims: ReadonlySet<string>): Risk | undefined {
-  if (object.kind !== "PersistentVolumeClaim") return undefined;
-  return lostClaims.has(nameOf(object)) ? "lost data" : "failed update";
+function riskOf({ kind }: KubeObject, remarks: readonly Remark[]): Risk | undefined {
+  if (remarks.some(losesData)) return "lost data";
+  return kind === "PersistentVolumeClaim" ? "failed update" : undefined;
 }
 
 function isOnlyAbout(workload: Workload | undefined, { about }: Remark): boolean {
