@@ -1,17 +1,18 @@
 /**
  * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, renames or shrinks each
- * of them. Helm installs and upgrades it in Kubernetes, whose controllers and garbage collector decide which claims
- * go. From the dump before the upgrade, `bench` and the survey must name those claims and no others. A survey of the
+ * of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose controllers and garbage collector decide which claims
+ * go. From the dump before the upgrade, `bench` and the survey must name those claims and no others, and the verdict must not contradict what runs afterwards. A survey of the
  * dump alone must name each claim that somebody has deleted already.
  */
 import assert from "node:assert/strict";
-import type { PersistentVolumeClaim } from "../../api/gen/types.ts";
-import { getPath } from "../../api/json_value.ts";
+import type { PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
+import { getPath, items } from "../../api/json_value.ts";
 import { isBeingDeleted, type KubeObject } from "../../api/meta.ts";
-import { persistentVolumeClaims } from "../../api/resources.ts";
+import { claimKeysOf } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
+import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import { testWith } from "../../platform/deno/test_tools.ts";
 import { until } from "../../platform/deno/test_wait.ts";
@@ -26,13 +27,14 @@ import { surveyOf } from "../sim/survey/manifests.ts";
 
 const seeds = seedsOfVariable("DELETED_CLAIMS", 40, numberVariable("DELETED_CLAIMS_SEED", 1));
 const releaseName = "shop";
-const claimNames = /persistentvolumeclaim\/[^/\s]+\/([\w-]+)/g;
 
 interface Outcome {
   /** The cluster's objects before the upgrades. */
   readonly dump: readonly KubeObject[];
   /** The UIDs of the claims that remain afterwards, and are not terminating. */
   readonly remaining: ReadonlySet<string | undefined>;
+  /** The namespaces in which a workload of the next version lacks a ready pod or a claim. */
+  readonly broken: ReadonlySet<string>;
 }
 
 /** A busy controller may write nothing for a while, so a quiet cluster is not enough. */
@@ -70,11 +72,25 @@ async function runInKubernetes(cases: readonly ClaimsCase[], scratch: Scratch): 
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
   await mapLimit(cases, 2, ({ namespace, upgraded }) => helm("upgrade", namespace, upgraded));
   await settle();
-  const { items } = await cluster.client.list(persistentVolumeClaims);
+  const after: KubeObject[] = JSON.parse(await cluster.kubectl("get", "sts,deploy,pvc", "-A", "-o=json")).items;
+  const claims = after.filter((each) => each.kind === "PersistentVolumeClaim" && !isBeingDeleted(each));
+  const broken = cases.filter(({ namespace, upgraded }) => {
+    const isOwn = ({ metadata }: KubeObject) => metadata?.namespace === namespace;
+    return !upgraded.every((each) => isWorking(each, after.filter(isOwn), namesOf(claims.filter(isOwn))));
+  });
   return {
     dump,
-    remaining: new Set(items.filter((each) => !isBeingDeleted(each)).map(({ metadata }) => metadata?.uid)),
+    remaining: new Set(claims.map(({ metadata }) => metadata?.uid)),
+    broken: new Set(broken.map(({ namespace }) => namespace)),
   };
+}
+
+function isWorking(object: KubeObject, after: readonly KubeObject[], claims: ReadonlySet<string>): boolean {
+  if (object.kind === "PersistentVolumeClaim") return true;
+  const actual = after.find(({ kind, metadata }) => kind === object.kind && metadata?.name === object.metadata?.name);
+  const volumes = items(getPath(object, "spec", "template", "spec", "volumes"));
+  return (getPath(actual, "status", "readyReplicas") ?? 0) === getPath(object, "spec", "replicas") &&
+    volumes.every((each) => claims.has(`${getPath(each, "persistentVolumeClaim", "claimName")}`));
 }
 
 function namesOf(objects: readonly KubeObject[]): Set<string> {
@@ -91,34 +107,45 @@ function partOf(dump: readonly KubeObject[], own: string): KubeObject[] {
   );
 }
 
-/** Returns the names of the claims of whose loss each command warns. */
-async function warningsOf(
-  { namespace, upgraded }: ClaimsCase,
-  dump: readonly KubeObject[],
-  scratch: Scratch,
-): Promise<Record<string, Set<string>>> {
-  const chart = scratch.write(chartOf(upgraded));
-  const release = { releaseName, namespace, resetValues: true };
+function releaseOf({ namespace }: ClaimsCase) {
+  return { releaseName, namespace, resetValues: true };
+}
+
+function claimsIn(objects: readonly string[]): Set<string> {
+  return new Set(objects.map((name) => name.split("/").at(-1) ?? ""));
+}
+
+async function askBench(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<CapacityAnswer> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-  const options = { virtual: true, input: scratch.write(manifestText(dump)), add: [chart], ...release };
-  const { remarks } = must((await runBench(options, hooks)).capacity[0], "there is an answer");
-  const { findings, overview } = await surveyOf([], { dump, paths: [chart], only: ["installation"], ...release });
-  const namesIn = (texts: readonly string[]) =>
-    new Set(texts.join(" ").matchAll(claimNames).map(([, name = ""]) => name));
-  const ofBench = remarks.filter(({ code }) => code === "claim-deleted" || code === "claim-made-again");
-  const ofSurvey = findings.filter((each) => overview.risks.get(each) === "lost data");
-  return {
-    bench: namesIn(ofBench.flatMap(({ objects }) => objects)),
-    survey: namesIn(ofSurvey.map(({ object }) => object.replace(/^([^/]+)\/([^/]+)$/, `$1/${namespace}/$2`))),
-  };
+  const files = { input: scratch.write(manifestText(dump)), add: [scratch.write(chartOf(each.upgraded))] };
+  return must((await runBench({ virtual: true, ...files, ...releaseOf(each) }, hooks)).capacity[0], "it has an answer");
+}
+
+function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
+  const codes = ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "claim-made-again"];
+  return claimsIn(remarks.filter(({ code }) => codes.includes(code)).flatMap(({ objects }) => objects));
+}
+
+/** Returns the claims of whose loss the survey warns, or null if it ends without a report because pods do not start. */
+async function askSurvey(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<Set<string> | null> {
+  const options = { dump, paths: [scratch.write(chartOf(each.upgraded))], only: ["installation"], ...releaseOf(each) };
+  try {
+    const { findings, overview } = await surveyOf([], options);
+    return claimsIn(findings.filter((one) => overview.risks.get(one) === "lost data").map(({ object }) => object));
+  } catch (error) {
+    assert.match(`${error}`, /The application does not start/, each.namespace);
+    return null;
+  }
 }
 
 testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an upgrade deletes", async () => {
   const cases = seeds.map(claimsCaseOf);
   using scratch = new Scratch();
   using _helm = await putHelmOnPath(scratch.root);
-  const { dump, remaining } = await runInKubernetes(cases, scratch);
-  const counts = { kept: 0, deletedByHelm: 0, deletedWithOwner: 0, terminating: 0, scaledAway: 0 };
+  const { dump, remaining, broken } = await runInKubernetes(cases, scratch);
+  const counts = { kept: 0, deletedWithoutOwner: 0, deletedWithOwner: 0, terminating: 0 };
+  const outcomes = new Map<string, number>();
+  let withoutReport = 0;
   const wrong: string[] = [];
   for (const each of cases) {
     const own = partOf(dump, each.namespace);
@@ -128,9 +155,28 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     const complain = (text: string, names: ReadonlySet<string>) => {
       if (names.size > 0) wrong.push(`${each.namespace} (${each.description}): ${text} ${[...names]}`);
     };
-    for (const [command, named] of Object.entries(await warningsOf(each, own, scratch))) {
-      complain(`${command} misses`, lost.difference(each.scaledAway).difference(each.undecided).difference(named));
+    const answer = await askBench(each, own, scratch);
+    const { verdict } = answer;
+    const ofSurvey = await askSurvey(each, own, scratch);
+    if (ofSurvey === null) withoutReport++;
+    if (ofSurvey === null && verdict === "fits") complain("the survey", new Set(["has no report"]));
+    const warnings = { bench: claimsNamedIn(answer), ...ofSurvey && { survey: ofSurvey } };
+    const outcome = `${broken.has(each.namespace) ? "fails" : "runs"} in Kubernetes: ${verdict}`;
+    outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
+    if (verdict === (broken.has(each.namespace) ? "fits" : "does not fit")) complain("it", new Set([outcome]));
+    for (const [command, named] of Object.entries(warnings)) {
+      complain(`${command} misses`, lost.difference(each.undecided).difference(named));
       complain(`${command} wrongly names`, named.difference(lost).difference(each.undecided));
+    }
+    // A dump that lacks a kind may hide the loss of a mounted claim, and the answer must then name that kind.
+    const mounted = claimsIn(own.filter((one): one is Pod => one.kind === "Pod").flatMap(claimKeysOf));
+    const hidden = lost.intersection(mounted).difference(terminating).difference(each.undecided);
+    for (const kind of hidden.size > 0 ? ["PersistentVolumeClaim", "StatefulSet"] : []) {
+      const partial = await askBench(each, own.filter((one) => one.kind !== kind), scratch);
+      if (partial.remarks.some(({ code, objects }) => code === "volumes-partly-known" && objects.includes(kind))) {
+        continue;
+      }
+      complain(`without any ${kind}, bench misses`, hidden.difference(claimsNamedIn(partial)));
     }
     const { findings } = await surveyOf([], { dump: own, only: ["installation"] });
     const errors = findings.filter(({ cause, severity }) => cause === "data not persistent" && severity === "error");
@@ -140,13 +186,15 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     complain("the survey of the dump differs on", reported.symmetricDifference(terminating));
     counts.kept += claims.length - lost.size;
     counts.terminating += terminating.size;
-    counts.scaledAway += lost.intersection(each.scaledAway).size;
-    const deleted = lost.difference(terminating).difference(each.scaledAway).difference(each.undecided);
+    const deleted = lost.difference(terminating).difference(each.undecided);
     const owned = namesOf(claims.filter(({ metadata }) => metadata?.ownerReferences !== undefined));
-    counts.deletedByHelm += deleted.difference(owned).size;
+    counts.deletedWithoutOwner += deleted.difference(owned).size;
     counts.deletedWithOwner += deleted.intersection(owned).size;
   }
-  console.log(`Claims in Kubernetes: ${JSON.stringify(counts)}`);
+  console.log(`Claims in Kubernetes: ${JSON.stringify(counts)}. Surveys without a report: ${withoutReport}`);
+  for (const [outcome, count] of [...outcomes].sort()) console.log(`${outcome}: ${count}`);
   assert.deepEqual(wrong, [], "DELETED_CLAIMS_SEED=N DELETED_CLAIMS=1 repeats case-N");
-  if (cases.length >= 40) assert.ok(Object.values(counts).every((count) => count > 0), "each outcome occurs");
+  if (cases.length < 40) return;
+  assert.ok(Object.values(counts).every((count) => count > 0), "each fate of a claim occurs");
+  assert.ok(outcomes.has("runs in Kubernetes: fits") && broken.size > 0, "some upgrades fit, and some fail");
 });

@@ -1,7 +1,7 @@
 /** Draws two versions of a chart whose claims an upgrade may delete, and the edits that somebody makes between them. */
 import type { PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { hostLabel, objectOf, requesting, workload } from "../../kit/objects.ts";
+import { apart, hostLabel, objectOf, requesting, workload } from "../../kit/objects.ts";
 import { type Choose, chooser } from "../../kit/random.ts";
 import { hostDrivers } from "./real_storage.ts";
 
@@ -15,11 +15,9 @@ export interface ClaimsCase {
   readonly upgraded: readonly KubeObject[];
   /** Changes the installed objects before the dump. */
   readonly edit: (kubectl: Kubectl) => Promise<void>;
-  /** The claims of the replicas that a scale-down removes. The manual says that their loss goes unnoticed. */
-  readonly scaledAway: ReadonlySet<string>;
   /**
    * An answer may name these claims or not. They have a second owner, or they are terminating already and the next
-   * version does not use them.
+   * version may not use them.
    */
   readonly undecided: ReadonlySet<string>;
 }
@@ -57,16 +55,38 @@ async function editInCommon(kubectl: Kubectl, edit: string, object: string, clai
 function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
   const policy = choose(undefined, undefined, undefined, "keep", "Keep");
   // Helm 4 refuses to overwrite a value that another manager has changed.
-  const edit = choose("none", "none", "none", policy === "Keep" ? "none" : "annotated", "unannotated", "claim deleted");
-  const change = choose("kept", "dropped", "dropped", "renamed", "unmounted");
-  const isMounted = edit === "claim deleted" || choose(true, true, false);
+  const edit = choose(
+    "none",
+    "none",
+    "none",
+    policy === "Keep" ? "none" : "annotated",
+    "unannotated",
+    "claim deleted",
+    "orphaned",
+  );
+  // Helm would wait for good to delete a hook that a pod mounts.
+  const hookChange = edit === "claim deleted" ? [] : ["made a hook" as const];
+  // Orphans stay for good unless a workload of the next version adopts them.
+  const change = edit === "orphaned"
+    ? "kept"
+    : choose("kept", "dropped", "dropped", "renamed", "unmounted", ...hookChange);
+  const isMounted = edit === "claim deleted" || edit === "orphaned" ||
+    change !== "made a hook" && choose(true, true, false);
   const claim = (claimName: string) =>
     withPolicy(objectOf("v1", "PersistentVolumeClaim", claimName, { spec: claimSpec }), policy);
   const deployment = (...claims: string[]) => {
     const volumes = claims.map((claimName) => ({ name: "data", persistentVolumeClaim: { claimName } }));
     const strategy = { type: "Recreate" };
     return isMounted
-      ? [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace, { volumes }), { strategy })]
+      ? [
+        workload(
+          "Deployment",
+          `${namespace}/${name}`,
+          1,
+          podSpecOf(namespace, { volumes, ...apart(name, hostLabel) }),
+          { strategy },
+        ),
+      ]
       : [];
   };
   const first = `${name}-files`;
@@ -77,13 +97,16 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
     dropped: [],
     renamed: [claim(second), ...deployment(second)],
     unmounted: deployment(),
+    "made a hook": [{ ...claim(first), metadata: { name: first, annotations: { "helm.sh/hook": "pre-upgrade" } } }],
   };
   return {
     description: `${name}: a claim, policy ${policy}, edit ${edit}, ${change}`,
     installed,
     upgraded: versions[change],
-    edit: (kubectl) => editInCommon(kubectl, edit, `pvc/${first}`, first),
-    scaledAway: new Set(),
+    async edit(kubectl) {
+      await editInCommon(kubectl, edit, `pvc/${first}`, first);
+      if (edit === "orphaned") await kubectl("delete", "deploy", name, "--cascade=orphan");
+    },
     undecided: new Set(edit === "claim deleted" && change !== "kept" ? [first] : []),
   };
 }
@@ -95,33 +118,57 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
   const start = choose(0, 0, 0, 4);
   const policy = choose(undefined, undefined, undefined, undefined, "keep");
   const policyOfClaims = choose(undefined, undefined, "keep");
-  const change = choose("kept", "dropped", "renamed", "renamed", "shrunk", "made a Deployment");
-  const stays = change === "kept" || change === "shrunk";
+  const change = choose(
+    "kept",
+    "dropped",
+    "renamed",
+    "renamed",
+    "shrunk",
+    "shifted",
+    "relabelled",
+    "made a Deployment",
+    "claim reused",
+  );
+  const stays = change === "kept" || change === "shrunk" || change === "shifted" || change === "relabelled";
   // Helm 4 refuses to overwrite the fields that another manager has set.
-  const editsOfSpec = stays ? [] : ["retention switched", "scaled down"];
-  const edit = choose("none", "none", "annotated", "unannotated", "claim deleted", "second owner", ...editsOfSpec);
-  const statefulSet = (setName: string, count: number) =>
+  const editsOfSpec = stays ? ["orphaned", "orphaned"] : ["retention switched", "scaled down"];
+  // A selector is immutable, so only a new StatefulSet can have another.
+  const edit = change === "relabelled"
+    ? "orphaned"
+    : choose("none", "none", "annotated", "unannotated", "claim deleted", "second owner", ...editsOfSpec);
+  // A second copy of such a pod has no room on the only node.
+  const spec = podSpecOf(namespace, replicas === 1 && change === "kept" ? apart(name, hostLabel) : {});
+  const statefulSet = (setName: string, count: number, more: object = {}) =>
     withPolicy(
-      workload("StatefulSet", `${namespace}/${setName}`, count, podSpecOf(namespace), {
+      workload("StatefulSet", `${namespace}/${setName}`, count, spec, {
         podManagementPolicy: "Parallel",
         ordinals: { start },
         persistentVolumeClaimRetentionPolicy: retention,
         volumeClaimTemplates: templates.map((each) =>
           withPolicy({ metadata: { name: each }, spec: claimSpec } as KubeObject, policyOfClaims)
         ),
+        ...more,
       }),
       policy,
     );
   const installed = [statefulSet(name, replicas)];
+  const firstClaim = `data-${name}-${start}`;
+  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: firstClaim } }];
+  const labels = { app: `${name}-next` };
   const versions = {
     kept: installed,
     dropped: [],
     renamed: [statefulSet(`${name}-next`, replicas)],
     shrunk: [statefulSet(name, replicas - 1)],
+    shifted: [statefulSet(name, replicas, { ordinals: { start: start + 1 } })],
+    relabelled: [
+      statefulSet(name, replicas, { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } }),
+    ],
+    "claim reused": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace, { volumes }))],
     "made a Deployment": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace))],
   };
-  const isOwnedTwice = edit === "second owner" && retention.whenDeleted === "Delete";
-  const firstClaim = `data-${name}-${start}`;
+  const isOwnedTwice = edit === "second owner" && change !== "kept" &&
+    retention[stays ? "whenScaled" : "whenDeleted"] === "Delete";
   const patch = (kubectl: Kubectl, spec: object) =>
     kubectl("patch", "sts", name, "--type=merge", `--patch=${JSON.stringify({ spec })}`);
   return {
@@ -130,6 +177,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     upgraded: versions[change],
     async edit(kubectl) {
       await editInCommon(kubectl, edit, `sts/${name}`, firstClaim);
+      if (edit === "orphaned") await kubectl("delete", "sts", name, "--cascade=orphan");
       if (edit === "scaled down") await patch(kubectl, { replicas: replicas - 1 });
       if (edit === "retention switched") {
         const whenDeleted = retention.whenDeleted === "Delete" ? "Retain" : "Delete";
@@ -140,8 +188,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
       const metadata = { ownerReferences: [{ apiVersion: "v1", kind: "ConfigMap", name, uid }] };
       await kubectl("patch", "pvc", firstClaim, `--patch=${JSON.stringify({ metadata })}`);
     },
-    scaledAway: new Set(change === "shrunk" ? templates.map((each) => `${each}-${name}-${start + replicas - 1}`) : []),
-    undecided: new Set(!stays && (edit === "claim deleted" || isOwnedTwice) ? [firstClaim] : []),
+    undecided: new Set(edit === "claim deleted" && change !== "kept" || isOwnedTwice ? [firstClaim] : []),
   };
 }
 
@@ -160,7 +207,6 @@ export function claimsCaseOf(seed: number): ClaimsCase {
     async edit(kubectl) {
       for (const { edit } of parts) await edit(kubectl);
     },
-    scaledAway: new Set(parts.flatMap(({ scaledAway }) => [...scaledAway])),
     undecided: new Set(parts.flatMap(({ undecided }) => [...undecided])),
   };
 }
