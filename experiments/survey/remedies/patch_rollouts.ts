@@ -58,6 +58,9 @@ function whyUnsafe(workload: Workload, model: ClusterAtRest): string | undefined
     return "its rollout would undo the change of a pod's image";
   }
   if (stopsAll(workload, ready)) return "its rollout stops all pods at once";
+  if (workload.object.kind === "Deployment" && workload.disks.length > 0) {
+    return "a new pod may wait for a disk that an old pod holds on another node";
+  }
   if ((workload.replicas ?? 0) > maxRolloutReplicas || ephemeralClaimsOf(workload.template).length > 0) {
     return `no rollout with ephemeral claims or over ${maxRolloutReplicas} replicas is tried`;
   }

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { zonedNodes } from "../../../tests/kit/objects.ts";
-import { app, type AppShape, fixture, service } from "../testing.ts";
+import { app, type AppShape, disk, fixture, service, withDisk } from "../testing.ts";
 import { unsafeRolloutsOf } from "./patch_rollouts.ts";
 import { podPatch } from "./remedies.ts";
 
@@ -43,6 +43,14 @@ Deno.test("a patch's rollout is unsafe if one pod has an edited image, or if the
   ] as const;
   for (const [objects, expected] of cases) {
     const { model, workload } = await fixture(objects);
+    const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
+    assert.match([...reasons.values()].join(), expected);
+  }
+});
+
+Deno.test("a Deployment's rollout is unsafe if only one node can mount its disk", async () => {
+  for (const [mode, expected] of [["ReadWriteOnce", /wait for a disk/], ["ReadWriteMany", /^$/]] as const) {
+    const { model, workload } = await fixture([app({ ...withDisk, on: ["n0", "n0"] }), disk(mode)]);
     const reasons = await unsafeRolloutsOf(model, [podPatch(workload, { terminationGracePeriodSeconds: 9 })]);
     assert.match([...reasons.values()].join(), expected);
   }
