@@ -1,12 +1,11 @@
 /** Names the kinds of objects that the dump lacks, and that decide which nodes can use a volume, or which claims go. */
 import type { CSINode } from "../../api/gen/types.ts";
-import { controllerOf } from "../../api/pods.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import type { ClusterPod } from "../model/contents.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { inlineDriversOf } from "../objects/csi_drivers.ts";
-import { nameOf, ofKind } from "../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerNamesOf } from "../objects/owners.ts";
 import { Claims } from "./claim_storage.ts";
 
@@ -32,10 +31,11 @@ export function uncheckedStorageRemarks(
     .some(({ spec }) => spec?.drivers?.some(({ allocatable }) => allocatable?.count !== undefined));
   // An update may delete the claim of a pod that it ends, or a claim together with its StatefulSet.
   const releasesClaim = applied.size > 0 && contents.replaced.some(({ pod }) => claimKeysOf(pod).length > 0);
-  const mayDeleteOwner = applied.size > 0 &&
-    ofKind(contents.objects, "PersistentVolumeClaim").some((claim) =>
-      controllerOf(claim.metadata)?.kind === "StatefulSet" && !ownerNamesOf(claim).some((name) => applied.has(name))
-    );
+  const namespaces = new Set(contents.objects.filter((each) => applied.has(nameOf(each))).map(namespaceOf));
+  const mayDeleteOwner = ofKind(contents.objects, "PersistentVolumeClaim").some((claim) =>
+    namespaces.has(namespaceOf(claim)) && claim.metadata?.ownerReferences?.some(({ kind }) => kind === "StatefulSet") &&
+    !ownerNamesOf(claim).some((name) => applied.has(name))
+  );
   const deciding = [
     ...hasInlineCsi ? ["CSIDriver"] : [],
     ...mayNeedDriver ? ["CSINode"] : [],

@@ -108,7 +108,7 @@ export interface CapacityAnswer {
   readonly sentences: readonly string[];
   /** These of the `sentences` name webhooks and policies that were not run for every request. It is absent if none does. */
   readonly uncheckedAdmission?: readonly string[];
-  /** These of the `sentences` name claims that are deleted with their data. It is absent if none does. */
+  /** These of the `sentences` name claims that may be deleted with their data. It is absent if none does. */
   readonly lostData?: readonly string[];
   /** A sentence names only the first few objects of a remark, and this has them all. */
   readonly remarks: readonly {

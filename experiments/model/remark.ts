@@ -65,7 +65,7 @@ export function objectsOf({ about }: Remark): string[] {
   return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
 }
 
-/** Returns whether a remark names claims that are deleted with their data. */
+/** Returns whether a remark names claims that may be deleted with their data. */
 export function losesData({ code }: { readonly code: string }): boolean {
   return isDeletionByUpdate({ code }) || code === "claim-made-again";
 }

@@ -94,6 +94,7 @@ export type PlainCode =
   | "updated-by-hand"
   | "claim-quota-kept"
   | "claim-scaled-away"
+  | "needed-claim-scaled-away"
   | "rollout-assumed"
   // Helm
   | "labelled-as-other-release"

@@ -103,7 +103,11 @@ export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<s
 
 function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
-  const metadata = { ...splitKey(keyOf(claim)) };
+  // Its owners decide whether an upgrade deletes it.
+  const metadata = {
+    ...splitKey(keyOf(claim)),
+    ...omitUndefined({ ownerReferences: claim.metadata?.ownerReferences }),
+  };
   return { ...claim, metadata, spec: { ...spec, storageClassName: storageClass.metadata?.name ?? "" }, status: {} };
 }
 

@@ -374,6 +374,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("A StatefulSet deletes these claims when it shrinks, and their data may be lost"),
     "To keep them, set its whenScaled to Retain in the manifests.",
   ),
+  "needed-claim-scaled-away": listing("Other pods need these claims, which a StatefulSet deletes when it shrinks"),
   "rollout-assumed": listing("Taken to roll out, because the dump is redacted and may hide that nothing changes"),
 
   // Helm
@@ -442,7 +443,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "needed-object-deleted": withAdvice(
     listing("helm upgrade would delete these, which the pods need"),
-    "Keep them in the chart.",
+    "Keep them, or their owners, in the chart.",
   ),
   "operator-object-deleted": listing("helm upgrade would delete these, which an operator's pods use"),
   "account-may-be-deleted": withAdvice(

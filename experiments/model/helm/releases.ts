@@ -4,7 +4,7 @@ import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { AcceptedInput } from "../../input/manifests.ts";
 import { nameOf, namespaceOf } from "../../input/mod.ts";
 import { podPartOf } from "../../objects/objects.ts";
-import { ownerText } from "../../objects/owners.ts";
+import { ownerText, templateHashLabel } from "../../objects/owners.ts";
 import type { ClusterContents } from "../contents.ts";
 import type { QuestionOptions } from "../question_options.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -44,13 +44,16 @@ export function releaseIn(
   const [holder] = workloads.flatMap((each) => ownerOf(byName.get(nameOf(each)) ?? {}) ?? []);
   const name = isRendered
     ? options.releaseName ?? "release"
-    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name;
+    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name ?? objects.map(legacyReleaseOf).find(Boolean);
   const namespace = options.namespace ??
     (isRendered ? "default" : holder?.namespace ?? namespaceOf(workloads[0] ?? objects[0] ?? {}));
-  // A ReplicaSet has a copy of its Deployment's annotations.
+  // A ReplicaSet has a copy of its Deployment's annotations, and keeps it as an orphan.
+  const isDerived = ({ kind, metadata }: KubeObject) =>
+    Boolean(metadata?.ownerReferences?.length) ||
+    kind === "ReplicaSet" && metadata?.labels?.[templateHashLabel] !== undefined;
   const installed = objects.every(isHook) ? [] : cluster.filter((each) => {
     const owner = ownerOf(each);
-    return owner?.namespace === namespace && owner.name === name && !each.metadata?.ownerReferences?.length;
+    return owner?.namespace === namespace && owner.name === name && !isDerived(each);
   });
   const running = new Set(pods.map(({ owner }) => ownerText(owner)));
   const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
@@ -88,6 +91,11 @@ export function hasHelmLabel({ metadata }: KubeObject): boolean {
 /** Returns the release that an object's labels name, if Helm manages it. */
 export function managingReleaseOf(object: KubeObject): string | undefined {
   return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
+}
+
+/** Older charts name their release in labels without a prefix. */
+function legacyReleaseOf({ metadata }: KubeObject): string | undefined {
+  return metadata?.labels?.["heritage"] === "Helm" ? metadata.labels["release"] : undefined;
 }
 
 /** A chart labels its objects, and Helm annotates them only when it installs them. */

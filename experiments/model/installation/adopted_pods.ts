@@ -30,7 +30,7 @@ export function adoptionRemarks(given: readonly KubeObject[], after: readonly Ku
 export function orphanRemarks(applied: readonly KubeObject[], cluster: readonly KubeObject[]): Remark[] {
   const staying = cluster.filter((each) => !isBeingDeleted(each));
   const byName = membersOf(ofKind<StatefulSet>(applied, "StatefulSet"), staying)
-    .filter(({ controller, isInRange }) => controller === "none" || controller === "another" && isInRange)
+    .filter(({ isOwn }) => !isOwn)
     .map(({ set, pod }) => ({ object: nameOf(pod), workload: nameOf(set) }));
   const orphans = [...ofKind(staying, "Pod"), ...ofKind(staying, "ReplicaSet")]
     .filter(({ metadata }) => controllerOf(metadata) === undefined);

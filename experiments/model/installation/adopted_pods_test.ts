@@ -38,6 +38,10 @@ Deno.test("an added workload is doubted if it may adopt pods of the cluster, or 
     assert.equal(await verdictOn(kind, { labels }), "unknown");
   }
   assert.equal(await verdictOn("StatefulSet", { labels: { app: "other" } }), "unknown");
+  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Database", name: "db", uid: "db", controller: true }];
+  assert.equal(await verdictOn("StatefulSet", { labels, ownerReferences }), "unknown");
+  assert.equal(await verdictOn("StatefulSet", { name: "db-7", labels }), "unknown");
+  assert.equal(await verdictOn("StatefulSet", { name: "db-7", labels: { app: "other" } }), "does not fit");
   assert.equal(await verdictOn("StatefulSet", { labels, namespace: "other" }), "does not fit");
   assert.equal(await verdictOn("ReplicaSet", { labels: { app: "other" } }), "does not fit");
   assert.equal(await verdictOn("Deployment", { labels }), "does not fit");

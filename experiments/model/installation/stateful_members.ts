@@ -1,17 +1,23 @@
 /** Finds the pods that a StatefulSet takes for its own by their names, and the claims that go when it shrinks. */
 import type { Pod, StatefulSet } from "../../../api/gen/types.ts";
+import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
+import { claimNames } from "../../../controllers/core/stateful_claims.ts";
 import { isOrdinalInRange, ordinalOfPodName, replicasOf } from "../../../controllers/core/stateful_pods.ts";
+import { hasStatedReplicas } from "../../input/field_origins.ts";
 import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
+import { namesUsedBy } from "../helm/prerequisites.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 
-/** A member is a pod of the cluster whose name is that of a StatefulSet with an ordinal. */
+/** A member is a pod of the cluster that has the name of a StatefulSet's replica, or that the StatefulSet would delete. */
 export interface Member {
   readonly set: StatefulSet;
   readonly pod: Pod;
+  readonly ordinal: number;
   readonly isInRange: boolean;
-  readonly controller: "this set" | "another" | "none";
+  /** Whether the StatefulSet is its controller already. */
+  readonly isOwn: boolean;
 }
 
 export function membersOf(sets: readonly StatefulSet[], cluster: readonly KubeObject[]): Member[] {
@@ -24,13 +30,15 @@ export function membersOf(sets: readonly StatefulSet[], cluster: readonly KubeOb
     if (set === undefined || ordinal === undefined) return [];
     const owner = controllerOf(pod.metadata);
     const isOwn = owner?.kind === "StatefulSet" && owner.name === setName;
-    const controller = owner === undefined ? "none" : isOwn ? "this set" : "another";
-    return [{ set, pod, isInRange: isOrdinalInRange(set, ordinal), controller }];
+    const isInRange = isOrdinalInRange(set, ordinal);
+    const isAdopted = owner === undefined && matchesLabelSelector(set.spec?.selector, pod.metadata?.labels);
+    return isInRange || isOwn || isAdopted ? [{ set, pod, ordinal, isInRange, isOwn }] : [];
   });
 }
 
 /**
  * Names the claims of the pods that a StatefulSet with `whenScaled: Delete` removes.
+ * @param applied the manifests, with the replicas that their workloads have in the end
  * @param statedReplicas a StatefulSet shrinks to these before its autoscaler enlarges it again
  */
 export function scaleDownRemarks(
@@ -38,19 +46,21 @@ export function scaleDownRemarks(
   statedReplicas: ReadonlyMap<string, number>,
   cluster: readonly KubeObject[],
 ): Remark[] {
+  const statedBefore = new Set(cluster.filter(hasStatedReplicas).map(nameOf));
   const sets = ofKind<StatefulSet>(applied, "StatefulSet").flatMap((set): StatefulSet[] => {
     if (set.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") return [];
-    const replicas = Math.min(replicasOf(set), statedReplicas.get(nameOf(set)) ?? Infinity);
-    return [{ ...set, spec: { ...set.spec, replicas } }];
+    const stated = statedReplicas.get(nameOf(set)) ?? Infinity;
+    // A manifest that no longer states the replicas resets them to their default.
+    const lowest = stated === Infinity && statedBefore.has(nameOf(set)) ? 1 : stated;
+    return [{ ...set, spec: { ...set.spec, replicas: Math.min(replicasOf(set), lowest) } }];
   });
-  const claims = membersOf(sets, cluster).filter(({ isInRange, controller }) => !isInRange && controller !== "another")
-    .flatMap(({ set, pod }) =>
-      (set.spec?.volumeClaimTemplates ?? []).map(({ metadata }) =>
-        objectText("persistentvolumeclaim", {
-          namespace: namespaceOf(pod),
-          name: `${metadata?.name}-${pod.metadata?.name}`,
-        })
-      )
-    );
-  return remarkOn("fits", "claim-scaled-away", claims);
+  const claims = new Set(
+    membersOf(sets, cluster).filter(({ isInRange }) => !isInRange).flatMap(({ set, ordinal }) =>
+      claimNames(set, ordinal).map((name) => objectText("persistentvolumeclaim", { namespace: namespaceOf(set), name }))
+    ),
+  );
+  const needs = applied.flatMap((each) =>
+    namesUsedBy(each).filter((name) => claims.has(name)).map((object) => ({ object, workload: nameOf(each) }))
+  );
+  return [...remarkOn("fits", "claim-scaled-away", claims), ...remarkOn("unknown", "needed-claim-scaled-away", needs)];
 }

@@ -1,12 +1,15 @@
 /** `tests/soak/deleted_claims_test.ts` compares such cases with Kubernetes's StatefulSet controller. */
 import assert from "node:assert/strict";
-import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { capacityText } from "../../capacity/report/text.ts";
+import { withMetadata } from "../helm/testing.ts";
 
-function statefulSet(replicas: number, whenScaled: string, start = 0): object {
+function statefulSet(replicas: number | undefined, whenScaled: string, start = 0): KubeObject {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  return workload("StatefulSet", "db", replicas, requesting(1), {
+  return workload("StatefulSet", "db", 0, requesting(1), {
+    replicas,
     ordinals: { start },
     persistentVolumeClaimRetentionPolicy: { whenScaled },
     volumeClaimTemplates: [{ metadata: { name: "data" }, spec }],
@@ -14,7 +17,15 @@ function statefulSet(replicas: number, whenScaled: string, start = 0): object {
 }
 
 function apply(...manifests: object[]): ReturnType<typeof benchOn> {
-  const cluster = [node("a"), statefulSet(2, "Retain"), ...podsOf("StatefulSet", "db", ["a", "a"], requesting(1))];
+  const earlier = statefulSet(2, "Retain");
+  const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(earlier) };
+  const cluster = [
+    node("a"),
+    withMetadata(earlier, { annotations }),
+    ...podsOf("StatefulSet", "db", ["a", "a"], requesting(1)),
+    // This pod has the name of a replica by chance, and the StatefulSet ignores it.
+    objectOf("v1", "Pod", "db-2024", { spec: requesting(1, { nodeName: "a" }) }),
+  ];
   return benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests });
 }
 
@@ -28,6 +39,20 @@ Deno.test("the claims of the ordinals that a StatefulSet gives up are named if i
   assert.deepEqual(await claimsLostWith(statefulSet(2, "Delete", 1)), ["persistentvolumeclaim/data-db-0"]);
   assert.deepEqual(await claimsLostWith(statefulSet(2, "Delete")), []);
   assert.deepEqual(await claimsLostWith(statefulSet(1, "Retain")), []);
+});
+
+Deno.test("a workload that mounts a claim which a scale-down deletes is doubted", async () => {
+  async function isDoubted(claimName: string): Promise<boolean> {
+    const spec = requesting(1, { volumes: [{ name: "v", persistentVolumeClaim: { claimName } }] });
+    const { remarks } = answerIn(await apply(statefulSet(1, "Delete"), workload("Deployment", "reader", 1, spec)));
+    return remarks.some(({ code }) => code === "needed-claim-scaled-away");
+  }
+  assert.equal(await isDoubted("data-db-1"), true);
+  assert.equal(await isDoubted("data-db-0"), false);
+});
+
+Deno.test("a manifest that no longer states the replicas shrinks its StatefulSet to one", async () => {
+  assert.deepEqual(await claimsLostWith(statefulSet(undefined, "Delete")), ["persistentvolumeclaim/data-db-1"]);
 });
 
 Deno.test("lost data is the first finding of the text, also if the application does not fit", async () => {

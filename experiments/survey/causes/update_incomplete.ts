@@ -22,7 +22,7 @@ export const updateIncomplete: Cause = {
   doubts(scene) {
     const { updates, remarks = [], given, application: { objects: applied, workloads } } = scene.subject;
     if (updates === undefined) return [];
-    // Each claim that may be lost has its own finding, so that accepting another object cannot hide that loss.
+    // Each claim of the input that may be lost has its own finding, so that accepting another cannot hide that loss.
     const lostClaims = new Set(remarks.filter(losesData).flatMap(objectsOf));
     const names = new Set(applied.map(({ object }) => nameOf(object)));
     const unstated = lostClaims.difference(names);

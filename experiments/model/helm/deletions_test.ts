@@ -1,0 +1,86 @@
+/** `tests/soak/deleted_claims_test.ts` compares such cases with Helm and Kubernetes's garbage collector. */
+import assert from "node:assert/strict";
+import type { KubeObject } from "../../../api/meta.ts";
+import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
+import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { withMetadata } from "./testing.ts";
+
+const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
+const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
+const mounting = requesting(1, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
+const claim = objectOf("v1", "PersistentVolumeClaim", "data", {
+  spec: { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } },
+});
+const web = workload("Deployment", "web", 1, requesting(1));
+const db = workload("StatefulSet", "db", 1, requesting(1));
+const named = ["persistentvolumeclaim/data"];
+
+function installed(...objects: KubeObject[]): KubeObject[] {
+  return objects.map((each) => withMetadata(each, { labels, annotations }));
+}
+
+function ownedBy(...owners: KubeObject[]): KubeObject {
+  const ownerReferences = owners.map(({ kind = "", metadata: { name = "" } = {} }) => (
+    { apiVersion: "apps/v1", kind, name, uid: name }
+  ));
+  return withMetadata(claim, { ownerReferences });
+}
+
+/** Returns the objects of the remarks with a code, for an upgrade to the output of `helm template`. */
+async function objectsIn(
+  code: string,
+  cluster: readonly KubeObject[],
+  output: readonly KubeObject[],
+  own: Record<string, string> = labels,
+): Promise<string[]> {
+  const text = output.map((each) =>
+    `---\n# Source: app/templates/all.yaml\n${JSON.stringify(withMetadata(each, { labels: own }))}\n`
+  );
+  const outcome = await benchOn([node("a"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), {
+    "app.yaml": text.join(""),
+  });
+  return answerIn(outcome).remarks.filter((each) => each.code === code).flatMap(({ objects }) => objects);
+}
+
+Deno.test("a pod loses a claim that it needs if Helm deletes all owners of that claim", async () => {
+  const output = [workload("Deployment", "web", 1, mounting)];
+  const needed = (present: KubeObject) => objectsIn("needed-object-deleted", [...installed(web, db), present], output);
+  assert.deepEqual(await needed(ownedBy(db)), [...named, "deployment/web"]);
+  assert.deepEqual(await needed(ownedBy(db, web)), []);
+});
+
+Deno.test("a claim that is a hook is named if the cluster has it", async () => {
+  const output = [web, withMetadata(claim, { annotations: { "helm.sh/hook": "pre-upgrade" } })];
+  assert.deepEqual(await objectsIn("hook-claim-deleted", [...installed(web), claim], output), named);
+  assert.deepEqual(await objectsIn("hook-claim-deleted", installed(web), output), []);
+});
+
+Deno.test("the labels of an older chart show its release, although all its workloads are renamed", async () => {
+  const output = [workload("Deployment", "site", 1, requesting(1))];
+  const deletedIn = (release: string) =>
+    objectsIn("claim-deleted", installed(web, claim), output, { heritage: "Helm", release });
+  assert.deepEqual(await deletedIn("shop"), named);
+  assert.deepEqual(await deletedIn("other"), []);
+});
+
+Deno.test("an answer names the kind that a dump lacks if that hides whether a claim is deleted", async () => {
+  const lacking = (...cluster: KubeObject[]) => objectsIn("volumes-partly-known", cluster, [web]);
+  const mounted = [
+    ...installed(workload("Deployment", "web", 1, mounting)),
+    ...podsOf("Deployment", "web", ["a"], mounting),
+  ];
+  assert.deepEqual(await lacking(...mounted), ["PersistentVolumeClaim"]);
+  assert.deepEqual(await lacking(...mounted, claim), []);
+  assert.deepEqual(await lacking(...installed(web), ownedBy(db)), ["StatefulSet"]);
+  assert.deepEqual(await lacking(...installed(web, db), ownedBy(db)), []);
+});
+
+Deno.test("Helm does not delete the ReplicaSet that a Deployment has left as an orphan", async () => {
+  const deletedWith = (hash: Record<string, string>) => {
+    const set = withMetadata(workload("ReplicaSet", "old", 1, requesting(1)), { annotations, labels: hash });
+    const pods = podsOf("ReplicaSet", "old", ["a"], requesting(1));
+    return objectsIn("deleted-keeps-room", [...installed(web), set, ...pods], [web]);
+  };
+  assert.deepEqual(await deletedWith({}), ["replicaset/old"]);
+  assert.deepEqual(await deletedWith({ "pod-template-hash": "abc" }), []);
+});
