@@ -1,15 +1,18 @@
 /**
  * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, renames or shrinks each
- * of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose controllers and garbage collector decide which claims
- * go. From the dump before the upgrade, `bench` and the survey must name those claims and no others, and the verdict must not contradict what runs afterwards. A survey of the
- * dump alone must name each claim that somebody has deleted already.
+ * of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose
+ * controllers and garbage collector decide which claims go. From the dump before the upgrade, `bench` and the survey
+ * must name those claims and no others, and the verdict must not contradict what runs afterwards. A survey of the dump
+ * alone must name each claim that somebody has deleted already.
  */
 import assert from "node:assert/strict";
 import type { PersistentVolumeClaim, Pod } from "../../api/gen/types.ts";
 import { getPath, items } from "../../api/json_value.ts";
 import { isBeingDeleted, type KubeObject } from "../../api/meta.ts";
+import { controllerOf } from "../../api/pods.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import { must } from "../../base/assert.ts";
+import type { BenchOptions } from "../../experiments/bench/setup.ts";
 import { runBench } from "../../experiments/bench_command.ts";
 import { Scratch } from "../../experiments/input/dumps/test_layouts.ts";
 import type { CapacityAnswer } from "../../experiments/model/answer_types.ts";
@@ -20,13 +23,13 @@ import { manifestText, node, objectOf } from "../kit/objects.ts";
 import { numberVariable, seedsOfVariable } from "../kit/seeds.ts";
 import { chartOf } from "../long/capacity/added_verdict.ts";
 import { type ClaimsCase, claimsCaseOf, storageClass } from "../long/capacity/random_claims.ts";
+import { releaseName } from "../long/capacity/random_release.ts";
 import { RealCluster } from "../long/capacity/real_cluster.ts";
 import { helmCommand, putHelmOnPath } from "../long/capacity/real_helm.ts";
 import { upstreamPrograms } from "../long/upstream.ts";
 import { surveyOf } from "../sim/survey/manifests.ts";
 
 const seeds = seedsOfVariable("DELETED_CLAIMS", 40, numberVariable("DELETED_CLAIMS_SEED", 1));
-const releaseName = "shop";
 
 interface Outcome {
   /** The cluster's objects before the upgrades. */
@@ -44,9 +47,23 @@ async function areControllersDone(cluster: RealCluster): Promise<boolean> {
   const uids = new Set(objects.map(({ metadata }) => metadata?.uid));
   const isGarbage = (object: KubeObject) =>
     !isBeingDeleted(object) && object.metadata?.ownerReferences?.every(({ uid }) => !uids.has(uid));
-  const isUnseen = (object: KubeObject) =>
-    object.kind === "StatefulSet" && getPath(object, "status", "observedGeneration") !== object.metadata?.generation;
-  return !objects.some((each) => isGarbage(each) || isUnseen(each));
+  const podsByOwner = Map.groupBy(
+    objects.filter(({ kind }) => kind === "Pod"),
+    (pod) => controllerOf(pod.metadata)?.uid,
+  );
+  function isBusy(object: KubeObject): boolean {
+    const status = (field: string) => getPath(object, "status", field);
+    if (object.kind === "Pod") {
+      return isBeingDeleted(object) || status("phase") === "Pending" && Boolean(getPath(object, "spec", "nodeName"));
+    }
+    if (object.kind === "ConfigMap" || object.kind === "PersistentVolumeClaim") return false;
+    const running = podsByOwner.get(object.metadata?.uid)?.filter((pod) =>
+      getPath(pod, "status", "phase") === "Running"
+    );
+    const isCounted = object.kind === "Deployment" || (status("readyReplicas") ?? 0) === (running?.length ?? 0);
+    return !isCounted || status("observedGeneration") !== object.metadata?.generation;
+  }
+  return !objects.some((each) => isGarbage(each) || isBusy(each));
 }
 
 async function runInKubernetes(cases: readonly ClaimsCase[], scratch: Scratch): Promise<Outcome> {
@@ -115,10 +132,25 @@ function claimsIn(objects: readonly string[]): Set<string> {
   return new Set(objects.map((name) => name.split("/").at(-1) ?? ""));
 }
 
-async function askBench(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<CapacityAnswer> {
+async function ask(question: BenchOptions, dump: readonly KubeObject[], scratch: Scratch): Promise<CapacityAnswer> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-  const files = { input: scratch.write(manifestText(dump)), add: [scratch.write(chartOf(each.upgraded))] };
-  return must((await runBench({ virtual: true, ...files, ...releaseOf(each) }, hooks)).capacity[0], "it has an answer");
+  const options = { virtual: true, input: scratch.write(manifestText(dump)), ...question };
+  return must((await runBench(options, hooks)).capacity[0], "it has an answer");
+}
+
+function askBench(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<CapacityAnswer> {
+  return ask({ add: [scratch.write(chartOf(each.upgraded))], ...releaseOf(each) }, dump, scratch);
+}
+
+async function askWithOutputOfHelm(
+  each: ClaimsCase,
+  dump: readonly KubeObject[],
+  scratch: Scratch,
+): Promise<CapacityAnswer> {
+  const { namespace, upgraded } = each;
+  const args = ["template", releaseName, scratch.write(chartOf(upgraded)), `--namespace=${namespace}`];
+  const { stdout } = await helmCommand(scratch.root, "/dev/null", args).output();
+  return await ask({ add: [scratch.write(new TextDecoder().decode(stdout))], namespace }, dump, scratch);
 }
 
 function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
@@ -145,6 +177,7 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
   const { dump, remaining, broken } = await runInKubernetes(cases, scratch);
   const counts = { kept: 0, deletedWithoutOwner: 0, deletedWithOwner: 0, terminating: 0 };
   const outcomes = new Map<string, number>();
+  const codes = new Set<string>();
   let withoutReport = 0;
   const wrong: string[] = [];
   for (const each of cases) {
@@ -160,7 +193,12 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     const ofSurvey = await askSurvey(each, own, scratch);
     if (ofSurvey === null) withoutReport++;
     if (ofSurvey === null && verdict === "fits") complain("the survey", new Set(["has no report"]));
-    const warnings = { bench: claimsNamedIn(answer), ...ofSurvey && { survey: ofSurvey } };
+    const warnings = {
+      bench: claimsNamedIn(answer),
+      "bench with the output of Helm": claimsNamedIn(await askWithOutputOfHelm(each, own, scratch)),
+      ...ofSurvey && { survey: ofSurvey },
+    };
+    for (const { code } of answer.remarks) codes.add(code);
     const outcome = `${broken.has(each.namespace) ? "fails" : "runs"} in Kubernetes: ${verdict}`;
     outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
     if (verdict === (broken.has(each.namespace) ? "fits" : "does not fit")) complain("it", new Set([outcome]));
@@ -171,12 +209,18 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     // A dump that lacks a kind may hide the loss of a mounted claim, and the answer must then name that kind.
     const mounted = claimsIn(own.filter((one): one is Pod => one.kind === "Pod").flatMap(claimKeysOf));
     const hidden = lost.intersection(mounted).difference(terminating).difference(each.undecided);
-    for (const kind of hidden.size > 0 ? ["PersistentVolumeClaim", "StatefulSet"] : []) {
+    for (const kind of hidden.size > 0 ? ["PersistentVolume", "PersistentVolumeClaim", "StatefulSet"] : []) {
       const partial = await askBench(each, own.filter((one) => one.kind !== kind), scratch);
-      if (partial.remarks.some(({ code, objects }) => code === "volumes-partly-known" && objects.includes(kind))) {
-        continue;
-      }
-      complain(`without any ${kind}, bench misses`, hidden.difference(claimsNamedIn(partial)));
+      const isNamed = partial.remarks.some(({ code, objects }) =>
+        code === "volumes-partly-known" && objects.includes(kind)
+      );
+      // The volumes do not decide which claims go, so their absence excuses nothing.
+      const missed = kind === "PersistentVolume"
+        ? lost.difference(each.undecided)
+        : isNamed
+        ? new Set<string>()
+        : hidden;
+      complain(`without any ${kind}, bench misses`, missed.difference(claimsNamedIn(partial)));
     }
     const { findings } = await surveyOf([], { dump: own, only: ["installation"] });
     const errors = findings.filter(({ cause, severity }) => cause === "data not persistent" && severity === "error");
@@ -196,5 +240,8 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
   assert.deepEqual(wrong, [], "DELETED_CLAIMS_SEED=N DELETED_CLAIMS=1 repeats case-N");
   if (cases.length < 40) return;
   assert.ok(Object.values(counts).every((count) => count > 0), "each fate of a claim occurs");
+  for (const code of ["hook-claim-deleted", "claim-scaled-away", "orphan-may-be-adopted"]) {
+    assert.ok(codes.has(code), code);
+  }
   assert.ok(outcomes.has("runs in Kubernetes: fits") && broken.size > 0, "some upgrades fit, and some fail");
 });

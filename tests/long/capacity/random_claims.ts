@@ -3,6 +3,7 @@ import type { PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { apart, hostLabel, objectOf, requesting, workload } from "../../kit/objects.ts";
 import { type Choose, chooser } from "../../kit/random.ts";
+import { releaseName } from "./random_release.ts";
 import { hostDrivers } from "./real_storage.ts";
 
 /** Runs kubectl in the namespace of a case, and returns its output. */
@@ -114,7 +115,7 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
 function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
   const retention = { whenDeleted: choose("Delete", "Delete", "Retain"), whenScaled: choose("Delete", "Retain") };
   const templates = choose(["data"], ["data"], ["data", "logs"]);
-  const replicas = choose(1, 2, 3);
+  const replicas = choose(1, 1, 2, 3);
   const start = choose(0, 0, 0, 4);
   const policy = choose(undefined, undefined, undefined, undefined, "keep");
   const policyOfClaims = choose(undefined, undefined, "keep");
@@ -153,18 +154,21 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     );
   const installed = [statefulSet(name, replicas)];
   const firstClaim = `data-${name}-${start}`;
-  const volumes = [{ name: "data", persistentVolumeClaim: { claimName: firstClaim } }];
+  const mounting = (claimName: string) => {
+    const volumes = [{ name: "data", persistentVolumeClaim: { claimName } }];
+    return workload("Deployment", `${namespace}/${name}-reader`, 1, podSpecOf(namespace, { volumes }));
+  };
   const labels = { app: `${name}-next` };
   const versions = {
     kept: installed,
     dropped: [],
     renamed: [statefulSet(`${name}-next`, replicas)],
-    shrunk: [statefulSet(name, replicas - 1)],
+    shrunk: [statefulSet(name, replicas - 1), ...choose([], [], [mounting(`data-${name}-${start + replicas - 1}`)])],
     shifted: [statefulSet(name, replicas, { ordinals: { start: start + 1 } })],
     relabelled: [
       statefulSet(name, replicas, { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } }),
     ],
-    "claim reused": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace, { volumes }))],
+    "claim reused": [mounting(firstClaim)],
     "made a Deployment": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace))],
   };
   const isOwnedTwice = edit === "second owner" && change !== "kept" &&
@@ -197,13 +201,18 @@ export function claimsCaseOf(seed: number): ClaimsCase {
   const namespace = `case-${seed}`;
   const parts = ["a", "b", "c"].slice(choose(0, 1, 2))
     .map((name) => choose(statedClaimOf, statefulSetOf, statefulSetOf)(choose, namespace, name));
-  // Both commands need a workload, so one stays in every version.
-  const web = workload("Deployment", `${namespace}/web`, 1, podSpecOf(namespace));
+  // Both commands need a workload, so every version has one.
+  const web = (name: string) => workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace));
+  const labels = choose<Record<string, string>>(
+    { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": releaseName },
+    { heritage: "Helm", release: releaseName },
+  );
+  const labelled = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, labels } });
   return {
     namespace,
     description: parts.map(({ description }) => description).join("; "),
-    installed: [web, ...parts.flatMap(({ installed }) => installed)],
-    upgraded: [web, ...parts.flatMap(({ upgraded }) => upgraded)],
+    installed: [web("web"), ...parts.flatMap(({ installed }) => installed)].map(labelled),
+    upgraded: [web(choose("web", "site")), ...parts.flatMap(({ upgraded }) => upgraded)].map(labelled),
     async edit(kubectl) {
       for (const { edit } of parts) await edit(kubectl);
     },
