@@ -36,18 +36,25 @@ export function surveyText(report: Report, options: TextOptions): string {
   return textOf(report, options, folded);
 }
 
+function losesData(finding: Finding, { overview }: Report): boolean {
+  return overview.risks.get(finding) === "lost data";
+}
+
 /** An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied. */
-function doubtText({ green, overview }: Report, shown: readonly Finding[]): string {
-  if (!green) return "";
-  if (shown.some((each) => overview.risks.get(each) === "lost data")) return " The update may fail or lose data.";
+function doubtText(report: Report, shown: readonly Finding[]): string {
+  if (!report.green) return "";
+  if (shown.some((each) => losesData(each, report))) return " The update may fail or lose data.";
   return shown.some(({ cause }) => cause === updateIncomplete.name) ? " The manifests may not apply as given." : "";
 }
 
-/** Groups the findings that the text shows by their cause, with the most urgent first. */
+/**
+ * Groups the findings that the text shows by their cause, with the most urgent first. The text explains only one
+ * finding of a group, so the claims that an update may delete have a group of their own.
+ */
 function causesOf(report: Report): Finding[][] {
   const shown = report.findings.filter((each) => each.accepted === null && isShown(each, report));
   const ordered = shown.toSorted((a, b) => urgencyOf(b, report) - urgencyOf(a, report));
-  return [...Map.groupBy(ordered, ({ cause }) => cause).values()];
+  return [...Map.groupBy(ordered, (each) => `${losesData(each, report)} ${each.cause}`).values()];
 }
 
 /** @param folded the causes that are only named */
@@ -98,12 +105,13 @@ function isShown(finding: Finding, { overview, failOn, only }: Report): boolean 
 }
 
 /**
- * Data that is not persistent comes first. Then follow the rollouts and updates that fail, an update's warnings on
- * claims, the other errors, an update's other warnings, and the rest.
+ * Lost data comes first. Then follow the rollouts and updates that fail, an update's other warnings on claims, the
+ * other errors, an update's remaining warnings, and the rest.
  */
-function urgencyOf(finding: Finding, { triedLosses, overview }: Report): number {
+function urgencyOf(finding: Finding, report: Report): number {
+  const { triedLosses, overview } = report;
   const { cause, severity, damage, losses } = finding;
-  if (cause === dataNotPersistent.name) return 5;
+  if (cause === dataNotPersistent.name || losesData(finding, report)) return 5;
   if (severity === "warning") return overview.risks.has(finding) ? 3 : Number(cause === updateIncomplete.name);
   const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
   return isStuck || cause === updateIncomplete.name ? 4 : 2;

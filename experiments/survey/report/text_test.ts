@@ -166,3 +166,17 @@ Deno.test("an update's finding on a claim comes before the errors, and a survey 
     assert.ok(log({ findings: [ofClaim] }, overview).startsWith(`Passed: 0 errors, 1 warning. ${doubt}`));
   }
 });
+
+Deno.test("a claim that may be lost is explained first, and not named under another finding of the update", () => {
+  const cause = "update incomplete";
+  const lost = finding({
+    cause,
+    severity: "warning",
+    object: "persistentvolumeclaim/data",
+    explanation: "It is lost.",
+  });
+  const findings = [finding({ cause, severity: "error", explanation: "It is refused." }), lost];
+  const text = log({ green: false, findings }, { risks: new Map([[lost, "lost data"]]) }).replace(/\s+/g, " ");
+  assert.match(text, /It is lost\..*It is refused\./);
+  assert.doesNotMatch(text, /As a warning in/);
+});
