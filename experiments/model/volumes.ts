@@ -103,7 +103,7 @@ export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<s
 
 function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
-  // Its owners decide whether an upgrade deletes it.
+  // The claim's owners decide whether an upgrade deletes it.
   const metadata = {
     ...splitKey(keyOf(claim)),
     ...omitUndefined({ ownerReferences: claim.metadata?.ownerReferences }),

@@ -149,7 +149,8 @@ async function askWithOutputOfHelm(
 ): Promise<CapacityAnswer> {
   const { namespace, upgraded } = each;
   const args = ["template", releaseName, scratch.write(chartOf(upgraded)), `--namespace=${namespace}`];
-  const { stdout } = await helmCommand(scratch.root, "/dev/null", args).output();
+  const { success, stdout, stderr } = await helmCommand(scratch.root, "/dev/null", args).output();
+  assert.ok(success, `${namespace}: ${new TextDecoder().decode(stderr)}`);
   return await ask({ add: [scratch.write(new TextDecoder().decode(stdout))], namespace }, dump, scratch);
 }
 
@@ -238,7 +239,8 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
   console.log(`Claims in Kubernetes: ${JSON.stringify(counts)}. Surveys without a report: ${withoutReport}`);
   for (const [outcome, count] of [...outcomes].sort()) console.log(`${outcome}: ${count}`);
   assert.deepEqual(wrong, [], "DELETED_CLAIMS_SEED=N DELETED_CLAIMS=1 repeats case-N");
-  if (cases.length < 40) return;
+  // Other seeds may lack a rare kind by chance.
+  if (cases.length < 40 || seeds[0] !== 1) return;
   assert.ok(Object.values(counts).every((count) => count > 0), "each fate of a claim occurs");
   for (const code of ["hook-claim-deleted", "claim-scaled-away", "orphan-may-be-adopted"]) {
     assert.ok(codes.has(code), code);

@@ -1,5 +1,6 @@
 /** Finds the pods that a StatefulSet takes for its own by their names, and the claims that go when it shrinks. */
 import type { Pod, StatefulSet } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { controllerOf } from "../../../api/pods.ts";
@@ -59,7 +60,12 @@ export function scaleDownRemarks(
       claimNames(set, ordinal).map((name) => objectText("persistentvolumeclaim", { namespace: namespaceOf(set), name }))
     ),
   );
-  const needs = applied.flatMap((each) =>
+  const updated = new Set(applied.map(nameOf));
+  const others = cluster.filter((each) => !updated.has(nameOf(each)) && controllerOf(each.metadata) === undefined);
+  const users = claims.size === 0
+    ? []
+    : [...applied, ...others].filter((each) => getPath(each, "spec", "replicas") !== 0);
+  const needs = users.flatMap((each) =>
     namesUsedBy(each).filter((name) => claims.has(name)).map((object) => ({ object, workload: nameOf(each) }))
   );
   return [...remarkOn("fits", "claim-scaled-away", claims), ...remarkOn("unknown", "needed-claim-scaled-away", needs)];

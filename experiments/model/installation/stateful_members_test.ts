@@ -16,13 +16,14 @@ function statefulSet(replicas: number | undefined, whenScaled: string, start = 0
   });
 }
 
-function apply(...manifests: object[]): ReturnType<typeof benchOn> {
+function apply(manifests: readonly object[], others: readonly object[] = []): ReturnType<typeof benchOn> {
   const earlier = statefulSet(2, "Retain");
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(earlier) };
   const cluster = [
     node("a"),
     withMetadata(earlier, { annotations }),
     ...podsOf("StatefulSet", "db", ["a", "a"], requesting(1)),
+    ...others,
     // This pod has the name of a replica by chance, and the StatefulSet ignores it.
     objectOf("v1", "Pod", "db-2024", { spec: requesting(1, { nodeName: "a" }) }),
   ];
@@ -30,7 +31,7 @@ function apply(...manifests: object[]): ReturnType<typeof benchOn> {
 }
 
 async function claimsLostWith(manifest: object): Promise<string[]> {
-  const { remarks } = answerIn(await apply(manifest));
+  const { remarks } = answerIn(await apply([manifest]));
   return remarks.filter(({ code }) => code === "claim-scaled-away").flatMap(({ objects }) => objects);
 }
 
@@ -42,13 +43,18 @@ Deno.test("the claims of the ordinals that a StatefulSet gives up are named if i
 });
 
 Deno.test("a workload that mounts a claim which a scale-down deletes is doubted", async () => {
-  async function isDoubted(claimName: string): Promise<boolean> {
-    const spec = requesting(1, { volumes: [{ name: "v", persistentVolumeClaim: { claimName } }] });
-    const { remarks } = answerIn(await apply(statefulSet(1, "Delete"), workload("Deployment", "reader", 1, spec)));
-    return remarks.some(({ code }) => code === "needed-claim-scaled-away");
+  function reader(claimName: string, replicas = 1): KubeObject {
+    const volumes = [{ name: "v", persistentVolumeClaim: { claimName } }];
+    return workload("Deployment", "reader", replicas, requesting(1, { volumes }));
   }
-  assert.equal(await isDoubted("data-db-1"), true);
-  assert.equal(await isDoubted("data-db-0"), false);
+  async function isDoubted(added: readonly object[], present: readonly object[] = []): Promise<boolean> {
+    const { remarks } = answerIn(await apply([statefulSet(1, "Delete"), ...added], present));
+    return remarks.some(({ code, verdict }) => code === "needed-claim-scaled-away" && verdict === "unknown");
+  }
+  assert.equal(await isDoubted([reader("data-db-1")]), true);
+  assert.equal(await isDoubted([], [reader("data-db-1")]), true);
+  assert.equal(await isDoubted([reader("data-db-1", 0)]), false);
+  assert.equal(await isDoubted([reader("data-db-0")]), false);
 });
 
 Deno.test("a manifest that no longer states the replicas shrinks its StatefulSet to one", async () => {
@@ -56,7 +62,7 @@ Deno.test("a manifest that no longer states the replicas shrinks its StatefulSet
 });
 
 Deno.test("lost data is the first finding of the text, also if the application does not fit", async () => {
-  const { report } = await apply(statefulSet(1, "Delete"), workload("Deployment", "large", 1, requesting(99)));
+  const { report } = await apply([statefulSet(1, "Delete"), workload("Deployment", "large", 1, requesting(99))]);
   const text = capacityText(report);
   const [first = "", second = ""] = text.split(/^- /m).slice(1);
   assert.match(text, /^Does not fit/);
