@@ -266,7 +266,7 @@ export async function installApplication(
         "hook-claim-deleted",
         presentNames.intersection(new Set(ofKind(deletedHooks, "PersistentVolumeClaim").map(nameOf))),
       ),
-      ...scaleDownRemarks(applied, statedReplicas, present),
+      ...scaleDownRemarks(applied, statedReplicas, present, release.isRendered ? release.deleted : new Set()),
       ...failedRevisionRemarks(release, present, [...objectUpdates.values()]),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,

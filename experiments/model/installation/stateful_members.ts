@@ -3,7 +3,8 @@ import type { Pod, StatefulSet } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import { matchesLabelSelector } from "../../../api/labels.ts";
 import type { KubeObject } from "../../../api/meta.ts";
-import { controllerOf } from "../../../api/pods.ts";
+import { controllerOf, isPodTerminal } from "../../../api/pods.ts";
+import { isJobFinished } from "../../../controllers/core/job_observation.ts";
 import { claimNames } from "../../../controllers/core/stateful_claims.ts";
 import { isOrdinalInRange, ordinalOfPodName, replicasOf } from "../../../controllers/core/stateful_pods.ts";
 import { hasStatedReplicas } from "../../input/field_origins.ts";
@@ -41,11 +42,13 @@ export function membersOf(sets: readonly StatefulSet[], cluster: readonly KubeOb
  * Names the claims of the pods that a StatefulSet with `whenScaled: Delete` removes.
  * @param applied the manifests, with the replicas that their workloads have in the end
  * @param statedReplicas a StatefulSet shrinks to these before its autoscaler enlarges it again
+ * @param deleted the names of the objects that the same update deletes
  */
 export function scaleDownRemarks(
   applied: readonly KubeObject[],
   statedReplicas: ReadonlyMap<string, number>,
   cluster: readonly KubeObject[],
+  deleted: ReadonlySet<string>,
 ): Remark[] {
   const statedBefore = new Set(cluster.filter(hasStatedReplicas).map(nameOf));
   const sets = ofKind<StatefulSet>(applied, "StatefulSet").flatMap((set): StatefulSet[] => {
@@ -55,13 +58,16 @@ export function scaleDownRemarks(
     const lowest = stated === Infinity && statedBefore.has(nameOf(set)) ? 1 : stated;
     return [{ ...set, spec: { ...set.spec, replicas: Math.min(replicasOf(set), lowest) } }];
   });
+  const removed = membersOf(sets, cluster).filter(({ isInRange }) => !isInRange);
   const claims = new Set(
-    membersOf(sets, cluster).filter(({ isInRange }) => !isInRange).flatMap(({ set, ordinal }) =>
+    removed.flatMap(({ set, ordinal }) =>
       claimNames(set, ordinal).map((name) => objectText("persistentvolumeclaim", { namespace: namespaceOf(set), name }))
     ),
   );
-  const updated = new Set(applied.map(nameOf));
-  const others = cluster.filter((each) => !updated.has(nameOf(each)) && controllerOf(each.metadata) === undefined);
+  const replaced = new Set([...applied, ...removed.map(({ pod }) => pod)].map(nameOf)).union(deleted);
+  const others = cluster.filter((each) =>
+    !replaced.has(nameOf(each)) && controllerOf(each.metadata) === undefined && !hasFinished(each)
+  );
   const users = claims.size === 0
     ? []
     : [...applied, ...others].filter((each) => getPath(each, "spec", "replicas") !== 0);
@@ -69,4 +75,8 @@ export function scaleDownRemarks(
     namesUsedBy(each).filter((name) => claims.has(name)).map((object) => ({ object, workload: nameOf(each) }))
   );
   return [...remarkOn("fits", "claim-scaled-away", claims), ...remarkOn("unknown", "needed-claim-scaled-away", needs)];
+}
+
+function hasFinished(object: KubeObject): boolean {
+  return object.kind === "Job" ? isJobFinished(object) : object.kind === "Pod" && isPodTerminal(object);
 }

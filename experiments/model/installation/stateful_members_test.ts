@@ -5,6 +5,7 @@ import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { capacityText } from "../../capacity/report/text.ts";
 import { withMetadata } from "../helm/testing.ts";
+import { scaleDownRemarks } from "./stateful_members.ts";
 
 function statefulSet(replicas: number | undefined, whenScaled: string, start = 0): KubeObject {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
@@ -55,6 +56,17 @@ Deno.test("a workload that mounts a claim which a scale-down deletes is doubted"
   assert.equal(await isDoubted([], [reader("data-db-1")]), true);
   assert.equal(await isDoubted([reader("data-db-1", 0)]), false);
   assert.equal(await isDoubted([reader("data-db-0")]), false);
+});
+
+Deno.test("a scale-down is not doubted for the removed replica itself, or for what has finished or is deleted", () => {
+  const spec = requesting(1, { volumes: [{ name: "v", persistentVolumeClaim: { claimName: "data-db-1" } }] });
+  const orphan = objectOf("v1", "Pod", "db-1", { metadata: { labels: { app: "db" } }, spec });
+  const finished = objectOf("v1", "Pod", "backup", { spec, status: { phase: "Succeeded" } });
+  const cluster = [orphan, finished, workload("Deployment", "reader", 1, spec)];
+  const codesWith = (...deleted: string[]) =>
+    scaleDownRemarks([statefulSet(1, "Delete")], new Map(), cluster, new Set(deleted)).map(({ code }) => code);
+  assert.deepEqual(codesWith("deployment/reader"), ["claim-scaled-away"]);
+  assert.deepEqual(codesWith(), ["claim-scaled-away", "needed-claim-scaled-away"]);
 });
 
 Deno.test("a manifest that no longer states the replicas shrinks its StatefulSet to one", async () => {
