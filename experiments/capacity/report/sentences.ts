@@ -469,7 +469,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "claim-deleted": withAdvice(
     listing("Helm deletes these claims if the chart no longer has them or their owner, and their data may be lost"),
-    "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster. Annotate any other claim with helm.sh/resource-policy=keep.",
+    "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster, and remove any ownerReferences that the claim still has. Annotate any other claim with helm.sh/resource-policy=keep.",
   ),
   "hook-claim-deleted": withAdvice(
     listing("Helm deletes these claims because they are hooks, and their data may be lost"),

@@ -144,9 +144,6 @@ export async function installApplication(
     .filter((name) => !refused.has(name));
   const onMerges = await mergeRemarks(api.server, objectUpdates);
   const custom = await customResourceRemarks(given, release, present, api.server, lacksDefinitions);
-  const statedReplicas = new Map(
-    given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
-  );
   const whole = await withSteps(
     { ...contents, assumptions },
     stepsOf(objects, release.isUpgrade),
@@ -156,7 +153,9 @@ export async function installApplication(
       api,
       refused,
       unchanged,
-      statedReplicas,
+      statedReplicas: new Map(
+        given.map((each) => [nameOf(each), Number(getPath(each, "spec", "replicas") ?? Infinity)]),
+      ),
       deleted: release.isRendered ? release.deleted.difference(heldByFinishedPods(present, release)) : new Set(),
     },
   );
@@ -266,7 +265,11 @@ export async function installApplication(
         "hook-claim-deleted",
         presentNames.intersection(new Set(ofKind(deletedHooks, "PersistentVolumeClaim").map(nameOf))),
       ),
-      ...scaleDownRemarks(applied, statedReplicas, present, release.isRendered ? release.deleted : new Set()),
+      ...scaleDownRemarks({
+        applied,
+        written: new Map(application.objects.map((each) => [nameOf(each.object), each.written ?? each.object])),
+        deleted: release.isRendered ? release.deleted : new Set(),
+      }, present),
       ...failedRevisionRemarks(release, present, [...objectUpdates.values()]),
       ...remarkOn("unknown", "rule-deleted", deletedRules).map((each) => ({
         ...each,

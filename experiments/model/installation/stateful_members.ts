@@ -38,25 +38,29 @@ export function membersOf(sets: readonly StatefulSet[], cluster: readonly KubeOb
   });
 }
 
-/**
- * Names the claims of the pods that a StatefulSet with `whenScaled: Delete` removes.
- * @param applied the manifests, with the replicas that their workloads have in the end
- * @param statedReplicas a StatefulSet shrinks to these before its autoscaler enlarges it again
- * @param deleted the names of the objects that the same update deletes
- */
+export interface ScaledManifests {
+  /** The manifests, with the replicas that their workloads have in the end. */
+  readonly applied: readonly KubeObject[];
+  /** The manifests without the API's defaults, by name. */
+  readonly written: ReadonlyMap<string, KubeObject>;
+  /** The names of the objects that the same update deletes. */
+  readonly deleted: ReadonlySet<string>;
+}
+
+/** Names the claims of the pods that a StatefulSet with `whenScaled: Delete` removes. */
 export function scaleDownRemarks(
-  applied: readonly KubeObject[],
-  statedReplicas: ReadonlyMap<string, number>,
+  { applied, written, deleted }: ScaledManifests,
   cluster: readonly KubeObject[],
-  deleted: ReadonlySet<string>,
 ): Remark[] {
-  const statedBefore = new Set(cluster.filter(hasStatedReplicas).map(nameOf));
+  const present = new Map(ofKind(cluster, "StatefulSet").map((each) => [nameOf(each), each]));
   const sets = ofKind<StatefulSet>(applied, "StatefulSet").flatMap((set): StatefulSet[] => {
-    if (set.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled !== "Delete") return [];
-    const stated = statedReplicas.get(nameOf(set)) ?? Infinity;
-    // A manifest that no longer states the replicas resets them to their default.
-    const lowest = stated === Infinity && statedBefore.has(nameOf(set)) ? 1 : stated;
-    return [{ ...set, spec: { ...set.spec, replicas: Math.min(replicasOf(set), lowest) } }];
+    const manifest = written.get(nameOf(set)) ?? set;
+    const before = present.get(nameOf(set)) ?? {};
+    // A policy that the manifest leaves out stays if somebody has set it with a patch.
+    if ((whenScaledOf(manifest) ?? whenScaledOf(before)) !== "Delete") return [];
+    // A set shrinks to the stated replicas before its autoscaler enlarges it, and to one if they are no longer stated.
+    const lowest = Number(getPath(manifest, "spec", "replicas") ?? (hasStatedReplicas(before) ? 1 : Infinity));
+    return set.spec ? [{ ...set, spec: { ...set.spec, replicas: Math.min(replicasOf(set), lowest) } }] : [];
   });
   const removed = membersOf(sets, cluster).filter(({ isInRange }) => !isInRange);
   const claims = new Set(
@@ -79,4 +83,8 @@ export function scaleDownRemarks(
 
 function hasFinished(object: KubeObject): boolean {
   return object.kind === "Job" ? isJobFinished(object) : object.kind === "Pod" && isPodTerminal(object);
+}
+
+function whenScaledOf(set: KubeObject): unknown {
+  return getPath(set, "spec", "persistentVolumeClaimRetentionPolicy", "whenScaled");
 }

@@ -7,7 +7,7 @@ import { capacityText } from "../../capacity/report/text.ts";
 import { withMetadata } from "../helm/testing.ts";
 import { scaleDownRemarks } from "./stateful_members.ts";
 
-function statefulSet(replicas: number | undefined, whenScaled: string, start = 0): KubeObject {
+function statefulSet(replicas: number | undefined, whenScaled: string | undefined, start = 0): KubeObject {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   return workload("StatefulSet", "db", 0, requesting(1), {
     replicas,
@@ -17,8 +17,11 @@ function statefulSet(replicas: number | undefined, whenScaled: string, start = 0
   });
 }
 
-function apply(manifests: readonly object[], others: readonly object[] = []): ReturnType<typeof benchOn> {
-  const earlier = statefulSet(2, "Retain");
+function apply(
+  manifests: readonly object[],
+  others: readonly object[] = [],
+  earlier = statefulSet(2, "Retain"),
+): ReturnType<typeof benchOn> {
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(earlier) };
   const cluster = [
     node("a"),
@@ -31,8 +34,8 @@ function apply(manifests: readonly object[], others: readonly object[] = []): Re
   return benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests });
 }
 
-async function claimsLostWith(manifest: object): Promise<string[]> {
-  const { remarks } = answerIn(await apply([manifest]));
+async function claimsLostWith(manifest: object, earlier?: KubeObject): Promise<string[]> {
+  const { remarks } = answerIn(await apply([manifest], [], earlier));
   return remarks.filter(({ code }) => code === "claim-scaled-away").flatMap(({ objects }) => objects);
 }
 
@@ -64,9 +67,17 @@ Deno.test("a scale-down is not doubted for the removed replica itself, or for wh
   const finished = objectOf("v1", "Pod", "backup", { spec, status: { phase: "Succeeded" } });
   const cluster = [orphan, finished, workload("Deployment", "reader", 1, spec)];
   const codesWith = (...deleted: string[]) =>
-    scaleDownRemarks([statefulSet(1, "Delete")], new Map(), cluster, new Set(deleted)).map(({ code }) => code);
+    scaleDownRemarks({ applied: [statefulSet(1, "Delete")], written: new Map(), deleted: new Set(deleted) }, cluster)
+      .map(({ code }) => code);
   assert.deepEqual(codesWith("deployment/reader"), ["claim-scaled-away"]);
   assert.deepEqual(codesWith(), ["claim-scaled-away", "needed-claim-scaled-away"]);
+});
+
+Deno.test("the cluster's policy may stay if the manifest states none", async () => {
+  const earlier = statefulSet(2, "Delete");
+  assert.deepEqual(await claimsLostWith(statefulSet(1, undefined), earlier), ["persistentvolumeclaim/data-db-1"]);
+  assert.deepEqual(await claimsLostWith(statefulSet(1, "Retain"), earlier), []);
+  assert.deepEqual(await claimsLostWith(statefulSet(1, undefined)), []);
 });
 
 Deno.test("a manifest that no longer states the replicas shrinks its StatefulSet to one", async () => {

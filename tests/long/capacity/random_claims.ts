@@ -125,6 +125,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     "renamed",
     "renamed",
     "shrunk",
+    "shrunk",
     "shifted",
     "relabelled",
     "made a Deployment",
@@ -132,7 +133,9 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
   );
   const stays = change === "kept" || change === "shrunk" || change === "shifted" || change === "relabelled";
   // Helm 4 refuses to overwrite the fields that another manager has set.
-  const editsOfSpec = stays ? ["orphaned", "orphaned"] : ["retention switched", "scaled down"];
+  const editsOfSpec = stays
+    ? ["orphaned", "orphaned", "policy patched", "policy patched"]
+    : ["retention switched", "scaled down"];
   // A selector is immutable, so only a new StatefulSet can have another.
   const edit = change === "relabelled"
     ? "orphaned"
@@ -144,7 +147,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
       workload("StatefulSet", `${namespace}/${setName}`, count, spec, {
         podManagementPolicy: "Parallel",
         ordinals: { start },
-        persistentVolumeClaimRetentionPolicy: retention,
+        ...edit !== "policy patched" && { persistentVolumeClaimRetentionPolicy: retention },
         volumeClaimTemplates: templates.map((each) =>
           withPolicy({ metadata: { name: each }, spec: claimSpec } as KubeObject, policyOfClaims)
         ),
@@ -182,6 +185,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     async edit(kubectl) {
       await editInCommon(kubectl, edit, `sts/${name}`, firstClaim);
       if (edit === "orphaned") await kubectl("delete", "sts", name, "--cascade=orphan");
+      if (edit === "policy patched") await patch(kubectl, { persistentVolumeClaimRetentionPolicy: retention });
       if (edit === "scaled down") await patch(kubectl, { replicas: replicas - 1 });
       if (edit === "retention switched") {
         const whenDeleted = retention.whenDeleted === "Delete" ? "Retain" : "Delete";
