@@ -30,7 +30,8 @@ export function uncheckedStorageRemarks(
   const hasDiskLimit = ofKind<CSINode>(contents.objects, "CSINode")
     .some(({ spec }) => spec?.drivers?.some(({ allocatable }) => allocatable?.count !== undefined));
   // An update may delete the claim of a pod that it ends, or a claim together with its StatefulSet.
-  const releasesClaim = applied.size > 0 && contents.replaced.some(({ pod }) => claimKeysOf(pod).length > 0);
+  const releasing = applied.size > 0 ? contents.replaced.filter(({ pod }) => claimKeysOf(pod).length > 0) : [];
+  const mayHavePolicy = releasing.some(({ owner }) => owner.kind === "StatefulSet");
   const namespaces = new Set(contents.objects.filter((each) => applied.has(nameOf(each))).map(namespaceOf));
   const mayDeleteOwner = ofKind(contents.objects, "PersistentVolumeClaim").some((claim) =>
     namespaces.has(namespaceOf(claim)) && claim.metadata?.ownerReferences?.some(({ kind }) => kind === "StatefulSet") &&
@@ -40,8 +41,8 @@ export function uncheckedStorageRemarks(
     ...hasInlineCsi ? ["CSIDriver"] : [],
     ...mayNeedDriver ? ["CSINode"] : [],
     ...mountsClaim || statesClaim ? ["PersistentVolume"] : [],
-    ...mountsClaim || statesClaim || releasesClaim ? ["PersistentVolumeClaim"] : [],
-    ...mayDeleteOwner ? ["StatefulSet"] : [],
+    ...mountsClaim || statesClaim || releasing.length > 0 ? ["PersistentVolumeClaim"] : [],
+    ...mayDeleteOwner || mayHavePolicy ? ["StatefulSet"] : [],
     ...statesClaim || mounting.some(needsClass) ? ["StorageClass"] : [],
     ...mayNeedDriver && hasDiskLimit ? ["VolumeAttachment"] : [],
   ];

@@ -70,7 +70,7 @@ export function losesData({ code }: { readonly code: string }): boolean {
   return isDeletionByUpdate({ code }) || code === "claim-made-again";
 }
 
-/** Returns whether a remark names claims that the update itself deletes, which does not keep its pods from fitting. */
+/** Returns whether a remark names claims that the update itself may delete, which does not keep its pods from fitting. */
 export function isDeletionByUpdate({ code }: { readonly code: string }): boolean {
-  return code === "claim-deleted" || code === "hook-claim-deleted" || code === "claim-scaled-away";
+  return ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "release-unrecognized"].includes(code);
 }

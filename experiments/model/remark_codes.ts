@@ -129,6 +129,7 @@ export type PlainCode =
   | "deleted-if-whole-chart"
   | "claim-deleted"
   | "hook-claim-deleted"
+  | "release-unrecognized"
   // Custom resources
   | "custom-refused"
   | "crd-never-created"

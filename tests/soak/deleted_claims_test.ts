@@ -194,9 +194,14 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     const ofSurvey = await askSurvey(each, own, scratch);
     if (ofSurvey === null) withoutReport++;
     if (ofSurvey === null && verdict === "fits") complain("the survey", new Set(["has no report"]));
+    const ofOutput = await askWithOutputOfHelm(each, own, scratch);
+    // An answer that has not recognized the release also names claims that stay.
+    const doubted = claimsIn(
+      ofOutput.remarks.flatMap(({ code, objects }) => code === "release-unrecognized" ? objects : []),
+    );
     const warnings = {
       bench: claimsNamedIn(answer),
-      "bench with the output of Helm": claimsNamedIn(await askWithOutputOfHelm(each, own, scratch)),
+      "bench with the output of Helm": claimsNamedIn(ofOutput).union(doubted.intersection(lost)),
       ...ofSurvey && { survey: ofSurvey },
     };
     for (const { code } of answer.remarks) codes.add(code);

@@ -475,6 +475,10 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("Helm deletes these claims because they are hooks, and their data may be lost"),
     "Save that data first.",
   ),
+  "release-unrecognized": withAdvice(
+    listing("The manifests' labels name no installed release. If they upgrade one, Helm may delete these claims"),
+    "Give the chart itself, with --release-name, to find out.",
+  ),
   "deleted-if-whole-chart": withAdvice(
     listing("These are judged as staying, but helm upgrade deletes them if the manifests are the whole chart"),
     "Give the chart itself to find out.",

@@ -2,24 +2,44 @@
  * Says what an answer assumes about the objects that a chart no longer has. Helm deletes only those of the revision
  * that it upgrades from, and a cluster does not show which revision has created an object.
  */
+import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { nameOf, ofKind } from "../../objects/objects.ts";
 import { ownerNamesOf, ownerText } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
-import type { Release } from "./releases.ts";
+import { ownerOf, type Release } from "./releases.ts";
 
 export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
-  // A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One
-  // deleted owner is enough here, because the dump may not show whether the others stay.
-  const claims = ofKind(contents.objects, "PersistentVolumeClaim")
-    .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => release.deleted.has(name)));
+  const claims = claimsGoingWith(release.deleted, contents.objects);
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
     ...remarkOn("fits", "claim-deleted", new Set(claims.map(nameOf))),
+    ...remarkOn("fits", "release-unrecognized", claimsOfOtherReleases(release, contents)),
   ];
+}
+
+/**
+ * Helm's output shows its release only by labels, which a chart chooses freely. If they name none that is installed, it
+ * may be the upgrade of any release in the namespace, so this returns the claims of those that the output lacks.
+ */
+function claimsOfOtherReleases(release: Release, { objects }: ClusterContents): Set<string> {
+  if (release.isRendered || release.objects.size === 0) return new Set();
+  const installed = objects.filter((each) => ownerOf(each)?.namespace === release.namespace);
+  if (installed.some((each) => ownerOf(each)?.name === release.name)) return new Set();
+  const lacking = new Set(installed.map(nameOf)).difference(new Set([...release.objects].map(nameOf)));
+  return new Set(claimsGoingWith(lacking, objects).map(nameOf));
+}
+
+/**
+ * A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One deleted
+ * owner is enough here, because the dump may not show whether the others stay.
+ */
+function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
+  return ofKind(objects, "PersistentVolumeClaim")
+    .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => deleted.has(name)));
 }
 
 /**

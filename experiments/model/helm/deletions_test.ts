@@ -63,6 +63,20 @@ Deno.test("the labels of an older chart show its release, although all its workl
   assert.deepEqual(await deletedIn("other"), []);
 });
 
+Deno.test("an instance label shows the release, and an answer says so if no label does", async () => {
+  const output = [workload("Deployment", "site", 1, requesting(1))];
+  const cluster = installed(web, claim);
+  const instance = { "app.kubernetes.io/instance": "shop" };
+  assert.deepEqual(await objectsIn("claim-deleted", cluster, output, instance), named);
+  assert.deepEqual(await objectsIn("release-unrecognized", cluster, output, instance), []);
+  assert.deepEqual(await objectsIn("release-unrecognized", cluster, output, {}), named);
+  assert.deepEqual(
+    await objectsIn("release-unrecognized", cluster, output, { ...labels, "app.kubernetes.io/instance": "other" }),
+    named,
+  );
+  assert.deepEqual(await objectsIn("release-unrecognized", cluster, [...output, claim], {}), []);
+});
+
 Deno.test("an answer names the kind that a dump lacks if that hides whether a claim is deleted", async () => {
   const lacking = (...cluster: KubeObject[]) => objectsIn("volumes-partly-known", cluster, [web]);
   const mounted = [

@@ -44,7 +44,7 @@ export function releaseIn(
   const [holder] = workloads.flatMap((each) => ownerOf(byName.get(nameOf(each)) ?? {}) ?? []);
   const name = isRendered
     ? options.releaseName ?? "release"
-    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name ?? objects.map(legacyReleaseOf).find(Boolean);
+    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name ?? objects.map(labelledReleaseOf).find(Boolean);
   const namespace = options.namespace ??
     (isRendered ? "default" : holder?.namespace ?? namespaceOf(workloads[0] ?? objects[0] ?? {}));
   // A ReplicaSet has a copy of its Deployment's annotations, and keeps it as an orphan.
@@ -93,9 +93,9 @@ export function managingReleaseOf(object: KubeObject): string | undefined {
   return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
 }
 
-/** Older charts name their release in labels without a prefix. */
-function legacyReleaseOf({ metadata }: KubeObject): string | undefined {
-  return metadata?.labels?.["heritage"] === "Helm" ? metadata.labels["release"] : undefined;
+/** Many charts name their release in a label, without saying that Helm manages it. Older ones use no prefix. */
+function labelledReleaseOf({ metadata }: KubeObject): string | undefined {
+  return metadata?.labels?.["app.kubernetes.io/instance"] ?? metadata?.labels?.["release"];
 }
 
 /** A chart labels its objects, and Helm annotates them only when it installs them. */
@@ -141,7 +141,7 @@ function releaseOf(object: KubeObject): { readonly chart: string; readonly name:
   const { labels = {} } = object.metadata ?? {};
   const chart = chartOf(object)?.replace(/-v?\d+\.\d+.*/, "") ??
     labels["app.kubernetes.io/name"];
-  const name = labels["app.kubernetes.io/instance"] ?? labels["release"];
+  const name = labelledReleaseOf(object);
   const isKnown = podPartOf(object) !== undefined && chart !== undefined && name !== undefined;
   return isKnown ? { chart: `${namespaceOf(object)}/${chart}`, name } : undefined;
 }

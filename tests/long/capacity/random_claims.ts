@@ -210,6 +210,9 @@ export function claimsCaseOf(seed: number): ClaimsCase {
   const labels = choose<Record<string, string>>(
     { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": releaseName },
     { heritage: "Helm", release: releaseName },
+    { "app.kubernetes.io/instance": releaseName },
+    { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "other" },
+    {},
   );
   const labelled = (object: KubeObject) => ({ ...object, metadata: { ...object.metadata, labels } });
   return {
