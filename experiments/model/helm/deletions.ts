@@ -11,13 +11,14 @@ import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts"
 import { type Remark, remarkOn } from "../remark.ts";
 import { ownerOf, type Release } from "./releases.ts";
 
-export function deletionRemarks(release: Release, contents: ClusterContents): Remark[] {
+/** @param cluster the objects of the dump, which have the annotations that a stand-in in `contents` lacks */
+export function deletionRemarks(release: Release, contents: ClusterContents, cluster: readonly KubeObject[]): Remark[] {
   const claims = claimsGoingWith(release.deleted, contents.objects);
   return [
     ...remarkOn("unknown", "pending-may-stay", competingObjectsOf(release, contents)),
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
     ...remarkOn("fits", "claim-deleted", new Set(claims.map(nameOf))),
-    ...remarkOn("fits", "release-unrecognized", claimsOfOtherReleases(release, contents)),
+    ...remarkOn("fits", "release-unrecognized", claimsOfOtherReleases(release, cluster)),
   ];
 }
 
@@ -25,7 +26,7 @@ export function deletionRemarks(release: Release, contents: ClusterContents): Re
  * Helm's output shows its release only by labels, which a chart chooses freely. If they name none that is installed, it
  * may be the upgrade of any release in the namespace, so this returns the claims of those that the output lacks.
  */
-function claimsOfOtherReleases(release: Release, { objects }: ClusterContents): Set<string> {
+function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[]): Set<string> {
   if (release.isRendered || release.objects.size === 0) return new Set();
   const installed = objects.filter((each) => ownerOf(each)?.namespace === release.namespace);
   if (installed.some((each) => ownerOf(each)?.name === release.name)) return new Set();

@@ -34,7 +34,9 @@ async function objectsIn(
   own: Record<string, string> = labels,
 ): Promise<string[]> {
   const text = output.map((each) =>
-    `---\n# Source: app/templates/all.yaml\n${JSON.stringify(withMetadata(each, { labels: own }))}\n`
+    `---\n# Source: app/templates/all.yaml\n${
+      JSON.stringify(withMetadata(each, { labels: each.metadata?.labels ?? own }))
+    }\n`
   );
   const outcome = await benchOn([node("a"), ...cluster], (at) => ({ add: [`${at}/app.yaml`] }), {
     "app.yaml": text.join(""),
@@ -75,6 +77,12 @@ Deno.test("an instance label shows the release, and an answer says so if no labe
     named,
   );
   assert.deepEqual(await objectsIn("release-unrecognized", cluster, [...output, claim], {}), []);
+});
+
+Deno.test("a label for another release's selector does not decide the release", async () => {
+  const rules = objectOf("v1", "ConfigMap", "rules", { metadata: { labels: { release: "prometheus" } } });
+  const output = [rules, workload("Deployment", "site", 1, requesting(1))];
+  assert.deepEqual(await objectsIn("claim-deleted", installed(web, claim), output, { release: "shop" }), named);
 });
 
 Deno.test("an answer names the kind that a dump lacks if that hides whether a claim is deleted", async () => {

@@ -2,8 +2,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { AcceptedInput } from "../../input/manifests.ts";
-import { nameOf, namespaceOf } from "../../input/mod.ts";
-import { podPartOf } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, podPartOf } from "../../objects/objects.ts";
 import { ownerText, templateHashLabel } from "../../objects/owners.ts";
 import type { ClusterContents } from "../contents.ts";
 import type { QuestionOptions } from "../question_options.ts";
@@ -44,7 +43,7 @@ export function releaseIn(
   const [holder] = workloads.flatMap((each) => ownerOf(byName.get(nameOf(each)) ?? {}) ?? []);
   const name = isRendered
     ? options.releaseName ?? "release"
-    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name ?? objects.map(labelledReleaseOf).find(Boolean);
+    : objects.map(managingReleaseOf).find(Boolean) ?? holder?.name ?? commonReleaseOf(objects);
   const namespace = options.namespace ??
     (isRendered ? "default" : holder?.namespace ?? namespaceOf(workloads[0] ?? objects[0] ?? {}));
   // A ReplicaSet has a copy of its Deployment's annotations, and keeps it as an orphan.
@@ -91,6 +90,13 @@ export function hasHelmLabel({ metadata }: KubeObject): boolean {
 /** Returns the release that an object's labels name, if Helm manages it. */
 export function managingReleaseOf(object: KubeObject): string | undefined {
   return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
+}
+
+/** Only workloads count, and only if they agree, because a label such as `release: prometheus` may be for a selector. */
+function commonReleaseOf(objects: readonly KubeObject[]): string | undefined {
+  const workloads = objects.filter((each) => podPartOf(each) !== undefined);
+  const [name, ...others] = new Set(workloads.flatMap((each) => labelledReleaseOf(each) ?? []));
+  return others.length === 0 ? name : undefined;
 }
 
 /** Many charts name their release in a label, without saying that Helm manages it. Older ones use no prefix. */

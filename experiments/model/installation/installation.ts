@@ -259,7 +259,7 @@ export async function installApplication(
       ...remarkOn("unknown", "no-answer-from-api", api.server.failures),
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
-      ...deletionRemarks(release, contents),
+      ...deletionRemarks(release, contents, present),
       ...remarkOn(
         "fits",
         "hook-claim-deleted",
