@@ -26,6 +26,12 @@ import { simulationDepsOf } from "./placement/model.ts";
 const removableKinds =
   /^(Service|PodDisruptionBudget|HorizontalPodAutoscaler|ScaledObject|ResourceQuota|LimitRange|Ingress|\w+Route|\w+WebhookConfiguration)$/;
 
+const otherLossesOfData: Omission = {
+  topic: "some ways to lose data",
+  sentence:
+    "An update can delete claims that this report does not name, as through a hook, an operator or an autoscaler.",
+};
+
 /** @throws CliError */
 export async function readForCluster(
   dump: Input,
@@ -54,6 +60,7 @@ export async function readForCluster(
   const isNameMissing = release.isRendered && options.releaseName === undefined;
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
+  const mayLoseData = contents.objects.some(({ kind }) => kind === "PersistentVolumeClaim");
   const caveats = release.objects.size > 0
     ? installation.remarks.filter((each) => each.verdict === "fits" && !isDeletionByUpdate(each))
     : [];
@@ -69,7 +76,7 @@ export async function readForCluster(
     },
     dump: { ...dump, objects: staying },
     deleted,
-    unchecked: uncheckedOf(dump, contents, remarks),
+    unchecked: [...uncheckedOf(dump, contents, remarks), ...mayLoseData ? [otherLossesOfData] : []],
     remarks: [
       ...versionRemarks(application.objects.map(({ object }) => object), present, contents.nodes),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),

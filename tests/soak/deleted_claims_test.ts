@@ -103,7 +103,7 @@ async function runInKubernetes(cases: readonly ClaimsCase[], scratch: Scratch): 
 }
 
 function isWorking(object: KubeObject, after: readonly KubeObject[], claims: ReadonlySet<string>): boolean {
-  if (object.kind === "PersistentVolumeClaim") return true;
+  if (object.kind === "PersistentVolumeClaim" || object.metadata?.annotations?.["helm.sh/hook"]) return true;
   const actual = after.find(({ kind, metadata }) => kind === object.kind && metadata?.name === object.metadata?.name);
   const volumes = items(getPath(object, "spec", "template", "spec", "volumes"));
   return (getPath(actual, "status", "readyReplicas") ?? 0) === getPath(object, "spec", "replicas") &&

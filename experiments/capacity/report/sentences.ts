@@ -472,11 +472,13 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster, and remove any ownerReferences that the claim still has. Annotate any other claim with helm.sh/resource-policy=keep.",
   ),
   "hook-claim-deleted": withAdvice(
-    listing("Helm deletes these claims because they are hooks, and their data may be lost"),
+    listing("Helm deletes these claims because they or their owners are hooks, and their data may be lost"),
     "Save that data first.",
   ),
   "release-unrecognized": withAdvice(
-    listing("The manifests' labels name no installed release. If they upgrade one, Helm may delete these claims"),
+    listing(
+      "The manifests' labels name no release that is installed in their namespace. If they upgrade one, Helm may delete these claims",
+    ),
     "Give the chart itself, with --release-name, to find out.",
   ),
   "deleted-if-whole-chart": withAdvice(

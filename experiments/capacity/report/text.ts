@@ -187,7 +187,8 @@ function scopeText(report: BenchReport, width: number): string {
   const more = hidden > 0
     ? ` There ${hidden === 1 ? "is" : "are"} ${counted(hidden, "more assumption")}, which ${listedElsewhere}.`
     : "";
-  return [...report.notes, ...assumed, `${tables.scopeNote}${more} ${provenanceText(report)}.`]
+  const limit = report.options.add ? " Not every loss of data is noticed." : "";
+  return [...report.notes, ...assumed, `${tables.scopeNote}${limit}${more} ${provenanceText(report)}.`]
     .map((each) => wrapped("", each, width)).join("\n");
 }
 

@@ -5,7 +5,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { nameOf, ofKind } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { ownerNamesOf, ownerText } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
@@ -28,8 +28,14 @@ export function deletionRemarks(release: Release, contents: ClusterContents, clu
  */
 function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[]): Set<string> {
   if (release.isRendered || release.objects.size === 0) return new Set();
-  const installed = objects.filter((each) => ownerOf(each)?.namespace === release.namespace);
-  if (installed.some((each) => ownerOf(each)?.name === release.name)) return new Set();
+  // A chart may put its objects into another namespace than that of its release.
+  const installed = objects.filter((each) => {
+    const owner = ownerOf(each);
+    return owner !== undefined && [owner.namespace, namespaceOf(each)].includes(release.namespace);
+  });
+  const isOwn = (owner: ReturnType<typeof ownerOf>) =>
+    owner?.name === release.name && owner?.namespace === release.namespace;
+  if (installed.map(ownerOf).some(isOwn)) return new Set();
   const lacking = new Set(installed.map(nameOf)).difference(new Set([...release.objects].map(nameOf)));
   return new Set(claimsGoingWith(lacking, objects).map(nameOf));
 }
@@ -38,7 +44,7 @@ function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[])
  * A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One deleted
  * owner is enough here, because the dump may not show whether the others stay.
  */
-function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
+export function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
   return ofKind(objects, "PersistentVolumeClaim")
     .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => deleted.has(name)));
 }

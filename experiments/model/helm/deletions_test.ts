@@ -55,6 +55,8 @@ Deno.test("a claim that is a hook is named if the cluster has it", async () => {
   const output = [web, withMetadata(claim, { annotations: { "helm.sh/hook": "pre-upgrade" } })];
   assert.deepEqual(await objectsIn("hook-claim-deleted", [...installed(web), claim], output), named);
   assert.deepEqual(await objectsIn("hook-claim-deleted", installed(web), output), []);
+  const withOwner = [web, withMetadata(db, { annotations: { "helm.sh/hook": "post-upgrade" } })];
+  assert.deepEqual(await objectsIn("hook-claim-deleted", [...installed(web), db, ownedBy(db)], withOwner), named);
 });
 
 Deno.test("the labels of an older chart show its release, although all its workloads are renamed", async () => {
@@ -105,4 +107,21 @@ Deno.test("Helm does not delete the ReplicaSet that a Deployment has left as an 
   };
   assert.deepEqual(await deletedWith({}), ["replicaset/old"]);
   assert.deepEqual(await deletedWith({ "pod-template-hash": "abc" }), []);
+});
+
+Deno.test("output whose release is in another namespace than its objects gets the warning of an unknown release", async () => {
+  const elsewhere = { ...annotations, "meta.helm.sh/release-namespace": "releases" };
+  const cluster = [web, claim].map((each) => withMetadata(each, { labels, annotations: elsewhere }));
+  const output = [workload("Deployment", "site", 1, requesting(1))];
+  assert.deepEqual(await objectsIn("release-unrecognized", cluster, output), named);
+});
+
+Deno.test("Helm deletes a claim that has moved from the chart to a file of its own", async () => {
+  const files = {
+    "app.yaml": `# Source: app/templates/all.yaml\n${JSON.stringify(withMetadata(web, { labels }))}`,
+    "claim.yaml": [claim],
+  };
+  const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
+  const { lostData = [] } = answerIn(await benchOn([node("a"), ...installed(web, claim)], add, files));
+  assert.match(lostData.join(), /persistentvolumeclaim\/data/);
 });

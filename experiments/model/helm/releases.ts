@@ -60,6 +60,9 @@ export function releaseIn(
   const skipped = read.filter(({ object, isTemplate }) =>
     object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
   );
+  // Helm deletes a claim that the chart drops, even if another file states it.
+  const isMovedOut = (object: KubeObject) =>
+    object.kind === "PersistentVolumeClaim" && fromHelm.size > 0 && !fromHelm.has(object);
   const isSameChart = (object: KubeObject) =>
     chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
@@ -72,7 +75,7 @@ export function releaseIn(
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
-    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
+    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
   };
 }
 
@@ -95,8 +98,11 @@ export function managingReleaseOf(object: KubeObject): string | undefined {
 /** Only workloads count, and only if they agree, because a label such as `release: prometheus` may be for a selector. */
 function commonReleaseOf(objects: readonly KubeObject[]): string | undefined {
   const workloads = objects.filter((each) => podPartOf(each) !== undefined);
-  const [name, ...others] = new Set(workloads.flatMap((each) => labelledReleaseOf(each) ?? []));
-  return others.length === 0 ? name : undefined;
+  const [name, ...others] = new Set(workloads.map(labelledReleaseOf));
+  const isContradicted = objects.some(({ metadata }) =>
+    (metadata?.labels?.["app.kubernetes.io/instance"] ?? name) !== name
+  );
+  return others.length === 0 && !isContradicted ? name : undefined;
 }
 
 /** Many charts name their release in a label, without saying that Helm manages it. Older ones use no prefix. */

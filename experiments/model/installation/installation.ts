@@ -12,7 +12,7 @@ import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.t
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
-import { deletionRemarks } from "../helm/deletions.ts";
+import { claimsGoingWith, deletionRemarks } from "../helm/deletions.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
@@ -263,7 +263,7 @@ export async function installApplication(
       ...remarkOn(
         "fits",
         "hook-claim-deleted",
-        presentNames.intersection(new Set(ofKind(deletedHooks, "PersistentVolumeClaim").map(nameOf))),
+        claimsGoingWith(new Set(deletedHooks.map(nameOf)), present).map(nameOf),
       ),
       ...scaleDownRemarks({
         applied,

@@ -130,6 +130,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     "relabelled",
     "made a Deployment",
     "claim reused",
+    "made a hook",
   );
   const stays = change === "kept" || change === "shrunk" || change === "shifted" || change === "relabelled";
   // Helm 4 refuses to overwrite the fields that another manager has set.
@@ -171,6 +172,10 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     relabelled: [
       statefulSet(name, replicas, { selector: { matchLabels: labels }, template: { metadata: { labels }, spec } }),
     ],
+    "made a hook": installed.map((each) => ({
+      ...each,
+      metadata: { ...each.metadata, annotations: { "helm.sh/hook": "pre-upgrade" } },
+    })),
     "claim reused": [mounting(firstClaim)],
     "made a Deployment": [workload("Deployment", `${namespace}/${name}`, 1, podSpecOf(namespace))],
   };
