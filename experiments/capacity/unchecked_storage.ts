@@ -2,10 +2,11 @@
 import type { CSINode } from "../../api/gen/types.ts";
 import { claimKeysOf } from "../../api/volume_binding.ts";
 import type { ClusterPod } from "../model/contents.ts";
+import { isHook } from "../model/helm/hooks.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
 import { type Remark, remarkOn } from "../model/remark.ts";
 import { inlineDriversOf } from "../objects/csi_drivers.ts";
-import { nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
+import { claimsOf, nameOf, namespaceOf, ofKind } from "../objects/objects.ts";
 import { ownerNamesOf } from "../objects/owners.ts";
 import { Claims } from "./claim_storage.ts";
 
@@ -32,6 +33,9 @@ export function uncheckedStorageRemarks(
   // An update may delete the claim of a pod that it ends, or a claim together with its StatefulSet.
   const releasing = applied.size > 0 ? contents.replaced.filter(({ pod }) => claimKeysOf(pod).length > 0) : [];
   const mayHavePolicy = releasing.some(({ owner }) => owner.kind === "StatefulSet");
+  // Helm deletes a hook before it creates it again, also if its pods would otherwise stay.
+  const hasStatefulHook = ofKind(contents.objects, "StatefulSet")
+    .some((each) => applied.has(nameOf(each)) && isHook(each) && claimsOf(each).length > 0);
   const namespaces = new Set(contents.objects.filter((each) => applied.has(nameOf(each))).map(namespaceOf));
   const mayDeleteOwner = ofKind(contents.objects, "PersistentVolumeClaim").some((claim) =>
     namespaces.has(namespaceOf(claim)) && claim.metadata?.ownerReferences?.some(({ kind }) => kind === "StatefulSet") &&
@@ -41,7 +45,7 @@ export function uncheckedStorageRemarks(
     ...hasInlineCsi ? ["CSIDriver"] : [],
     ...mayNeedDriver ? ["CSINode"] : [],
     ...mountsClaim || statesClaim ? ["PersistentVolume"] : [],
-    ...mountsClaim || statesClaim || releasing.length > 0 ? ["PersistentVolumeClaim"] : [],
+    ...mountsClaim || statesClaim || releasing.length > 0 || hasStatefulHook ? ["PersistentVolumeClaim"] : [],
     ...mayDeleteOwner || mayHavePolicy ? ["StatefulSet"] : [],
     ...statesClaim || mounting.some(needsClass) ? ["StorageClass"] : [],
     ...mayNeedDriver && hasDiskLimit ? ["VolumeAttachment"] : [],

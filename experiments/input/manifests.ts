@@ -35,6 +35,8 @@ export interface AcceptedInput extends Input {
   readonly objects: readonly SourceObject[];
   /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
   readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
+  /** The names of all objects that Helm has rendered, also of those that a later file replaces. */
+  readonly renderedNames?: ReadonlySet<string>;
   /** Whether there is a chart, and it was given no values. */
   readonly hasDefaultValues?: boolean;
   /** Each has the name of an object and the path of a field that is ignored. */
@@ -68,6 +70,7 @@ export async function acceptSources<Source extends ManifestSource>(
   const assumptions: Assumption[] = [];
   const findings: Findings = { assumptions, unknownFields: [], removedObjects: [] };
   const originsByFile = new Map<string, "chart" | "output">();
+  const renderedNames = new Set<string>();
   const problems: string[] = [];
   let hasDefaultValues = false;
 
@@ -75,6 +78,7 @@ export async function acceptSources<Source extends ManifestSource>(
     try {
       const object = accept(given.object, rules, findings, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
+      if (originsByFile.has(given.file)) renderedNames.add(nameOf(object));
       const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
       const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;
       const earlier = byName.get(key);
@@ -116,7 +120,7 @@ export async function acceptSources<Source extends ManifestSource>(
     const origin = originsByFile.get(file);
     return origin === undefined ? [] : [[object, origin] as const];
   }));
-  return { objects, fromHelm, hasDefaultValues, ...findings };
+  return { objects, fromHelm, renderedNames, hasDefaultValues, ...findings };
 }
 
 /** Reads manifests that are no file, such as pasted ones. @param name what messages call them @throws CliError */

@@ -124,4 +124,19 @@ Deno.test("Helm deletes a claim that has moved from the chart to a file of its o
   const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
   const { lostData = [] } = answerIn(await benchOn([node("a"), ...installed(web, claim)], add, files));
   assert.match(lostData.join(), /persistentvolumeclaim\/data/);
+  const withBoth = { ...files, "app.yaml": `${files["app.yaml"]}\n---\n${JSON.stringify(claim)}` };
+  assert.equal(answerIn(await benchOn([node("a"), ...installed(web, claim)], add, withBoth)).lostData, undefined);
+});
+
+Deno.test("a hook neither hides the release nor keeps a claim", async () => {
+  const hook = { "helm.sh/hook": "pre-upgrade" };
+  const site = workload("Deployment", "site", 1, requesting(1));
+  const unlabelled = objectOf("v1", "Pod", "check", {
+    metadata: { labels: {}, annotations: hook },
+    spec: requesting(1),
+  });
+  const cluster = installed(web, claim);
+  assert.deepEqual(await objectsIn("claim-deleted", cluster, [site, unlabelled], { release: "shop" }), named);
+  const output = [site, withMetadata(claim, { annotations: hook })];
+  assert.deepEqual(await objectsIn("release-unrecognized", cluster, output, {}), named);
 });

@@ -30,7 +30,7 @@ export interface Release {
 
 /** It is an upgrade if the cluster has an object of that release, or one of its workloads. */
 export function releaseIn(
-  { objects: read, fromHelm = new Map() }: AcceptedInput,
+  { objects: read, fromHelm = new Map(), renderedNames = new Set() }: AcceptedInput,
   options: QuestionOptions,
   cluster: readonly KubeObject[],
   { pods }: ClusterContents,
@@ -62,7 +62,7 @@ export function releaseIn(
   );
   // Helm deletes a claim that the chart drops, even if another file states it.
   const isMovedOut = (object: KubeObject) =>
-    object.kind === "PersistentVolumeClaim" && fromHelm.size > 0 && !fromHelm.has(object);
+    object.kind === "PersistentVolumeClaim" && renderedNames.size > 0 && !renderedNames.has(nameOf(object));
   const isSameChart = (object: KubeObject) =>
     chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
@@ -97,7 +97,7 @@ export function managingReleaseOf(object: KubeObject): string | undefined {
 
 /** Only workloads count, and only if they agree, because a label such as `release: prometheus` may be for a selector. */
 function commonReleaseOf(objects: readonly KubeObject[]): string | undefined {
-  const workloads = objects.filter((each) => podPartOf(each) !== undefined);
+  const workloads = objects.filter((each) => podPartOf(each) !== undefined && !isHook(each));
   const [name, ...others] = new Set(workloads.map(labelledReleaseOf));
   const isContradicted = objects.some(({ metadata }) =>
     (metadata?.labels?.["app.kubernetes.io/instance"] ?? name) !== name
