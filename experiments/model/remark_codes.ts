@@ -129,6 +129,7 @@ export type PlainCode =
   | "deleted-if-whole-chart"
   | "claim-deleted"
   | "hook-claim-deleted"
+  | "stateful-hook-recreated"
   | "release-unrecognized"
   // Custom resources
   | "custom-refused"

@@ -475,6 +475,9 @@ const plainSentences: Record<PlainCode, Sentence> = {
     listing("Helm deletes these claims because they or their owners are hooks, and their data may be lost"),
     "Save that data first.",
   ),
+  "stateful-hook-recreated": listing(
+    "Helm deletes these hooks, and they may get new, empty claims. Whether those get volumes is not checked",
+  ),
   "release-unrecognized": withAdvice(
     listing(
       "The manifests' labels name no release that is installed in their namespace. If they upgrade one, Helm may delete these claims",

@@ -8,9 +8,8 @@ import { withMetadata } from "./testing.ts";
 const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
 const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
 const mounting = requesting(1, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
-const claim = objectOf("v1", "PersistentVolumeClaim", "data", {
-  spec: { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } },
-});
+const claimSpec = { accessModes: ["ReadWriteMany"], resources: { requests: { storage: "1Gi" } } };
+const claim = objectOf("v1", "PersistentVolumeClaim", "data", { spec: claimSpec });
 const web = workload("Deployment", "web", 1, requesting(1));
 const db = workload("StatefulSet", "db", 1, requesting(1));
 const named = ["persistentvolumeclaim/data"];
@@ -139,4 +138,16 @@ Deno.test("a hook neither hides the release nor keeps a claim", async () => {
   assert.deepEqual(await objectsIn("claim-deleted", cluster, [site, unlabelled], { release: "shop" }), named);
   const output = [site, withMetadata(claim, { annotations: hook })];
   assert.deepEqual(await objectsIn("release-unrecognized", cluster, output, {}), named);
+});
+
+Deno.test("a StatefulSet that Helm creates anew as a hook is doubted if it has claims", async () => {
+  const volumeClaimTemplates = [{ metadata: { name: "files" }, spec: claimSpec }];
+  const withClaims = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
+  const doubted = (set: KubeObject, ...present: KubeObject[]) => {
+    const hook = withMetadata(set, { annotations: { "helm.sh/hook": "post-upgrade" } });
+    return objectsIn("stateful-hook-recreated", [...installed(web), ...present], [web, hook]);
+  };
+  assert.deepEqual(await doubted(withClaims, withClaims), ["statefulset/db"]);
+  assert.deepEqual(await doubted(withClaims), []);
+  assert.deepEqual(await doubted(db, db), []);
 });

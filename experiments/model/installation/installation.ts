@@ -8,7 +8,7 @@ import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
 import type { Input } from "../../input/types.ts";
-import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
+import { claimsOf, nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
@@ -265,6 +265,13 @@ export async function installApplication(
         "hook-claim-deleted",
         claimsGoingWith(new Set(deletedHooks.map(nameOf)), present).map(nameOf),
       ),
+      ...remarkOn(
+        "unknown",
+        "stateful-hook-recreated",
+        presentNames.intersection(
+          new Set(ofKind(deletedHooks, "StatefulSet").filter((each) => claimsOf(each).length > 0).map(nameOf)),
+        ),
+      ).map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
       ...scaleDownRemarks({
         applied,
         written: new Map(application.objects.map((each) => [nameOf(each.object), each.written ?? each.object])),
