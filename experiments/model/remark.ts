@@ -65,6 +65,13 @@ export function objectsOf({ about }: Remark): string[] {
   return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
 }
 
+const deletionsByUpdate: ReadonlySet<string> = new Set<Remark["code"]>([
+  "claim-deleted",
+  "hook-claim-deleted",
+  "claim-scaled-away",
+  "release-unrecognized",
+]);
+
 /** Returns whether a remark names claims that may be deleted with their data. */
 export function losesData({ code }: { readonly code: string }): boolean {
   return isDeletionByUpdate({ code }) || code === "claim-made-again";
@@ -72,5 +79,5 @@ export function losesData({ code }: { readonly code: string }): boolean {
 
 /** Returns whether a remark names claims that the update itself may delete, which does not keep its pods from fitting. */
 export function isDeletionByUpdate({ code }: { readonly code: string }): boolean {
-  return ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "release-unrecognized"].includes(code);
+  return deletionsByUpdate.has(code);
 }

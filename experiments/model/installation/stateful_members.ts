@@ -62,6 +62,7 @@ export function scaleDownRemarks(
     const lowest = Number(getPath(manifest, "spec", "replicas") ?? (hasStatedReplicas(before) ? 1 : Infinity));
     return set.spec ? [{ ...set, spec: { ...set.spec, replicas: Math.min(replicasOf(set), lowest) } }] : [];
   });
+  if (sets.length === 0) return [];
   const removed = membersOf(sets, cluster).filter(({ isInRange }) => !isInRange);
   const claims = new Set(
     removed.flatMap(({ set, ordinal }) =>

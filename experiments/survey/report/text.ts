@@ -36,14 +36,14 @@ export function surveyText(report: Report, options: TextOptions): string {
   return textOf(report, options, folded);
 }
 
-function losesData(finding: Finding, { overview }: Report): boolean {
+function risksData(finding: Finding, { overview }: Report): boolean {
   return overview.risks.get(finding) === "lost data";
 }
 
 /** An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied. */
 function doubtText(report: Report, shown: readonly Finding[]): string {
   if (!report.green) return "";
-  if (shown.some((each) => losesData(each, report))) return " The update may fail or lose data.";
+  if (shown.some((each) => risksData(each, report))) return " The update may fail or lose data.";
   return shown.some(({ cause }) => cause === updateIncomplete.name) ? " The manifests may not apply as given." : "";
 }
 
@@ -54,7 +54,7 @@ function doubtText(report: Report, shown: readonly Finding[]): string {
 function causesOf(report: Report): Finding[][] {
   const shown = report.findings.filter((each) => each.accepted === null && isShown(each, report));
   const ordered = shown.toSorted((a, b) => urgencyOf(b, report) - urgencyOf(a, report));
-  return [...Map.groupBy(ordered, (each) => `${losesData(each, report)} ${each.cause}`).values()];
+  return [...Map.groupBy(ordered, (each) => `${risksData(each, report)} ${each.cause}`).values()];
 }
 
 /** @param folded the causes that are only named */
@@ -111,7 +111,7 @@ function isShown(finding: Finding, { overview, failOn, only }: Report): boolean 
 function urgencyOf(finding: Finding, report: Report): number {
   const { triedLosses, overview } = report;
   const { cause, severity, damage, losses } = finding;
-  if (cause === dataNotPersistent.name || losesData(finding, report)) return 5;
+  if (cause === dataNotPersistent.name || risksData(finding, report)) return 5;
   if (severity === "warning") return overview.risks.has(finding) ? 3 : Number(cause === updateIncomplete.name);
   const isStuck = damage === "stuck" && triedLosses.some(({ name, kind }) => kind === "rollout" && name === losses[0]);
   return isStuck || cause === updateIncomplete.name ? 4 : 2;
