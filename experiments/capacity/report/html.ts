@@ -83,7 +83,7 @@ export function capacityHtml(report: BenchReport): string {
       ]),
       ...section("Assumptions", tables.assumptionTable(report.assumptions), "words"),
       "<h2>What was run</h2>",
-      ...[provenanceText(report), tables.scopeNote, ...report.notes].map((note) => paragraph(note)),
+      ...[provenanceText(report), tables.scopeNote(report), ...report.notes].map((note) => paragraph(note)),
       `<pre>${escapeHtml(JSON.stringify({ options: report.options, schedulers: report.schedulers }, null, 2))}</pre>`,
     ].join("\n"),
   );

@@ -23,7 +23,10 @@ const outcomeTitles: Readonly<Partial<Record<PodOutcome, string>>> = {
   gone: "ended",
 };
 
-export const scopeNote = "Requests are counted, not use. No autoscaler, webhook or operator runs.";
+export function scopeNote({ options }: BenchReport): string {
+  const limit = options.add ? " Not every loss of data is noticed." : "";
+  return `Requests are counted, not use. No autoscaler, webhook or operator runs.${limit}`;
+}
 
 export function verdictWord({ verdict }: CapacityAnswer): string {
   return verdict === "fits" ? "Fits." : verdict === "unknown" ? "Unknown." : "Does not fit.";

@@ -187,8 +187,7 @@ function scopeText(report: BenchReport, width: number): string {
   const more = hidden > 0
     ? ` There ${hidden === 1 ? "is" : "are"} ${counted(hidden, "more assumption")}, which ${listedElsewhere}.`
     : "";
-  const limit = report.options.add ? " Not every loss of data is noticed." : "";
-  return [...report.notes, ...assumed, `${tables.scopeNote}${limit}${more} ${provenanceText(report)}.`]
+  return [...report.notes, ...assumed, `${tables.scopeNote(report)}${more} ${provenanceText(report)}.`]
     .map((each) => wrapped("", each, width)).join("\n");
 }
 
