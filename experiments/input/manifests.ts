@@ -35,8 +35,11 @@ export interface AcceptedInput extends Input {
   readonly objects: readonly SourceObject[];
   /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
   readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
-  /** The names of all objects that Helm has rendered, also of those that a later file replaces. */
-  readonly renderedNames?: ReadonlySet<string>;
+  /**
+   * The objects of the charts, also those that a later file replaces. Without a chart, these are the objects that
+   * follow a `# Source:` comment.
+   */
+  readonly rendered?: readonly KubeObject[];
   /** Whether there is a chart, and it was given no values. */
   readonly hasDefaultValues?: boolean;
   /** Each has the name of an object and the path of a field that is ignored. */
@@ -70,15 +73,17 @@ export async function acceptSources<Source extends ManifestSource>(
   const assumptions: Assumption[] = [];
   const findings: Findings = { assumptions, unknownFields: [], removedObjects: [] };
   const originsByFile = new Map<string, "chart" | "output">();
-  const renderedNames = new Set<string>();
+  const renderedBy: Record<"chart" | "output", KubeObject[]> = { chart: [], output: [] };
   const problems: string[] = [];
   let hasDefaultValues = false;
 
-  function add(given: ManifestObject): void {
+  function add(given: SourceObject): void {
     try {
       const object = accept(given.object, rules, findings, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
-      if (originsByFile.has(given.file)) renderedNames.add(nameOf(object));
+      const origin = originsByFile.get(given.file);
+      // A directory may have other files beside Helm's output, and only Helm's objects have `isTemplate`.
+      if (origin !== undefined && given.isTemplate !== undefined) renderedBy[origin].push(object);
       const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
       const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;
       const earlier = byName.get(key);
@@ -120,7 +125,8 @@ export async function acceptSources<Source extends ManifestSource>(
     const origin = originsByFile.get(file);
     return origin === undefined ? [] : [[object, origin] as const];
   }));
-  return { objects, fromHelm, renderedNames, hasDefaultValues, ...findings };
+  const rendered = renderedBy.chart.length > 0 ? renderedBy.chart : renderedBy.output;
+  return { objects, fromHelm, rendered, hasDefaultValues, ...findings };
 }
 
 /** Reads manifests that are no file, such as pasted ones. @param name what messages call them @throws CliError */

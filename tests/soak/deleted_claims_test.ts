@@ -1,5 +1,5 @@
 /**
- * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, renames or shrinks each
+ * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, moves or shrinks each
  * of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose
  * controllers and garbage collector decide which claims go. From the dump before the upgrade, `bench` and the survey
  * must name those claims and no others, and the verdict must not contradict what runs afterwards. A survey of the dump
@@ -87,7 +87,10 @@ async function runInKubernetes(cases: readonly ClaimsCase[], scratch: Scratch): 
   });
   await settle();
   const dump: KubeObject[] = JSON.parse(await cluster.dump("json")).items;
-  await mapLimit(cases, 2, ({ namespace, upgraded }) => helm("upgrade", namespace, upgraded));
+  await mapLimit(cases, 2, async ({ namespace, upgraded, moved }) => {
+    if (moved.length > 0) await cluster.kubectl("apply", "-f", scratch.write(manifestText(moved)), "-n", namespace);
+    await helm("upgrade", namespace, upgraded);
+  });
   await settle();
   const after: KubeObject[] = JSON.parse(await cluster.kubectl("get", "sts,deploy,pvc", "-A", "-o=json")).items;
   const claims = after.filter((each) => each.kind === "PersistentVolumeClaim" && !isBeingDeleted(each));
@@ -138,8 +141,14 @@ async function ask(question: BenchOptions, dump: readonly KubeObject[], scratch:
   return must((await runBench(options, hooks)).capacity[0], "it has an answer");
 }
 
+/** Returns the paths of the next version. A claim that was copied from Helm's output still has Helm's comment. */
+function pathsOf({ upgraded, moved }: ClaimsCase, scratch: Scratch): string[] {
+  const copies = moved.map((each) => scratch.write(`# Source: app/templates/all.yaml\n${manifestText([each])}`));
+  return [...copies, scratch.write(chartOf(upgraded))];
+}
+
 function askBench(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<CapacityAnswer> {
-  return ask({ add: [scratch.write(chartOf(each.upgraded))], ...releaseOf(each) }, dump, scratch);
+  return ask({ add: pathsOf(each, scratch), ...releaseOf(each) }, dump, scratch);
 }
 
 async function askWithOutputOfHelm(
@@ -147,11 +156,13 @@ async function askWithOutputOfHelm(
   dump: readonly KubeObject[],
   scratch: Scratch,
 ): Promise<CapacityAnswer> {
-  const { namespace, upgraded } = each;
+  const { namespace, upgraded, moved } = each;
   const args = ["template", releaseName, scratch.write(chartOf(upgraded)), `--namespace=${namespace}`];
   const { success, stdout, stderr } = await helmCommand(scratch.root, "/dev/null", args).output();
   assert.ok(success, `${namespace}: ${new TextDecoder().decode(stderr)}`);
-  return await ask({ add: [scratch.write(new TextDecoder().decode(stdout))], namespace }, dump, scratch);
+  const output = new TextDecoder().decode(stdout);
+  const files = new Map([["output.yaml", output], ["claims.yaml", manifestText(moved)]]);
+  return await ask({ add: [scratch.write(moved.length > 0 ? files : output)], namespace }, dump, scratch);
 }
 
 function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
@@ -161,7 +172,7 @@ function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
 
 /** Returns the claims of whose loss the survey warns, or null if it ends without a report because pods do not start. */
 async function askSurvey(each: ClaimsCase, dump: readonly KubeObject[], scratch: Scratch): Promise<Set<string> | null> {
-  const options = { dump, paths: [scratch.write(chartOf(each.upgraded))], only: ["installation"], ...releaseOf(each) };
+  const options = { dump, paths: pathsOf(each, scratch), only: ["installation"], ...releaseOf(each) };
   try {
     const { findings, overview } = await surveyOf([], options);
     return claimsIn(findings.filter((one) => overview.risks.get(one) === "lost data").map(({ object }) => object));

@@ -2,6 +2,7 @@
  * Says what an answer assumes about the objects that a chart no longer has. Helm deletes only those of the revision
  * that it upgrades from, and a cluster does not show which revision has created an object.
  */
+import type { StatefulSet } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -20,6 +21,25 @@ export function deletionRemarks(release: Release, contents: ClusterContents, clu
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
     ...remarkOn("fits", "claim-deleted", new Set(claims.map(nameOf))),
     ...remarkOn("fits", "release-unrecognized", claimsOfOtherReleases(release, cluster)),
+  ];
+}
+
+/**
+ * Names the claims that go with the hooks that Helm deletes, and the StatefulSets among those that may get new ones.
+ * @param presentNames the names of the cluster's objects, and of the workloads of which it has only the pods
+ */
+export function deletedHookRemarks(
+  hooks: readonly KubeObject[],
+  presentNames: ReadonlySet<string>,
+  cluster: readonly KubeObject[],
+): Remark[] {
+  const withTemplates = ofKind<StatefulSet>(hooks, "StatefulSet").filter(({ spec }) =>
+    spec?.volumeClaimTemplates?.length
+  );
+  return [
+    ...remarkOn("fits", "hook-claim-deleted", claimsGoingWith(new Set(hooks.map(nameOf)), cluster).map(nameOf)),
+    ...remarkOn("unknown", "stateful-hook-recreated", presentNames.intersection(new Set(withTemplates.map(nameOf))))
+      .map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
   ];
 }
 
@@ -47,7 +67,7 @@ function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[])
  * A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One deleted
  * owner is enough here, because the dump may not show whether the others stay.
  */
-export function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
+function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
   return ofKind(objects, "PersistentVolumeClaim")
     .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => deleted.has(name)));
 }

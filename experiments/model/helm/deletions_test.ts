@@ -3,6 +3,13 @@ import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { objectsWithCharts } from "../../input/helm_sources.ts";
+import { acceptSources } from "../../input/manifests.ts";
+import { joined } from "../../input/sources.ts";
+import { uncheckedInput } from "../../input/testing.ts";
+import type { SourceObjects } from "../../input/types.ts";
+import { contentsOf } from "../contents.ts";
+import { releaseIn } from "./releases.ts";
 import { withMetadata } from "./testing.ts";
 
 const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
@@ -127,6 +134,25 @@ Deno.test("Helm deletes a claim that has moved from the chart to a file of its o
   assert.equal(answerIn(await benchOn([node("a"), ...installed(web, claim)], add, withBoth)).lostData, undefined);
 });
 
+Deno.test("neither a copied comment, a shared directory nor a hook keeps a claim in the chart", async () => {
+  const cluster = installed(web, claim);
+  const output = (...objects: KubeObject[]) =>
+    objects.map((each) => `---\n# Source: app/templates/all.yaml\n${JSON.stringify(each)}\n`).join("");
+  const chart = (...objects: KubeObject[]) => ({ ...objectsWithCharts("app", output(...objects)), isRendered: true });
+  async function deletedBy(...parts: SourceObjects[]): Promise<string[]> {
+    const sources = parts.map((read, i) => ({ name: `${i}`, text: "", read }));
+    const input = await acceptSources(sources, ({ read }) => Promise.resolve(read), {}, { isUpgrade: true });
+    return [...releaseIn(input, { releaseName: "shop" }, cluster, contentsOf(uncheckedInput(cluster))).deleted];
+  }
+  const copy = () => objectsWithCharts("claim.yaml", output(claim));
+  const plain = () => objectsWithCharts("claim.yaml", JSON.stringify(claim));
+  const hook = withMetadata(claim, { annotations: { "helm.sh/hook": "pre-upgrade" } });
+  assert.deepEqual(await deletedBy(copy(), chart(web, claim)), []);
+  assert.deepEqual(await deletedBy(copy(), chart(web)), named);
+  assert.deepEqual(await deletedBy(chart(web, hook), plain()), named);
+  assert.deepEqual(await deletedBy(joined([objectsWithCharts("all.yaml", output(web)), plain()], [])), named);
+});
+
 Deno.test("a hook neither hides the release nor keeps a claim", async () => {
   const hook = { "helm.sh/hook": "pre-upgrade" };
   const site = workload("Deployment", "site", 1, requesting(1));
@@ -150,4 +176,7 @@ Deno.test("a StatefulSet that Helm creates anew as a hook is doubted if it has c
   assert.deepEqual(await doubted(withClaims, withClaims), ["statefulset/db"]);
   assert.deepEqual(await doubted(withClaims), []);
   assert.deepEqual(await doubted(db, db), []);
+  const volumes = [{ name: "scratch", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];
+  const ephemeral = workload("StatefulSet", "db", 1, requesting(1, { volumes }));
+  assert.deepEqual(await doubted(ephemeral, ephemeral), []);
 });

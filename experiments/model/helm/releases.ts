@@ -30,7 +30,7 @@ export interface Release {
 
 /** It is an upgrade if the cluster has an object of that release, or one of its workloads. */
 export function releaseIn(
-  { objects: read, fromHelm = new Map(), renderedNames = new Set() }: AcceptedInput,
+  { objects: read, fromHelm = new Map(), rendered = [] }: AcceptedInput,
   options: QuestionOptions,
   cluster: readonly KubeObject[],
   { pods }: ClusterContents,
@@ -61,6 +61,7 @@ export function releaseIn(
     object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
   );
   // Helm deletes a claim that the chart drops, even if another file states it.
+  const renderedNames = new Set(rendered.filter((each) => !isHook(each)).map(nameOf));
   const isMovedOut = (object: KubeObject) =>
     object.kind === "PersistentVolumeClaim" && renderedNames.size > 0 && !renderedNames.has(nameOf(object));
   const isSameChart = (object: KubeObject) =>

@@ -8,11 +8,11 @@ import { featuresOf, type VersionSettings } from "../../../api/versions/mod.ts";
 import { ApiRules } from "../../input/api_rules.ts";
 import { complete } from "../../input/completion/complete.ts";
 import type { Input } from "../../input/types.ts";
-import { claimsOf, nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, objectText, ofKind } from "../../objects/objects.ts";
 import { Owners, ownerText } from "../../objects/owners.ts";
 import { suspensionsOf } from "../../objects/workloads.ts";
 import type { ClusterContents } from "../contents.ts";
-import { claimsGoingWith, deletionRemarks } from "../helm/deletions.ts";
+import { deletedHookRemarks, deletionRemarks } from "../helm/deletions.ts";
 import { isDeletedBeforeCreation, isDeletedOnSuccess, isHook, stepsOf } from "../helm/hooks.ts";
 import { ownershipRemarks } from "../helm/ownership.ts";
 import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisites.ts";
@@ -260,18 +260,7 @@ export async function installApplication(
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
       ...deletionRemarks(release, contents, present),
-      ...remarkOn(
-        "fits",
-        "hook-claim-deleted",
-        claimsGoingWith(new Set(deletedHooks.map(nameOf)), present).map(nameOf),
-      ),
-      ...remarkOn(
-        "unknown",
-        "stateful-hook-recreated",
-        presentNames.intersection(
-          new Set(ofKind(deletedHooks, "StatefulSet").filter((each) => claimsOf(each).length > 0).map(nameOf)),
-        ),
-      ).map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
+      ...deletedHookRemarks(deletedHooks, presentNames, present),
       ...scaleDownRemarks({
         applied,
         written: new Map(application.objects.map((each) => [nameOf(each.object), each.written ?? each.object])),

@@ -14,6 +14,8 @@ export interface ClaimsCase {
   readonly description: string;
   readonly installed: readonly KubeObject[];
   readonly upgraded: readonly KubeObject[];
+  /** The claims that the next version has left to a file of their own, which somebody applies before the upgrade. */
+  readonly moved: readonly KubeObject[];
   /** Changes the installed objects before the dump. */
   readonly edit: (kubectl: Kubectl) => Promise<void>;
   /**
@@ -70,7 +72,7 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
   // Orphans stay for good unless a workload of the next version adopts them.
   const change = edit === "orphaned"
     ? "kept"
-    : choose("kept", "dropped", "dropped", "renamed", "unmounted", ...hookChange);
+    : choose("kept", "dropped", "dropped", "renamed", "unmounted", "moved", "moved", ...hookChange);
   const isMounted = edit === "claim deleted" || edit === "orphaned" ||
     change !== "made a hook" && choose(true, true, false);
   const claim = (claimName: string) =>
@@ -98,12 +100,14 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
     dropped: [],
     renamed: [claim(second), ...deployment(second)],
     unmounted: deployment(),
+    moved: deployment(first),
     "made a hook": [{ ...claim(first), metadata: { name: first, annotations: { "helm.sh/hook": "pre-upgrade" } } }],
   };
   return {
     description: `${name}: a claim, policy ${policy}, edit ${edit}, ${change}`,
     installed,
     upgraded: versions[change],
+    moved: change === "moved" ? [objectOf("v1", "PersistentVolumeClaim", first, { spec: claimSpec })] : [],
     async edit(kubectl) {
       await editInCommon(kubectl, edit, `pvc/${first}`, first);
       if (edit === "orphaned") await kubectl("delete", "deploy", name, "--cascade=orphan");
@@ -187,6 +191,7 @@ function statefulSetOf(choose: Choose, namespace: string, name: string): Part {
     description: `${name}: a StatefulSet, ${Object.values(retention)}, policy ${policy}, edit ${edit}, ${change}`,
     installed,
     upgraded: versions[change],
+    moved: [],
     async edit(kubectl) {
       await editInCommon(kubectl, edit, `sts/${name}`, firstClaim);
       if (edit === "orphaned") await kubectl("delete", "sts", name, "--cascade=orphan");
@@ -225,6 +230,7 @@ export function claimsCaseOf(seed: number): ClaimsCase {
     description: parts.map(({ description }) => description).join("; "),
     installed: [web("web"), ...parts.flatMap(({ installed }) => installed)].map(labelled),
     upgraded: [web(choose("web", "site")), ...parts.flatMap(({ upgraded }) => upgraded)].map(labelled),
+    moved: parts.flatMap(({ moved }) => moved),
     async edit(kubectl) {
       for (const { edit } of parts) await edit(kubectl);
     },
