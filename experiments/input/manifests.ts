@@ -36,8 +36,8 @@ export interface AcceptedInput extends Input {
   /** The objects of Helm, each with whether it was rendered from a chart or given as Helm's output. */
   readonly fromHelm?: ReadonlyMap<KubeObject, "chart" | "output">;
   /**
-   * The objects of the charts, also those that a later file replaces. Without a chart, these are the objects that
-   * follow a `# Source:` comment.
+   * The objects of the charts' templates, also those that a later file replaces. Without a chart, these are the objects
+   * that follow the `# Source:` comment of a template.
    */
   readonly rendered?: readonly KubeObject[];
   /** Whether there is a chart, and it was given no values. */
@@ -82,8 +82,8 @@ export async function acceptSources<Source extends ManifestSource>(
       const object = accept(given.object, rules, findings, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
       const origin = originsByFile.get(given.file);
-      // A directory may have other files beside Helm's output, and only Helm's objects have `isTemplate`.
-      if (origin !== undefined && given.isTemplate !== undefined) renderedBy[origin].push(object);
+      // A directory may have other files beside Helm's output, so the file alone does not decide.
+      if (origin !== undefined && given.isTemplate) renderedBy[origin].push(object);
       const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
       const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;
       const earlier = byName.get(key);

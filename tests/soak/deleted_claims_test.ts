@@ -1,6 +1,6 @@
 /**
- * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, moves or shrinks each
- * of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose
+ * Each seed draws a chart with claims and StatefulSets, and a next version that keeps, drops, renames, moves or shrinks
+ * each of them. Somebody may orphan a workload's pods in between. Helm installs and upgrades it in Kubernetes, whose
  * controllers and garbage collector decide which claims go. From the dump before the upgrade, `bench` and the survey
  * must name those claims and no others, and the verdict must not contradict what runs afterwards. A survey of the dump
  * alone must name each claim that somebody has deleted already.

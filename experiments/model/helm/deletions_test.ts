@@ -153,6 +153,17 @@ Deno.test("neither a copied comment, a shared directory nor a hook keeps a claim
   assert.deepEqual(await deletedBy(joined([objectsWithCharts("all.yaml", output(web)), plain()], [])), named);
 });
 
+Deno.test("a claim that has moved to a file is doubted if Helm's output names no release", async () => {
+  const files = {
+    "app.yaml": `# Source: app/templates/all.yaml\n${JSON.stringify(workload("Deployment", "site", 1, requesting(1)))}`,
+    "claim.yaml": [withMetadata(claim, { labels: { ...labels, "app.kubernetes.io/instance": "other" } })],
+  };
+  const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
+  const outcome = await benchOn([node("a"), ...installed(web, claim)], add, files);
+  assert.match(`${answerIn(outcome).lostData}`, /may delete these claims: persistentvolumeclaim\/data/);
+  assert.match(outcome.html, /Not every loss of data is noticed/);
+});
+
 Deno.test("a hook neither hides the release nor keeps a claim", async () => {
   const hook = { "helm.sh/hook": "pre-upgrade" };
   const site = workload("Deployment", "site", 1, requesting(1));

@@ -35,7 +35,12 @@ export function releaseIn(
   cluster: readonly KubeObject[],
   { pods }: ClusterContents,
 ): Release {
-  const given = read.map(({ object }) => object);
+  const renderedNames = new Set(rendered.filter((each) => !isHook(each)).map(nameOf));
+  // Helm deletes a claim that the chart drops, even if another file states it.
+  const isMovedOut = (object: KubeObject) =>
+    object.kind === "PersistentVolumeClaim" && rendered.length > 0 && !isHook(object) &&
+    !renderedNames.has(nameOf(object));
+  const given = read.map(({ object }) => object).filter((each) => !isMovedOut(each));
   const objects = given.filter((each) => fromHelm.has(each) || isRenderedByHelm(each) || isHook(each));
   const isRendered = fromHelm.values().some((origin) => origin === "chart");
   const workloads = given.filter((each) => podPartOf(each) !== undefined && !isHook(each));
@@ -60,10 +65,6 @@ export function releaseIn(
   const skipped = read.filter(({ object, isTemplate }) =>
     object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
   );
-  // Helm deletes a claim that the chart drops, even if another file states it.
-  const renderedNames = new Set(rendered.filter((each) => !isHook(each)).map(nameOf));
-  const isMovedOut = (object: KubeObject) =>
-    object.kind === "PersistentVolumeClaim" && renderedNames.size > 0 && !renderedNames.has(nameOf(object));
   const isSameChart = (object: KubeObject) =>
     chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
@@ -76,7 +77,7 @@ export function releaseIn(
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
-    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
+    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
   };
 }
 
