@@ -82,7 +82,7 @@ export async function acceptSources<Source extends ManifestSource>(
       const object = accept(given.object, rules, findings, isUpgrade ? "upgrade" : "install");
       if (object === null) return;
       const origin = originsByFile.get(given.file);
-      // A directory may have other files beside Helm's output, so the file alone does not decide.
+      // A directory may have other files beside Helm's output, and a release does not track the objects of `crds`.
       if (origin !== undefined && given.isTemplate) renderedBy[origin].push(object);
       const { "helm.sh/hook": events, "helm.sh/hook-weight": weight } = object.metadata?.annotations ?? {};
       const key = `${groupOf(object)} ${nameOf(object)} ${keepsEachHook && events ? [events, weight] : ""}`;

@@ -11,7 +11,7 @@ import { ownerNamesOf, ownerText } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { isHook } from "./hooks.ts";
-import { ownerOf, type Release } from "./releases.ts";
+import { isKept, ownerOf, type Release } from "./releases.ts";
 
 /** @param cluster the objects of the dump, which have the annotations that a stand-in in `contents` lacks */
 export function deletionRemarks(release: Release, contents: ClusterContents, cluster: readonly KubeObject[]): Remark[] {
@@ -57,7 +57,7 @@ function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[])
   const isOwn = (owner: ReturnType<typeof ownerOf>) =>
     owner?.name === release.name && owner?.namespace === release.namespace;
   if (installed.map(ownerOf).some(isOwn)) return new Set();
-  const lacking = new Set(installed.map(nameOf)).difference(
+  const lacking = new Set(installed.filter((each) => !isKept(each)).map(nameOf)).difference(
     new Set([...release.objects].filter((each) => !isHook(each)).map(nameOf)),
   );
   return new Set(claimsGoingWith(lacking, objects).map(nameOf));

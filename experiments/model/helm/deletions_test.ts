@@ -9,7 +9,7 @@ import { joined } from "../../input/sources.ts";
 import { uncheckedInput } from "../../input/testing.ts";
 import type { SourceObjects } from "../../input/types.ts";
 import { contentsOf } from "../contents.ts";
-import { releaseIn } from "./releases.ts";
+import { type Release, releaseIn } from "./releases.ts";
 import { withMetadata } from "./testing.ts";
 
 const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
@@ -139,16 +139,18 @@ Deno.test("neither a copied comment, a shared directory nor a hook keeps a claim
   const output = (...objects: KubeObject[]) =>
     objects.map((each) => `---\n# Source: app/templates/all.yaml\n${JSON.stringify(each)}\n`).join("");
   const chart = (...objects: KubeObject[]) => ({ ...objectsWithCharts("app", output(...objects)), isRendered: true });
-  async function deletedBy(...parts: SourceObjects[]): Promise<string[]> {
+  async function releaseOf(...parts: SourceObjects[]): Promise<Release> {
     const sources = parts.map((read, i) => ({ name: `${i}`, text: "", read }));
     const input = await acceptSources(sources, ({ read }) => Promise.resolve(read), {}, { isUpgrade: true });
-    return [...releaseIn(input, { releaseName: "shop" }, cluster, contentsOf(uncheckedInput(cluster))).deleted];
+    return releaseIn(input, { releaseName: "shop" }, cluster, contentsOf(uncheckedInput(cluster)));
   }
+  const deletedBy = async (...parts: SourceObjects[]) => [...(await releaseOf(...parts)).deleted];
   const copy = () => objectsWithCharts("claim.yaml", output(claim));
   const plain = () => objectsWithCharts("claim.yaml", JSON.stringify(claim));
   const hook = withMetadata(claim, { annotations: { "helm.sh/hook": "pre-upgrade" } });
   assert.deepEqual(await deletedBy(copy(), chart(web, claim)), []);
   assert.deepEqual(await deletedBy(copy(), chart(web)), named);
+  assert.equal((await releaseOf(copy(), chart(web))).objects.size, 2, "it may be from the output of another chart");
   assert.deepEqual(await deletedBy(chart(web, hook), plain()), named);
   assert.deepEqual(await deletedBy(joined([objectsWithCharts("all.yaml", output(web)), plain()], [])), named);
 });
@@ -161,7 +163,13 @@ Deno.test("a claim that has moved to a file is doubted if Helm's output names no
   const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
   const outcome = await benchOn([node("a"), ...installed(web, claim)], add, files);
   assert.match(`${answerIn(outcome).lostData}`, /may delete these claims: persistentvolumeclaim\/data/);
-  assert.match(outcome.html, /Not every loss of data is noticed/);
+  const kept = withMetadata(claim, { annotations: { ...annotations, "helm.sh/resource-policy": "keep" } });
+  assert.equal(answerIn(await benchOn([node("a"), ...installed(web), kept], add, files)).lostData, undefined);
+});
+
+Deno.test("the page of an answer says that losses of data can go unnoticed", async () => {
+  const { html } = await benchOn([node("a")], (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": [web] });
+  assert.match(html, /Not every loss of data is noticed/);
 });
 
 Deno.test("a hook neither hides the release nor keeps a claim", async () => {

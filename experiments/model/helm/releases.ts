@@ -20,7 +20,10 @@ export interface Release {
   readonly isInstalled: boolean;
   /** Whether the labels of the cluster's workloads fail to show that they come from this version of the chart. */
   readonly changesChart: boolean;
-  /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
+  /**
+   * The application's objects that come from Helm, with the hooks. There are none if it is no release. A claim that
+   * stands beside Helm's output without a `# Source:` comment is not among them.
+   */
   readonly objects: ReadonlySet<KubeObject>;
   /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
   readonly skippedIfPresent: ReadonlySet<KubeObject>;
@@ -35,12 +38,7 @@ export function releaseIn(
   cluster: readonly KubeObject[],
   { pods }: ClusterContents,
 ): Release {
-  const renderedNames = new Set(rendered.filter((each) => !isHook(each)).map(nameOf));
-  // Helm deletes a claim that the chart drops, even if another file states it.
-  const isMovedOut = (object: KubeObject) =>
-    object.kind === "PersistentVolumeClaim" && rendered.length > 0 && !isHook(object) &&
-    !renderedNames.has(nameOf(object));
-  const given = read.map(({ object }) => object).filter((each) => !isMovedOut(each));
+  const given = read.map(({ object }) => object);
   const objects = given.filter((each) => fromHelm.has(each) || isRenderedByHelm(each) || isHook(each));
   const isRendered = fromHelm.values().some((origin) => origin === "chart");
   const workloads = given.filter((each) => podPartOf(each) !== undefined && !isHook(each));
@@ -60,11 +58,15 @@ export function releaseIn(
     return owner?.namespace === namespace && owner.name === name && !isDerived(each);
   });
   const running = new Set(pods.map(({ owner }) => ownerText(owner)));
-  const isKept = ({ metadata }: KubeObject) => metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
   const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
   const skipped = read.filter(({ object, isTemplate }) =>
     object.kind === "CustomResourceDefinition" && fromHelm.has(object) && !isTemplate
   );
+  const renderedNames = new Set(rendered.filter((each) => !isHook(each)).map(nameOf));
+  // Helm deletes a claim that the chart drops, even if another file states it.
+  const isMovedOut = (object: KubeObject) =>
+    object.kind === "PersistentVolumeClaim" && rendered.length > 0 && !isHook(object) &&
+    !renderedNames.has(nameOf(object));
   const isSameChart = (object: KubeObject) =>
     chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
@@ -75,9 +77,10 @@ export function releaseIn(
     isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
     isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
-    objects: new Set(objects),
+    // Beside a chart, such a claim may belong to the output of another chart, whose hooks must not rely on it.
+    objects: new Set(objects.filter((each) => isRendered || !isMovedOut(each))),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
-    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each)).map(nameOf))),
+    deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
   };
 }
 
@@ -86,6 +89,11 @@ export function ownerOf({ metadata }: KubeObject): { readonly name: string; read
   const name = metadata?.annotations?.["meta.helm.sh/release-name"];
   const namespace = metadata?.annotations?.["meta.helm.sh/release-namespace"] ?? "";
   return name === undefined ? undefined : { name, namespace };
+}
+
+/** Returns whether Helm leaves an object in the cluster when its chart no longer has it. */
+export function isKept({ metadata }: KubeObject): boolean {
+  return metadata?.annotations?.["helm.sh/resource-policy"] === "keep";
 }
 
 export function hasHelmLabel({ metadata }: KubeObject): boolean {
