@@ -58,7 +58,7 @@ function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[])
     owner?.name === release.name && owner?.namespace === release.namespace;
   if (installed.map(ownerOf).some(isOwn)) return new Set();
   const lacking = new Set(installed.filter((each) => !isKept(each)).map(nameOf)).difference(
-    new Set([...release.objects].filter((each) => !isHook(each)).map(nameOf)),
+    new Set([...release.objects].filter((each) => !isHook(each)).map(nameOf)).difference(release.claimsOutsideChart),
   );
   return new Set(claimsGoingWith(lacking, objects).map(nameOf));
 }

@@ -9,7 +9,7 @@ import { joined } from "../../input/sources.ts";
 import { uncheckedInput } from "../../input/testing.ts";
 import type { SourceObjects } from "../../input/types.ts";
 import { contentsOf } from "../contents.ts";
-import { type Release, releaseIn } from "./releases.ts";
+import { releaseIn } from "./releases.ts";
 import { withMetadata } from "./testing.ts";
 
 const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
@@ -139,18 +139,16 @@ Deno.test("neither a copied comment, a shared directory nor a hook keeps a claim
   const output = (...objects: KubeObject[]) =>
     objects.map((each) => `---\n# Source: app/templates/all.yaml\n${JSON.stringify(each)}\n`).join("");
   const chart = (...objects: KubeObject[]) => ({ ...objectsWithCharts("app", output(...objects)), isRendered: true });
-  async function releaseOf(...parts: SourceObjects[]): Promise<Release> {
+  async function deletedBy(...parts: SourceObjects[]): Promise<string[]> {
     const sources = parts.map((read, i) => ({ name: `${i}`, text: "", read }));
     const input = await acceptSources(sources, ({ read }) => Promise.resolve(read), {}, { isUpgrade: true });
-    return releaseIn(input, { releaseName: "shop" }, cluster, contentsOf(uncheckedInput(cluster)));
+    return [...releaseIn(input, { releaseName: "shop" }, cluster, contentsOf(uncheckedInput(cluster))).deleted];
   }
-  const deletedBy = async (...parts: SourceObjects[]) => [...(await releaseOf(...parts)).deleted];
   const copy = () => objectsWithCharts("claim.yaml", output(claim));
   const plain = () => objectsWithCharts("claim.yaml", JSON.stringify(claim));
   const hook = withMetadata(claim, { annotations: { "helm.sh/hook": "pre-upgrade" } });
   assert.deepEqual(await deletedBy(copy(), chart(web, claim)), []);
   assert.deepEqual(await deletedBy(copy(), chart(web)), named);
-  assert.equal((await releaseOf(copy(), chart(web))).objects.size, 2, "it may be from the output of another chart");
   assert.deepEqual(await deletedBy(chart(web, hook), plain()), named);
   assert.deepEqual(await deletedBy(joined([objectsWithCharts("all.yaml", output(web)), plain()], [])), named);
 });
@@ -165,6 +163,17 @@ Deno.test("a claim that has moved to a file is doubted if Helm's output names no
   assert.match(`${answerIn(outcome).lostData}`, /may delete these claims: persistentvolumeclaim\/data/);
   const kept = withMetadata(claim, { annotations: { ...annotations, "helm.sh/resource-policy": "keep" } });
   assert.equal(answerIn(await benchOn([node("a"), ...installed(web), kept], add, files)).lostData, undefined);
+});
+
+Deno.test("a hook cannot mount a claim of Helm's output that has lost its comments", async () => {
+  const metadata = { labels, annotations: { "helm.sh/hook": "pre-install" } };
+  const files = {
+    "a.yaml": `# Source: app/templates/all.yaml\n${JSON.stringify(withMetadata(web, { labels }))}`,
+    "b.yaml": [withMetadata(claim, { labels }), objectOf("v1", "Pod", "migrate", { metadata, spec: mounting })],
+  };
+  const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
+  const { remarks } = answerIn(await benchOn([node("a")], add, files));
+  assert.ok(remarks.some(({ code }) => code === "needed-before-creation"));
 });
 
 Deno.test("the page of an answer says that losses of data can go unnoticed", async () => {

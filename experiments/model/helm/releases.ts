@@ -20,11 +20,10 @@ export interface Release {
   readonly isInstalled: boolean;
   /** Whether the labels of the cluster's workloads fail to show that they come from this version of the chart. */
   readonly changesChart: boolean;
-  /**
-   * The application's objects that come from Helm, with the hooks. There are none if it is no release. A claim that
-   * stands beside Helm's output without a `# Source:` comment is not among them.
-   */
+  /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
   readonly objects: ReadonlySet<KubeObject>;
+  /** The names of the application's claims that are neither hooks nor in a template, if any template is known. */
+  readonly claimsOutsideChart: ReadonlySet<string>;
   /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
   readonly skippedIfPresent: ReadonlySet<KubeObject>;
   /** The names of the cluster's objects that an upgrade deletes, because the chart no longer has them. */
@@ -77,8 +76,8 @@ export function releaseIn(
     isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
     isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
-    // Beside a chart, such a claim may belong to the output of another chart, whose hooks must not rely on it.
-    objects: new Set(objects.filter((each) => isRendered || !isMovedOut(each))),
+    objects: new Set(objects),
+    claimsOutsideChart: new Set(given.filter(isMovedOut).map(nameOf)),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
     deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
   };
