@@ -70,6 +70,7 @@ const deletionsByUpdate: ReadonlySet<string> = new Set<Remark["code"]>([
   "hook-claim-deleted",
   "claim-scaled-away",
   "release-unrecognized",
+  "claim-outside-chart",
 ]);
 
 /** Returns whether a remark names claims that may be deleted with their data. */

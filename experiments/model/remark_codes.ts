@@ -131,6 +131,8 @@ export type PlainCode =
   | "hook-claim-deleted"
   | "stateful-hook-recreated"
   | "release-unrecognized"
+  | "claim-outside-chart"
+  | "claim-taken-to-stay"
   // Custom resources
   | "custom-refused"
   | "crd-never-created"

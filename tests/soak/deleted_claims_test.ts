@@ -166,7 +166,7 @@ async function askWithOutputOfHelm(
 }
 
 function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
-  const codes = ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "claim-made-again"];
+  const codes = ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "claim-made-again", "claim-outside-chart"];
   return claimsIn(remarks.filter(({ code }) => codes.includes(code)).flatMap(({ objects }) => objects));
 }
 
@@ -221,7 +221,9 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     if (verdict === (broken.has(each.namespace) ? "fits" : "does not fit")) complain("it", new Set([outcome]));
     for (const [command, named] of Object.entries(warnings)) {
       complain(`${command} misses`, lost.difference(each.undecided).difference(named));
-      complain(`${command} wrongly names`, named.difference(lost).difference(each.undecided));
+      // A dump does not show what becomes of a claim in a file of its own, so an answer may doubt one that stays.
+      const excused = each.undecided.union(namesOf(each.moved));
+      complain(`${command} wrongly names`, named.difference(lost).difference(excused));
     }
     // A dump that lacks a kind may hide the loss of a mounted claim, and the answer must then name that kind.
     const mounted = claimsIn(own.filter((one): one is Pod => one.kind === "Pod").flatMap(claimKeysOf));

@@ -478,6 +478,14 @@ const plainSentences: Record<PlainCode, Sentence> = {
   "stateful-hook-recreated": listing(
     "Helm deletes these hooks, and they may get new, empty claims. Whether those get volumes is not checked",
   ),
+  "claim-outside-chart": withAdvice(
+    listing("The chart lacks these claims. Helm deletes them with their data if helm get manifest lists them"),
+    "To keep a claim, annotate it with helm.sh/resource-policy=keep, both in the cluster and in any file that states it.",
+  ),
+  "claim-taken-to-stay": withAdvice(
+    listing("These claims are taken to stay, because their annotations do not name the release"),
+    "Helm deletes them all the same if helm get manifest lists them.",
+  ),
   "release-unrecognized": withAdvice(
     listing(
       "The manifests' labels name no release that is installed in their namespace. If they upgrade one, Helm may delete these claims",

@@ -22,8 +22,8 @@ export interface Release {
   readonly changesChart: boolean;
   /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
   readonly objects: ReadonlySet<KubeObject>;
-  /** The names of the application's claims that are neither hooks nor in a template, if any template is known. */
-  readonly claimsOutsideChart: ReadonlySet<string>;
+  /** The application's claims that are neither hooks nor in a template, by name, if any template is known. */
+  readonly claimsOutsideChart: ReadonlyMap<string, KubeObject>;
   /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
   readonly skippedIfPresent: ReadonlySet<KubeObject>;
   /** The names of the cluster's objects that an upgrade deletes, because the chart no longer has them. */
@@ -77,7 +77,7 @@ export function releaseIn(
     isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
-    claimsOutsideChart: new Set(given.filter(isMovedOut).map(nameOf)),
+    claimsOutsideChart: new Map(given.filter(isMovedOut).map((each) => [nameOf(each), each])),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
     deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
   };
@@ -102,6 +102,11 @@ export function hasHelmLabel({ metadata }: KubeObject): boolean {
 /** Returns the release that an object's labels name, if Helm manages it. */
 export function managingReleaseOf(object: KubeObject): string | undefined {
   return hasHelmLabel(object) ? object.metadata?.labels?.["app.kubernetes.io/instance"] : undefined;
+}
+
+/** Returns whether an object has the labels that a chart gives to the objects of a release. */
+export function hasLabelsOf({ name }: Release, object: KubeObject): boolean {
+  return (hasHelmLabel(object) || chartOf(object) !== undefined) && labelledReleaseOf(object) === name;
 }
 
 /** Only workloads count, and only if they agree, because a label such as `release: prometheus` may be for a selector. */

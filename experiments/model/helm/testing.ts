@@ -11,7 +11,7 @@ export function releaseWith(objects: readonly KubeObject[], fields: Partial<Rele
     isInstalled: false,
     changesChart: false,
     objects: new Set(objects),
-    claimsOutsideChart: new Set(),
+    claimsOutsideChart: new Map(),
     skippedIfPresent: new Set(),
     deleted: new Set(),
     ...fields,

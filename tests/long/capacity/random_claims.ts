@@ -38,6 +38,7 @@ const claimSpec = {
   resources: { requests: { storage: "1Gi" } },
 };
 const resourcePolicy = "helm.sh/resource-policy";
+const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 function withPolicy(object: KubeObject, policy: string | undefined): KubeObject {
   const annotations = policy === undefined ? {} : { annotations: { [resourcePolicy]: policy } };
@@ -66,12 +67,16 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
     "unannotated",
     "claim deleted",
     "orphaned",
+    "disowned",
+    "kept by an earlier file",
   );
   // Helm would wait for good to delete a hook that a pod mounts.
   const hookChange = edit === "claim deleted" ? [] : ["made a hook" as const];
   // Orphans stay for good unless a workload of the next version adopts them.
   const change = edit === "orphaned"
     ? "kept"
+    : edit === "disowned" || edit === "kept by an earlier file"
+    ? "moved"
     : choose("kept", "dropped", "dropped", "renamed", "unmounted", "moved", "moved", ...hookChange);
   const isMounted = edit === "claim deleted" || edit === "orphaned" ||
     change !== "made a hook" && choose(true, true, false);
@@ -95,6 +100,7 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
   const first = `${name}-files`;
   const second = `${name}-next`;
   const installed = [claim(first), ...deployment(first)];
+  const inFile = objectOf("v1", "PersistentVolumeClaim", first, { spec: claimSpec });
   const versions = {
     kept: installed,
     dropped: [],
@@ -107,10 +113,15 @@ function statedClaimOf(choose: Choose, namespace: string, name: string): Part {
     description: `${name}: a claim, policy ${policy}, edit ${edit}, ${change}`,
     installed,
     upgraded: versions[change],
-    moved: change === "moved" ? [objectOf("v1", "PersistentVolumeClaim", first, { spec: claimSpec })] : [],
+    moved: change === "moved" ? [inFile] : [],
     async edit(kubectl) {
       await editInCommon(kubectl, edit, `pvc/${first}`, first);
       if (edit === "orphaned") await kubectl("delete", "deploy", name, "--cascade=orphan");
+      const annotate = (...changes: string[]) => kubectl("annotate", "--overwrite", `pvc/${first}`, ...changes);
+      if (edit === "disowned") await annotate("meta.helm.sh/release-name-", "meta.helm.sh/release-namespace-");
+      if (edit !== "kept by an earlier file") return;
+      // The next `kubectl apply` removes what the last one has stated.
+      await annotate(`${resourcePolicy}=keep`, `${lastApplied}=${JSON.stringify(withPolicy(inFile, "keep"))}`);
     },
     undecided: new Set(edit === "claim deleted" && change !== "kept" ? [first] : []),
   };
