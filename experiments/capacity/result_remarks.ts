@@ -119,7 +119,8 @@ function unreadyPodRemarks({ contents, applied }: CapacityScenario): Remark[] {
 
 /** Returns whether a remark limits a fit so much that the text keeps it beside the verdict. */
 export function limitsFit(remark: { readonly code: string }): boolean {
-  return assumesStorage(remark) || remark.code === "recovery-unchecked" || isDeletionByUpdate(remark);
+  return assumesStorage(remark) || ["recovery-unchecked", "claim-taken-to-stay"].includes(remark.code) ||
+    isDeletionByUpdate(remark);
 }
 
 function controlPlaneRemarks({ contents, removedNodes }: CapacityScenario): Remark[] {

@@ -71,6 +71,7 @@ const deletionsByUpdate: ReadonlySet<string> = new Set<Remark["code"]>([
   "claim-scaled-away",
   "release-unrecognized",
   "claim-outside-chart",
+  "claim-may-lose-policy",
 ]);
 
 /** Returns whether a remark names claims that may be deleted with their data. */

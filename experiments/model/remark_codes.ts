@@ -132,6 +132,7 @@ export type PlainCode =
   | "stateful-hook-recreated"
   | "release-unrecognized"
   | "claim-outside-chart"
+  | "claim-may-lose-policy"
   | "claim-taken-to-stay"
   // Custom resources
   | "custom-refused"

@@ -94,13 +94,18 @@ export async function readForCluster(
 
 function uncheckedOf(dump: Input, { nodes }: ClusterContents, remarks: readonly Remark[]): Omission[] {
   const omissions = remarks.filter((each) => each.verdict === "fits" && limitsFit(each)).map((each) => ({
-    topic: assumesStorage(each) ? "storage that the input does not show" : "the recovery of unready pods",
+    topic: topicOf(each),
     sentence: sentenceOf(each),
   }));
   const rules = unreadRulesOf(dump);
   if (rules !== undefined) omissions.push({ topic: "quotas, limits or classes that the input lacks", sentence: rules });
   inferredVersionOf(nodes, (sentence) => omissions.push({ topic: "your exact version of Kubernetes", sentence }));
   return omissions;
+}
+
+function topicOf(remark: Remark): string {
+  if (assumesStorage(remark)) return "storage that the input does not show";
+  return remark.code === "claim-taken-to-stay" ? "whether Helm keeps the claims" : "the recovery of unready pods";
 }
 
 async function remarksOf(installation: Installation, before: ClusterContents): Promise<Remark[]> {

@@ -161,13 +161,23 @@ async function askWithOutputOfHelm(
   const { success, stdout, stderr } = await helmCommand(scratch.root, "/dev/null", args).output();
   assert.ok(success, `${namespace}: ${new TextDecoder().decode(stderr)}`);
   const output = new TextDecoder().decode(stdout);
-  const files = new Map([["output.yaml", output], ["claims.yaml", manifestText(moved)]]);
+  const comment = each.isCopied ? "# Source: app/templates/all.yaml\n" : "";
+  const files = new Map([["output.yaml", output], ["claims.yaml", comment + manifestText(moved)]]);
   return await ask({ add: [scratch.write(moved.length > 0 ? files : output)], namespace }, dump, scratch);
 }
 
-function claimsNamedIn({ remarks }: CapacityAnswer): Set<string> {
-  const codes = ["claim-deleted", "hook-claim-deleted", "claim-scaled-away", "claim-made-again", "claim-outside-chart"];
-  return claimsIn(remarks.filter(({ code }) => codes.includes(code)).flatMap(({ objects }) => objects));
+/** @param excused the claims that stay, but that an answer may doubt */
+function claimsNamedIn(
+  { remarks }: CapacityAnswer,
+  lost: ReadonlySet<string>,
+  excused: ReadonlySet<string>,
+): Set<string> {
+  const namedBy = (...codes: string[]) =>
+    claimsIn(remarks.filter(({ code }) => codes.includes(code)).flatMap(({ objects }) => objects));
+  return namedBy("claim-deleted", "hook-claim-deleted", "claim-scaled-away", "claim-made-again")
+    .union(namedBy("claim-outside-chart", "claim-may-lose-policy").difference(excused))
+    // An answer that has not recognized the release also names claims that stay.
+    .union(namedBy("release-unrecognized").intersection(lost));
 }
 
 /** Returns the claims of whose loss the survey warns, or null if it ends without a report because pods do not start. */
@@ -206,14 +216,12 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     if (ofSurvey === null) withoutReport++;
     if (ofSurvey === null && verdict === "fits") complain("the survey", new Set(["has no report"]));
     const ofOutput = await askWithOutputOfHelm(each, own, scratch);
-    // An answer that has not recognized the release also names claims that stay.
-    const doubted = claimsIn(
-      ofOutput.remarks.flatMap(({ code, objects }) => code === "release-unrecognized" ? objects : []),
-    );
+    // A dump does not show what becomes of a claim in its own file, so an answer may doubt one that stays.
+    const movedAndKept = namesOf(each.moved).difference(lost);
     const warnings = {
-      bench: claimsNamedIn(answer),
-      "bench with the output of Helm": claimsNamedIn(ofOutput).union(doubted.intersection(lost)),
-      ...ofSurvey && { survey: ofSurvey },
+      bench: claimsNamedIn(answer, lost, movedAndKept),
+      "bench with the output of Helm": claimsNamedIn(ofOutput, lost, movedAndKept),
+      ...ofSurvey && { survey: ofSurvey.difference(movedAndKept) },
     };
     for (const { code } of answer.remarks) codes.add(code);
     const outcome = `${broken.has(each.namespace) ? "fails" : "runs"} in Kubernetes: ${verdict}`;
@@ -221,9 +229,7 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
     if (verdict === (broken.has(each.namespace) ? "fits" : "does not fit")) complain("it", new Set([outcome]));
     for (const [command, named] of Object.entries(warnings)) {
       complain(`${command} misses`, lost.difference(each.undecided).difference(named));
-      // A dump does not show what becomes of a claim in a file of its own, so an answer may doubt one that stays.
-      const excused = each.undecided.union(namesOf(each.moved));
-      complain(`${command} wrongly names`, named.difference(lost).difference(excused));
+      complain(`${command} wrongly names`, named.difference(lost).difference(each.undecided));
     }
     // A dump that lacks a kind may hide the loss of a mounted claim, and the answer must then name that kind.
     const mounted = claimsIn(own.filter((one): one is Pod => one.kind === "Pod").flatMap(claimKeysOf));
@@ -239,7 +245,7 @@ testWith([...upstreamPrograms(), "kubectl"], "an answer names the claims that an
         : isNamed
         ? new Set<string>()
         : hidden;
-      complain(`without any ${kind}, bench misses`, missed.difference(claimsNamedIn(partial)));
+      complain(`without any ${kind}, bench misses`, missed.difference(claimsNamedIn(partial, lost, movedAndKept)));
     }
     const { findings } = await surveyOf([], { dump: own, only: ["installation"] });
     const errors = findings.filter(({ cause, severity }) => cause === "data not persistent" && severity === "error");

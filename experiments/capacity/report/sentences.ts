@@ -469,7 +469,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "claim-deleted": withAdvice(
     listing("Helm deletes these claims if the chart no longer has them or their owner, and their data may be lost"),
-    "To keep a claim from volumeClaimTemplates, first set its StatefulSet's whenDeleted to Retain in the cluster, and remove any ownerReferences that the claim still has. Annotate any other claim with helm.sh/resource-policy=keep.",
+    "To keep a claim, first annotate it in the cluster with helm.sh/resource-policy=keep. For a claim from volumeClaimTemplates, instead set its StatefulSet's whenDeleted to Retain in the cluster, and remove any ownerReferences that the claim still has.",
   ),
   "hook-claim-deleted": withAdvice(
     listing("Helm deletes these claims because they or their owners are hooks, and their data may be lost"),
@@ -479,12 +479,16 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "Helm deletes these hooks, and they may get new, empty claims. Whether those get volumes is not checked",
   ),
   "claim-outside-chart": withAdvice(
-    listing("The chart lacks these claims. Helm deletes them with their data if helm get manifest lists them"),
-    "To keep a claim, annotate it with helm.sh/resource-policy=keep, both in the cluster and in any file that states it.",
+    listing("If the new chart lacks these claims and helm get manifest lists them, Helm deletes them with their data"),
+    "To keep a claim, first annotate it with helm.sh/resource-policy=keep, in the cluster and in any file that states it. If the chart has the claim, give the chart instead of its output.",
+  ),
+  "claim-may-lose-policy": withAdvice(
+    listing("If applying their files removes helm.sh/resource-policy=keep from these claims, Helm may delete them"),
+    "Add that annotation to the files.",
   ),
   "claim-taken-to-stay": withAdvice(
-    listing("These claims are taken to stay, because their annotations do not name the release"),
-    "Helm deletes them all the same if helm get manifest lists them.",
+    listing("These claims are taken to stay"),
+    "Helm deletes any that helm get manifest lists and the new chart lacks.",
   ),
   "release-unrecognized": withAdvice(
     listing(

@@ -6,13 +6,12 @@ import type { StatefulSet } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { nameOf, ofKind } from "../../objects/objects.ts";
 import { ownerNamesOf, ownerText } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
 import { type Remark, remarkOn } from "../remark.ts";
 import { isHook } from "./hooks.ts";
-import { namesUsedBy } from "./prerequisites.ts";
-import { hasLabelsOf, isKept, ownerOf, type Release } from "./releases.ts";
+import { isKept, isOfReleaseIn, isOwnedBy, type Release } from "./releases.ts";
 
 /** @param cluster the objects of the dump, which have the annotations that a stand-in in `contents` lacks */
 export function deletionRemarks(release: Release, contents: ClusterContents, cluster: readonly KubeObject[]): Remark[] {
@@ -22,32 +21,6 @@ export function deletionRemarks(release: Release, contents: ClusterContents, clu
     ...remarkOn("fits", "taken-as-deleted", release.isRendered ? release.deleted : []),
     ...remarkOn("fits", "claim-deleted", new Set(claims.map(nameOf))),
     ...remarkOn("fits", "release-unrecognized", claimsOfOtherReleases(release, cluster)),
-    ...outsideClaimRemarks(release, cluster, new Set(claims.map(nameOf))),
-  ];
-}
-
-/**
- * Helm deletes by its own record of the release, which a dump lacks, and people remove a claim's annotations in the
- * belief that this saves it. So this names the application's claims that the chart lacks and that seem to stay. It
- * doubts those that may have been in the chart, because a file states them or their labels name the release.
- */
-function outsideClaimRemarks(release: Release, cluster: readonly KubeObject[], deleted: ReadonlySet<string>): Remark[] {
-  if (!release.isInstalled || release.objects.size === 0) return [];
-  const { claimsOutsideChart: stated, objects } = release;
-  const mounted = new Set([...objects].flatMap(namesUsedBy)).difference(new Set([...objects].map(nameOf)));
-  const outside = ofKind(cluster, "PersistentVolumeClaim").filter((claim) => {
-    const name = nameOf(claim);
-    // Applying a file that lacks the policy may remove it from the claim.
-    const isSafe = isKept(claim) && isKept(stated.get(name) ?? claim);
-    return (stated.has(name) || mounted.has(name) && !isOwnedBy(release, claim)) && !deleted.has(name) && !isSafe;
-  });
-  const { doubted = [], other = [] } = Object.groupBy(
-    outside,
-    (claim) => stated.has(nameOf(claim)) || hasLabelsOf(release, claim) ? "doubted" : "other",
-  );
-  return [
-    ...remarkOn("unknown", "claim-outside-chart", doubted.map(nameOf)),
-    ...remarkOn("fits", "claim-taken-to-stay", other.map(nameOf)),
   ];
 }
 
@@ -76,11 +49,7 @@ export function deletedHookRemarks(
  */
 function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[]): Set<string> {
   if (release.isRendered || release.objects.size === 0) return new Set();
-  // A chart may put its objects into another namespace than that of its release.
-  const installed = objects.filter((each) => {
-    const owner = ownerOf(each);
-    return owner !== undefined && [owner.namespace, namespaceOf(each)].includes(release.namespace);
-  });
+  const installed = objects.filter((each) => isOfReleaseIn(release.namespace, each));
   if (installed.some((each) => isOwnedBy(release, each))) return new Set();
   const lacking = new Set(installed.filter((each) => !isKept(each)).map(nameOf)).difference(
     new Set([...release.objects].filter((each) => !isHook(each)).map(nameOf))
@@ -89,16 +58,11 @@ function claimsOfOtherReleases(release: Release, objects: readonly KubeObject[])
   return new Set(claimsGoingWith(lacking, objects).map(nameOf));
 }
 
-function isOwnedBy({ name, namespace }: Release, object: KubeObject): boolean {
-  const owner = ownerOf(object);
-  return owner?.namespace === namespace && owner.name === name;
-}
-
 /**
  * A StatefulSet with `whenDeleted: Delete` owns its claims, so the garbage collector deletes them with it. One deleted
  * owner is enough here, because the dump may not show whether the others stay.
  */
-function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
+export function claimsGoingWith(deleted: ReadonlySet<string>, objects: readonly KubeObject[]): KubeObject[] {
   return ofKind(objects, "PersistentVolumeClaim")
     .filter((claim) => [nameOf(claim), ...ownerNamesOf(claim)].some((name) => deleted.has(name)));
 }

@@ -162,27 +162,8 @@ Deno.test("a claim that has moved to a file is doubted if Helm's output names no
   const outcome = await benchOn([node("a"), ...installed(web, claim)], add, files);
   assert.match(`${answerIn(outcome).lostData}`, /may delete these claims: persistentvolumeclaim\/data/);
   const kept = withMetadata(claim, { annotations: { ...annotations, "helm.sh/resource-policy": "keep" } });
-  assert.equal(answerIn(await benchOn([node("a"), ...installed(web), kept], add, files)).lostData, undefined);
-});
-
-Deno.test("a claim that the chart lacks is doubted unless it is annotated to be kept", async () => {
-  const user = workload("Deployment", "web", 1, mounting);
-  const keep = { annotations: { "helm.sh/resource-policy": "keep" } };
-  async function remarksOn(present: KubeObject, ...stated: KubeObject[]): Promise<string[]> {
-    const text = `# Source: app/templates/all.yaml\n${JSON.stringify(withMetadata(user, { labels }))}`;
-    const files = { "app.yaml": text, "claim.yaml": stated };
-    const add = (at: string) => ({ add: Object.keys(files).map((name) => `${at}/${name}`) });
-    const { remarks } = answerIn(await benchOn([node("a"), ...installed(user), present], add, files));
-    return remarks.filter(({ code }) => /^claim-(outside-chart|taken-to-stay)$/.test(code))
-      .map(({ verdict, objects }) => `${verdict}: ${objects}`);
-  }
-  const doubt = [`unknown: ${named}`];
-  assert.deepEqual(await remarksOn(claim), [`fits: ${named}`]);
-  assert.deepEqual(await remarksOn(claim, claim), doubt);
-  assert.deepEqual(await remarksOn(withMetadata(claim, { labels })), doubt);
-  assert.deepEqual(await remarksOn(withMetadata(claim, keep), claim), doubt);
-  assert.deepEqual(await remarksOn(withMetadata(claim, keep), withMetadata(claim, keep)), []);
-  assert.deepEqual(await remarksOn(withMetadata(claim, { labels, ...keep })), []);
+  const withKept = { ...files, "claim.yaml": [kept] };
+  assert.equal(answerIn(await benchOn([node("a"), ...installed(web), kept], add, withKept)).lostData, undefined);
 });
 
 Deno.test("a hook cannot mount a claim of Helm's output that has lost its comments", async () => {

@@ -2,6 +2,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import type { AcceptedInput } from "../../input/manifests.ts";
+import type { SourceObject } from "../../input/types.ts";
 import { nameOf, namespaceOf, podPartOf } from "../../objects/objects.ts";
 import { ownerText, templateHashLabel } from "../../objects/owners.ts";
 import type { ClusterContents } from "../contents.ts";
@@ -22,7 +23,7 @@ export interface Release {
   readonly changesChart: boolean;
   /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
   readonly objects: ReadonlySet<KubeObject>;
-  /** The application's claims that are neither hooks nor in a template, by name, if any template is known. */
+  /** The application's claims that are not hooks, and that the chart lacks or may lack, by name. */
   readonly claimsOutsideChart: ReadonlyMap<string, KubeObject>;
   /** The CRDs of a chart's directory `crds`, which `helm install` creates first, and `helm upgrade` ignores. */
   readonly skippedIfPresent: ReadonlySet<KubeObject>;
@@ -52,10 +53,9 @@ export function releaseIn(
   const isDerived = ({ kind, metadata }: KubeObject) =>
     Boolean(metadata?.ownerReferences?.length) ||
     kind === "ReplicaSet" && metadata?.labels?.[templateHashLabel] !== undefined;
-  const installed = objects.every(isHook) ? [] : cluster.filter((each) => {
-    const owner = ownerOf(each);
-    return owner?.namespace === namespace && owner.name === name && !isDerived(each);
-  });
+  const installed = objects.every(isHook)
+    ? []
+    : cluster.filter((each) => isOwnedBy({ name, namespace }, each) && !isDerived(each));
   const running = new Set(pods.map(({ owner }) => ownerText(owner)));
   const deletable = new Set(installed.filter((each) => !isKept(each)).map(nameOf));
   const skipped = read.filter(({ object, isTemplate }) =>
@@ -66,6 +66,14 @@ export function releaseIn(
   const isMovedOut = (object: KubeObject) =>
     object.kind === "PersistentVolumeClaim" && rendered.length > 0 && !isHook(object) &&
     !renderedNames.has(nameOf(object));
+  // A claim in a file without a workload may be a copy that has kept Helm's comment, or the output of one template.
+  const filesOfWorkloads = new Set(
+    read.filter(({ object }) => podPartOf(object) !== undefined).map(({ file }) => file),
+  );
+  const mayBeCopy = ({ object, file, isTemplate }: SourceObject) =>
+    object.kind === "PersistentVolumeClaim" && !isRendered && isTemplate && !isHook(object) &&
+    !filesOfWorkloads.has(file);
+  const outside = read.filter((each) => isMovedOut(each.object) || mayBeCopy(each));
   const isSameChart = (object: KubeObject) =>
     chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
@@ -77,7 +85,7 @@ export function releaseIn(
     isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
     changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
-    claimsOutsideChart: new Map(given.filter(isMovedOut).map((each) => [nameOf(each), each])),
+    claimsOutsideChart: new Map(outside.map(({ object }) => [nameOf(object), object])),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
     deleted: deletable.difference(new Set(given.filter((each) => !isHook(each) && !isMovedOut(each)).map(nameOf))),
   };
@@ -88,6 +96,17 @@ export function ownerOf({ metadata }: KubeObject): { readonly name: string; read
   const name = metadata?.annotations?.["meta.helm.sh/release-name"];
   const namespace = metadata?.annotations?.["meta.helm.sh/release-namespace"] ?? "";
   return name === undefined ? undefined : { name, namespace };
+}
+
+export function isOwnedBy({ name, namespace }: Pick<Release, "name" | "namespace">, object: KubeObject): boolean {
+  const owner = ownerOf(object);
+  return owner?.namespace === namespace && owner.name === name;
+}
+
+/** A chart may put its objects into another namespace than that of its release, so either one counts. */
+export function isOfReleaseIn(namespace: string, object: KubeObject): boolean {
+  const owner = ownerOf(object);
+  return owner !== undefined && [owner.namespace, namespaceOf(object)].includes(namespace);
 }
 
 /** Returns whether Helm leaves an object in the cluster when its chart no longer has it. */
@@ -106,7 +125,8 @@ export function managingReleaseOf(object: KubeObject): string | undefined {
 
 /** Returns whether an object has the labels that a chart gives to the objects of a release. */
 export function hasLabelsOf({ name }: Release, object: KubeObject): boolean {
-  return (hasHelmLabel(object) || chartOf(object) !== undefined) && labelledReleaseOf(object) === name;
+  return name !== undefined && (hasHelmLabel(object) || chartOf(object) !== undefined) &&
+    labelledReleaseOf(object) === name;
 }
 
 /** Only workloads count, and only if they agree, because a label such as `release: prometheus` may be for a selector. */

@@ -19,6 +19,7 @@ import { namesInUse, namesUsedBy, prerequisiteRemarks } from "../helm/prerequisi
 import { otherReleasesOf, type Release, releaseSecretOf } from "../helm/releases.ts";
 import { reusedValuesRemarks } from "../helm/reused_values.ts";
 import { sentFormsOf } from "../helm/sent_forms.ts";
+import { stayingClaimRemarks } from "../helm/staying_claims.ts";
 import { injectedFieldRemarks, injectionRemarks } from "../injection_doubts.ts";
 import type { RolloutPlan } from "../placement/rollouts.ts";
 import type { QuestionOptions } from "../question_options.ts";
@@ -260,6 +261,7 @@ export async function installApplication(
       ...prerequisiteRemarks(release, given, contents, present),
       ...remarkOn("fits", "deleted-keeps-room", lingering),
       ...deletionRemarks(release, contents, present),
+      ...stayingClaimRemarks(release, present),
       ...deletedHookRemarks(deletedHooks, presentNames, present),
       ...scaleDownRemarks({
         applied,

@@ -16,6 +16,8 @@ export interface ClaimsCase {
   readonly upgraded: readonly KubeObject[];
   /** The claims that the next version has left to a file of their own, which somebody applies before the upgrade. */
   readonly moved: readonly KubeObject[];
+  /** Whether that file has kept Helm's comment when it is given beside Helm's output. */
+  readonly isCopied: boolean;
   /** Changes the installed objects before the dump. */
   readonly edit: (kubectl: Kubectl) => Promise<void>;
   /**
@@ -25,7 +27,7 @@ export interface ClaimsCase {
   readonly undecided: ReadonlySet<string>;
 }
 
-type Part = Omit<ClaimsCase, "namespace">;
+type Part = Omit<ClaimsCase, "namespace" | "isCopied">;
 
 export const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "local", {
   provisioner: hostDrivers.unlimited,
@@ -242,6 +244,7 @@ export function claimsCaseOf(seed: number): ClaimsCase {
     installed: [web("web"), ...parts.flatMap(({ installed }) => installed)].map(labelled),
     upgraded: [web(choose("web", "site")), ...parts.flatMap(({ upgraded }) => upgraded)].map(labelled),
     moved: parts.flatMap(({ moved }) => moved),
+    isCopied: choose(false, true),
     async edit(kubectl) {
       for (const { edit } of parts) await edit(kubectl);
     },

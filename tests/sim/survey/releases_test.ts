@@ -67,6 +67,15 @@ Deno.test("a claim that goes with its deleted StatefulSet is a finding", async (
   assert.equal(await upgrade([...present, claim], app()), "");
 });
 
+Deno.test("a mounted claim that the chart lacks is listed as not covered", async () => {
+  const user = app({ pod: { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] } });
+  const dump = [...zonedNodes(3), ...installed(user), ...disk("ReadWriteMany")];
+  const settings = { dump, only: ["installation"], releaseName: "shop", resetValues: true };
+  const { overview } = await withChart(user, (path) => surveyOf([], { paths: [path], ...settings }));
+  assert.match(overview.omissions.join(), /whether Helm keeps the claims/);
+  assert.doesNotMatch(overview.omissions.join(), /unready pods/);
+});
+
 Deno.test("what Helm refuses is an error, and what it may refuse or reuse is a warning", async () => {
   assert.equal(await upgrade(installed(app()), app()), "");
   assert.match(await upgrade(installed(app()), app(), { releaseName: "other" }), /^error .*refuse to take over/);
