@@ -24,7 +24,10 @@ export const volumeBlocks: Cause = {
         return {
           severity: "warning",
           explanation: `Its pod stays Terminating on the lost node, and holds the ReadWriteOnce claim ${claim}.`,
-          remedy: advice("After a loss, delete the Node or give it the taint node.kubernetes.io/out-of-service."),
+          remedy: advice(
+            "After a loss, delete the Node or give it the taint node.kubernetes.io/out-of-service. " +
+              "The pod then starts only if another node can reach its volume.",
+          ),
           isInformational,
         };
       }

@@ -179,7 +179,7 @@ function detailsText(
 ): string {
   const parts = [
     findings.length > 0 ? "each finding" : "each loss",
-    hidden > 0 && `${counted(hidden, "more warning")} with nothing to do`,
+    hidden > 0 && counted(hidden, "more warning"),
     assumptions.length > 0 && counted(assumptions.length, "assumption"),
     notes.length > 0 && counted(notes.length, "note"),
     excuses.length > 0 && "the outages that count as harmless",

@@ -58,7 +58,7 @@ Deno.test("a warning with nothing to do is only counted, unless it fails the sur
   const overview = { informational: new Set(findings) };
   const text = log({ findings }, overview, unwrapped);
   assert.deepEqual(linesOfCauses(text), []);
-  assert.match(text, /1 more warning with nothing to do[^]*\n0 errors, 1 warning\.$/);
+  assert.match(text, /has each finding and 1 more warning\.[^]*\n0 errors, 1 warning\.$/);
   assert.equal(linesOfCauses(log({ findings, failOn: "warning" }, overview)).length, 1);
   assert.equal(linesOfCauses(log({ findings, only: ["volume-blocks"] }, overview)).length, 1);
 });

@@ -143,5 +143,5 @@ Deno.test("the text gives single replicas one line, and leaves the warning about
   ]);
   const text = surveyText(report, { out: "out", width: Infinity });
   assert.deepEqual(text.match(/^(error|warning): [^:]*/gm), ["error: single replica"]);
-  assert.match(text, /1 more warning with nothing to do.* tested patches for 2 findings/);
+  assert.match(text, /1 more warning.* tested patches for 2 findings/);
 });
