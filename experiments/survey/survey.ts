@@ -160,7 +160,7 @@ export interface SurveyReport {
 export interface Overview {
   /** A few words for each sentence of `coverage.notCovered`. */
   readonly omissions: readonly string[];
-  /** The warnings that offer nothing to do. */
+  /** The warnings that the text only counts by default. */
   readonly informational: ReadonlySet<Finding>;
   /** The findings on an update that are about a claim, with what each puts at risk. */
   readonly risks: ReadonlyMap<Finding, Risk>;

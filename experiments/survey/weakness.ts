@@ -25,7 +25,7 @@ export interface Diagnosis {
   readonly remedy: Suggestion;
   /** The object to change. The default is the one that has suffered the damage. */
   readonly blamed?: Named;
-  /** Whether it is a warning that offers nothing to do, which only the page and the JSON then explain. */
+  /** Whether it is a warning that offers nothing to do or only explains another finding. The text only counts it. */
   readonly isInformational?: boolean;
 }
 

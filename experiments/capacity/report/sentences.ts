@@ -480,7 +480,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
   ),
   "claim-outside-chart": withAdvice(
     listing("If the new chart lacks these claims and helm get manifest lists them, Helm deletes them with their data"),
-    "To keep a claim, first annotate it with helm.sh/resource-policy=keep, in the cluster and in any file that states it. If you gave only Helm's output, the chart itself may settle this.",
+    "To keep a claim, first annotate it with helm.sh/resource-policy=keep, in the cluster and in any file that states it. If you gave Helm's output, give the chart instead, which may show that it still has these claims.",
   ),
   "claim-may-lose-policy": withAdvice(
     listing("If applying their files removes helm.sh/resource-policy=keep from these claims, Helm may delete them"),

@@ -98,7 +98,7 @@ function textOf(
   );
 }
 
-/** A warning that offers nothing to do is left to the page, unless it fails the survey or was asked for. */
+/** An informational warning is left to the page, unless it fails the survey or was asked for. */
 function isShown(finding: Finding, { overview, failOn, only }: Report): boolean {
   return !overview.informational.has(finding) || isFailing(finding, failOn) ||
     only.some((word) => causeNamed(word)?.name === finding.cause);

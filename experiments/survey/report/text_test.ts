@@ -53,7 +53,7 @@ Deno.test("an outage has a length only if it ends and was timed", () => {
   assert.match(text({ downMs: 0 }), /It has one pod\. Run two/);
 });
 
-Deno.test("a warning with nothing to do is only counted, unless it fails the survey or --only names its cause", () => {
+Deno.test("an informational warning is only counted, unless it fails the survey or --only names its cause", () => {
   const findings = [finding({ severity: "warning", cause: "volume blocks" })];
   const overview = { informational: new Set(findings) };
   const text = log({ findings }, overview, unwrapped);
