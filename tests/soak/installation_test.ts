@@ -204,7 +204,8 @@ class Batch {
     };
     await Promise.all([startCharts(), changeOthers()]);
     const mayStick = new Set(
-      cases.filter((each) => mayDenyUpdates(each) || hasStuckClaim(each)).map(({ namespace }) => namespace),
+      cases.filter((each) => mayDenyUpdates(each) || hasStuckClaim(each) || dropsStorageClass(each))
+        .map(({ namespace }) => namespace),
     );
     let pods = await this.#cluster.settle({ mayStick });
     let hasWaited = false;
@@ -294,6 +295,12 @@ function mayDenyUpdates({ rules }: Installation): boolean {
 /** The scheduler waits ten minutes for the provisioner of a claim with a selected node, and leaves its pod undecided. */
 function hasStuckClaim({ present }: Installation): boolean {
   return present.some(({ metadata }) => metadata?.annotations?.[bindingAnnotations.selectedNode] !== undefined);
+}
+
+/** A claim is stuck too if the scheduler selects its node just before Helm deletes its class. */
+function dropsStorageClass({ earlier, application }: Installation): boolean {
+  const remaining = new Set(application.map(nameOf));
+  return ofKind(earlier, "StorageClass").some((each) => !remaining.has(nameOf(each)));
 }
 
 function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
