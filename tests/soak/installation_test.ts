@@ -300,7 +300,9 @@ function hasStuckClaim({ present }: Installation): boolean {
 /** A claim is stuck too if the scheduler selects its node just before Helm deletes its class. */
 function dropsStorageClass({ earlier, application }: Installation): boolean {
   const remaining = new Set(application.map(nameOf));
-  return ofKind(earlier, "StorageClass").some((each) => !remaining.has(nameOf(each)));
+  return ofKind(earlier, "StorageClass").some((each) =>
+    !remaining.has(nameOf(each)) && each.metadata?.annotations?.["helm.sh/resource-policy"] !== "keep"
+  );
 }
 
 function verdictFor(failure: string | null): CapacityAnswer["verdict"] {
