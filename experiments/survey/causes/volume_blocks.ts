@@ -26,7 +26,7 @@ export const volumeBlocks: Cause = {
           explanation: `Its pod stays Terminating on the lost node, and holds the ReadWriteOnce claim ${claim}.`,
           remedy: advice(
             "After a loss, delete the Node or give it the taint node.kubernetes.io/out-of-service. " +
-              "Its replacement then starts only if another node can reach the volume.",
+              "The pod's replacement then starts only if another node can reach the volume.",
           ),
           isInformational,
         };
