@@ -20,7 +20,10 @@ interface Application {
 }
 
 export interface Neighbours {
-  /** The missing pods of the other workloads in the namespaces where the application changes pods, by workload. */
+  /**
+   * The missing pods of the other workloads that may create them, by workload. Those workloads are in a namespace where
+   * the application changes pods, or have a pending pod that now finds a node.
+   */
   readonly lacking: ReadonlyMap<string, readonly Pod[]>;
   /**
    * The names of the other workloads whose effect no bound covers. Under a quota, their pods and claims may take what
@@ -29,25 +32,35 @@ export interface Neighbours {
   readonly unpredictable: readonly string[];
 }
 
+/**
+ * Returns the other workloads whose missing pods may start beside the application's, or beside evicted ones.
+ * @param unblocked the pending pods that find a node only because of the question. A StatefulSet or a rollout waits for
+ *   such a pod before it creates the next.
+ */
 export function neighboursOf(
   { contents, rollouts, added, applied, removedNodes }: Application,
+  unblocked: readonly ClusterPod[],
   features: Features,
 ): Neighbours {
   const changed = [...added, ...contents.replaced];
   const released = new Set([...changed.map(({ owner }) => ownerText(owner)), ...rollouts.workloads.keys()]);
-  const byWorkload = released.size === 0 ? [] : [...missingPodsIn(contents, released, features)];
+  const resuming = new Set(unblocked.map(({ owner }) => ownerText(owner)));
+  const byWorkload = released.size + resuming.size === 0
+    ? []
+    : [...missingPodsIn(contents, released, features)].filter(([name]) => released.size > 0 || resuming.has(name));
   if (byWorkload.length === 0) return { lacking: new Map(), unpredictable: [] };
   const near = new Set([...changed.map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf));
   const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
   const mayAdmit = admissionTestOf(contents, rollouts.earlier, applied);
+  const competes = (name: string, pod: Pod) => near.has(namespaceOf(pod)) || resuming.has(name);
+  const sharesQuota = (pod: Pod) => near.has(namespaceOf(pod)) && limited.has(namespaceOf(pod));
   // The bound for nodes knows neither the removed nodes nor the missing pods beyond the limit.
-  const isBeyondBound = (pod: Pod, count: number) =>
-    limited.has(namespaceOf(pod)) || removedNodes.size > 0 || count >= limits.maxRolloutReplicas;
+  const isBeyondBound = (count: number) => removedNodes.size > 0 || count >= limits.maxRolloutReplicas;
   return {
-    lacking: new Map(byWorkload.filter(([, [pod = {}]]) => near.has(namespaceOf(pod)))),
+    lacking: new Map(byWorkload.filter(([name, [pod = {}]]) => competes(name, pod))),
     unpredictable: byWorkload
-      .filter(([, { 0: pod = {}, length }]) =>
-        mayAdmit(pod) || near.has(namespaceOf(pod)) && isBeyondBound(pod, length)
+      .filter(([name, { 0: pod = {}, length }]) =>
+        mayAdmit(pod) || sharesQuota(pod) || competes(name, pod) && isBeyondBound(length)
       )
       .map(([name]) => name),
   };

@@ -187,13 +187,15 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
+    // A neighbour's pending pods take no node's room yet, so the bound must count them with its missing ones.
+    const pendingOf = (name: string) => old.get(name)?.filter(({ state }) => state === "waiting") ?? [];
     const heldBack = [...missing].filter(([name]) => !next.has(name))
       .map(([name, pods]): RolloutPods => ({
         name,
         role: "neighbour",
         old: [],
         oldNodes: [],
-        next: pods,
+        next: [...pods, ...pendingOf(name).map(({ pod }) => pod)],
         unavailable: 0,
       }));
     const atRisk = this.#atRiskOf(changes, tasksOf(added), heldBack);

@@ -89,7 +89,8 @@ export async function playScenario(scenario: CapacityScenario, deps: SimulationD
   const unspread = await unspreadWhileUnreachable(simulation, removedNodes, order);
   await remove(order);
   failures.push(hasFailed());
-  const neighbours = neighboursOf(scenario, deps.features);
+  const unblocked = stillPending.filter(({ state }) => state === "bound").map(({ source }) => source);
+  const neighbours = neighboursOf(scenario, unblocked, deps.features);
   return {
     simulation,
     excused,
