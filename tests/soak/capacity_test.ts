@@ -22,6 +22,7 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
  * another seed counts as a tie. With several preemptors, the outcome also depends on when each victim ends, so
  * it counts as a race if the verdict is the same, and either the preempted workloads or those without a node are the same.
+ * If an answer warns that some workloads may create more pods, an outcome in which those lack a node counts as warned of.
  */
 
 /** Kubernetes races, so the default is two clusters whose outcomes have not depended on that. */
@@ -30,7 +31,7 @@ const seeds = seedsOfVariable("CAPACITY_SEEDS", 2, numberVariable("CAPACITY_SEED
 const manifests = Deno.env.get("CAPACITY_MANIFESTS");
 const seedsForTies = [5, 15, 60, 220];
 
-type Agreement = "same" | "tie" | "race" | "different";
+type Agreement = "same" | "tie" | "race" | "warned" | "different";
 
 async function ask(options: BenchOptions): Promise<readonly CapacityAnswer[]> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
@@ -47,11 +48,23 @@ function outcomeText(unfit: readonly string[], preempted: readonly string[]): st
   return `without a node: ${list(unfit)}; preempted: ${list(preempted)}`;
 }
 
-function ourOutcome({ workloads, preemptions }: CapacityAnswer): string {
+/** @param alsoUnfit further workloads that count as lacking a node */
+function ourOutcome({ workloads, preemptions }: CapacityAnswer, alsoUnfit: readonly string[] = []): string {
   const unfit = workloads.filter(({ pods }) => pods.unfit + pods.pending > 0);
   return outcomeText(
-    unfit.map(({ namespace, name }) => `${namespace}/${name}`),
-    preemptions.map(({ workload }) => workload.replace(/^\w+\//, "")),
+    [...unfit.map(({ namespace, name }) => `${namespace}/${name}`), ...alsoUnfit],
+    preemptions.map(({ workload }) => withoutKind(workload)),
+  );
+}
+
+function withoutKind(name: string): string {
+  return name.replace(/^\w+\//, "");
+}
+
+/** Returns the workloads of which an answer says that their missing pods may start. */
+function warnedOf({ remarks }: CapacityAnswer): string[] {
+  return remarks.filter(({ code }) => code === "neighbour-may-start").flatMap(({ objects }) => objects).map(
+    withoutKind,
   );
 }
 
@@ -129,16 +142,20 @@ class Comparison {
 
   /** @param staying the pods whose preemption is compared */
   async #compare(question: string, options: BenchOptions, staying: readonly Pod[]): Promise<void> {
-    const outcomeOf = (answer: CapacityAnswer) =>
-      ourOutcome(staying.length > 0 ? answer : { ...answer, preemptions: [] });
+    const outcomeOf = (answer: CapacityAnswer, alsoUnfit?: readonly string[]) =>
+      ourOutcome(staying.length > 0 ? answer : { ...answer, preemptions: [] }, alsoUnfit);
     const first = must((await ask({ input: this.#input, ...options }))[0], "there is an answer");
     const ours = outcomeOf(first);
     const outcomes = new Set([ours]);
+    const warned = new Set([outcomeOf(first, warnedOf(first))]);
     let real = realOutcome(staying, await this.#cluster.settle());
     let seed = 2;
     for (const repeat of seedsForTies) {
       if (outcomes.has(real)) break;
-      for (const each of await ask({ input: this.#input, ...options, seed, repeat })) outcomes.add(outcomeOf(each));
+      for (const each of await ask({ input: this.#input, ...options, seed, repeat })) {
+        outcomes.add(outcomeOf(each));
+        warned.add(outcomeOf(each, warnedOf(each)));
+      }
       seed += repeat;
       // On a busy machine the scheduler may retry a pod later than `settle` waits.
       real = realOutcome(staying, await this.#cluster.settle({ quietMs: 100 }));
@@ -146,7 +163,8 @@ class Comparison {
     const fits = (outcome: string) => outcome.startsWith("without a node: none;");
     const haveRaced = new Set(first.preemptions.map(({ by }) => by)).size > 1 && fits(ours) === fits(real) &&
       outcomes.values().some((each) => each.split(";").some((half, i) => half === real.split(";")[i]));
-    await this.#record(question, ours, real, outcomes.has(real) ? "tie" : haveRaced ? "race" : "different");
+    const otherwise = warned.has(real) ? "warned" : haveRaced ? "race" : "different";
+    await this.#record(question, ours, real, outcomes.has(real) ? "tie" : otherwise);
   }
 
   /** Builds the cluster that `bench` proposes, and scales its workloads up again in the order that `bench` used. */
@@ -247,7 +265,9 @@ testWith(
       const telling = own.filter(({ isTrivial }) => !isTrivial).length;
       console.log(
         `${question}: ${count("same")} same, ${count("tie")} ties, ` +
-          `${count("race")} races of several preemptors, ${count("different")} different; ` +
+          `${count("race")} races of several preemptors, ${count("warned")} warned of, ${
+            count("different")
+          } different; ` +
           `in ${telling}, some pod had no node or was preempted`,
       );
     }
