@@ -20,11 +20,13 @@ interface Application {
 }
 
 export interface Neighbours {
+  /** The names of the other workloads that lack pods. */
+  readonly lacking: readonly string[];
   /**
-   * The missing pods of the other workloads that may create them, by workload. Those workloads are in a namespace where
-   * the application changes pods, or have a pending pod that now finds a node.
+   * The pods that may take nodes at any time, by workload. Missing pods count if their workload is in a namespace where
+   * the application changes pods, or has a pending pod that now finds a node.
    */
-  readonly lacking: ReadonlyMap<string, readonly Pod[]>;
+  readonly arriving: ReadonlyMap<string, readonly Pod[]>;
   /**
    * The names of the other workloads whose effect no bound covers. Under a quota, their pods and claims may take what
    * the application needs or frees, and a dump does not show when their controllers will try again.
@@ -48,7 +50,7 @@ export function neighboursOf(
   const byWorkload = released.size + resuming.size === 0
     ? []
     : [...missingPodsIn(contents, released, features)].filter(([name]) => released.size > 0 || resuming.has(name));
-  if (byWorkload.length === 0) return { lacking: new Map(), unpredictable: [] };
+  if (byWorkload.length === 0) return { lacking: [], arriving: new Map(), unpredictable: [] };
   const near = new Set([...changed.map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf));
   const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
   const mayAdmit = admissionTestOf(contents, rollouts.earlier, applied);
@@ -56,8 +58,16 @@ export function neighboursOf(
   const sharesQuota = (pod: Pod) => near.has(namespaceOf(pod)) && limited.has(namespaceOf(pod));
   // The bound for nodes knows neither the removed nodes nor the missing pods beyond the limit.
   const isBeyondBound = (count: number) => removedNodes.size > 0 || count >= limits.maxRolloutReplicas;
+  const arriving = new Map(byWorkload.filter(([name, [pod = {}]]) => competes(name, pod)));
+  // The bound starts from the cluster as it is, where the unblocked pods take no room yet.
+  if (arriving.size > 0) {
+    for (const { owner, pod } of unblocked) {
+      arriving.getOrInsert(ownerText(owner), []).push(pod);
+    }
+  }
   return {
-    lacking: new Map(byWorkload.filter(([name, [pod = {}]]) => competes(name, pod))),
+    lacking: byWorkload.map(([name]) => name),
+    arriving,
     unpredictable: byWorkload
       .filter(([name, { 0: pod = {}, length }]) =>
         mayAdmit(pod) || sharesQuota(pod) || competes(name, pod) && isBeyondBound(length)
@@ -79,6 +89,6 @@ export function temporaryUseRemarks({ contents, applied }: Pick<Application, "co
 export function neighbourRemarks({ lacking, unpredictable }: Neighbours): Remark[] {
   return [
     ...remarkOn("unknown", "neighbour-may-start", unpredictable),
-    ...remarkOn("fits", "neighbour-lacks-pods", new Set(lacking.keys()).difference(new Set(unpredictable))),
+    ...remarkOn("fits", "neighbour-lacks-pods", new Set(lacking).difference(new Set(unpredictable))),
   ];
 }

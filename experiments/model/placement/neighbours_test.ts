@@ -5,6 +5,7 @@ import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.t
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import type { CapacityAnswer } from "../answer_types.ts";
 
 /** Returns a StatefulSet whose only pod is on that node, or pending if the node's name is empty. */
 function withFirstPod(namespace: string, name: string, replicas: number, nodeName: string, spec: PodSpec): object[] {
@@ -16,6 +17,10 @@ function withFirstPod(namespace: string, name: string, replicas: number, nodeNam
   ];
 }
 
+async function answerOnAdding(cluster: readonly object[], manifests: readonly object[]): Promise<CapacityAnswer> {
+  return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests }));
+}
+
 for (const namespace of ["default", "team"]) {
   Deno.test(`an update that frees room for a StatefulSet in ${namespace} fits only beside all its replicas`, async () => {
     const wrong: number[] = [];
@@ -24,26 +29,39 @@ for (const namespace of ["default", "team"]) {
       const choose = chooser(seed);
       const waiting = { replicas: choose(1, 2, 3), cpu: choose(1, 2, 3) };
       const added = { replicas: choose(2, 3), cpu: choose(1, 2) };
-      // The added pods always fit beside the pending one.
-      const room = waiting.cpu + added.replicas * added.cpu + choose(0, 1, 2, 4, 6);
+      const cacheCpu = choose(0, 0, 1, 3);
+      // The added pods always fit beside the pending ones.
+      const room = waiting.cpu + cacheCpu + added.replicas * added.cpu + choose(0, 1, 2, 4, 6);
       const cluster = [
         node("n0", { cpu: room }),
         ...withFirstPod("default", "big", 1, "n0", requesting(room)),
         ...withFirstPod(namespace, "db", waiting.replicas, "", requesting(waiting.cpu)),
+        ...cacheCpu > 0 ? withFirstPod(namespace, "cache", 1, "", requesting(cacheCpu)) : [],
       ];
       const manifests = [
         workload("StatefulSet", "big", 0, requesting(room)),
         workload("StatefulSet", "web", added.replicas, requesting(added.cpu)),
       ];
-      const { verdict } = answerIn(
-        await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests }),
-      );
-      const hasRoomForAll = waiting.replicas * waiting.cpu + added.replicas * added.cpu <= room;
+      const { verdict } = await answerOnAdding(cluster, manifests);
+      const hasRoomForAll = waiting.replicas * waiting.cpu + cacheCpu + added.replicas * added.cpu <= room;
       if (verdict !== (hasRoomForAll ? "fits" : "unknown")) wrong.push(seed);
       verdicts.add(verdict);
     }
     assert.deepEqual(wrong, []);
     assert.equal(verdicts.size, 2);
+  });
+}
+
+for (const namespace of ["default", "team"]) {
+  Deno.test(`a StatefulSet in ${namespace} whose pod stays pending is named, and takes no room`, async () => {
+    const cluster = [
+      node("n0", { cpu: 4 }),
+      node("n1", { cpu: 4 }),
+      ...withFirstPod(namespace, "db", 2, "", requesting(9)),
+    ];
+    const { verdict, summary } = await answerOnAdding(cluster, [workload("Deployment", "web", 2, requesting(1))]);
+    assert.equal(verdict, "fits");
+    assert.match(summary, /lack pods, which may take nodes before yours do: statefulset\/(team\/)?db/);
   });
 }
 

@@ -147,7 +147,7 @@ export class Rollouts {
 
   /**
    * Returns the names of the workloads that may not get all their new pods.
-   * @param missing the pods that other workloads lack, by workload
+   * @param missing the pods that other workloads may start at any time, by workload
    */
   async run(added: ReadonlySet<ClusterPod>, missing: ReadonlyMap<string, readonly Pod[]>): Promise<string[]> {
     const { workloads, successors } = this.#plan;
@@ -187,15 +187,13 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
-    // A neighbour's pending pods take no node's room yet, so the bound must count them with its missing ones.
-    const pendingOf = (name: string) => old.get(name)?.filter(({ state }) => state === "waiting") ?? [];
     const heldBack = [...missing].filter(([name]) => !next.has(name))
       .map(([name, pods]): RolloutPods => ({
         name,
         role: "neighbour",
         old: [],
         oldNodes: [],
-        next: [...pods, ...pendingOf(name).map(({ pod }) => pod)],
+        next: pods,
         unavailable: 0,
       }));
     const atRisk = this.#atRiskOf(changes, tasksOf(added), heldBack);
