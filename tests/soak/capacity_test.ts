@@ -22,7 +22,7 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
  * another seed counts as a tie. With several preemptors, the outcome also depends on when each victim ends, so
  * it counts as a race if the verdict is the same, and either the preempted workloads or those without a node are the same.
- * If an answer warns that some workloads may create more pods, an outcome in which those lack a node counts as warned of.
+ * If the first answer warns that some workloads may create more pods, the warning covers their pods without a node.
  */
 
 /** Kubernetes races, so the default is two clusters whose outcomes have not depended on that. */
@@ -61,8 +61,8 @@ function withoutKind(name: string): string {
   return name.replace(/^\w+\//, "");
 }
 
-/** Returns the workloads of which an answer says that their missing pods may start. */
-function warnedOf({ remarks }: CapacityAnswer): string[] {
+/** Returns the workloads whose missing pods may start, according to an answer. */
+function workloadsWithWarning({ remarks }: CapacityAnswer): string[] {
   return remarks.filter(({ code }) => code === "neighbour-may-start").flatMap(({ objects }) => objects).map(
     withoutKind,
   );
@@ -147,14 +147,15 @@ class Comparison {
     const first = must((await ask({ input: this.#input, ...options }))[0], "there is an answer");
     const ours = outcomeOf(first);
     const outcomes = new Set([ours]);
-    const warned = new Set([outcomeOf(first, warnedOf(first))]);
+    const named = workloadsWithWarning(first);
+    const warned = new Set([outcomeOf(first, named)]);
     let real = realOutcome(staying, await this.#cluster.settle());
     let seed = 2;
     for (const repeat of seedsForTies) {
       if (outcomes.has(real)) break;
       for (const each of await ask({ input: this.#input, ...options, seed, repeat })) {
         outcomes.add(outcomeOf(each));
-        warned.add(outcomeOf(each, warnedOf(each)));
+        warned.add(outcomeOf(each, named));
       }
       seed += repeat;
       // On a busy machine the scheduler may retry a pod later than `settle` waits.
@@ -265,7 +266,7 @@ testWith(
       const telling = own.filter(({ isTrivial }) => !isTrivial).length;
       console.log(
         `${question}: ${count("same")} same, ${count("tie")} ties, ` +
-          `${count("race")} races of several preemptors, ${count("warned")} warned of, ${
+          `${count("race")} races of several preemptors, ${count("warned")} covered by a warning, ${
             count("different")
           } different; ` +
           `in ${telling}, some pod had no node or was preempted`,
