@@ -52,6 +52,7 @@ export type PlainCode =
   | "neighbour-may-get-volume"
   | "may-free-room"
   | "neighbour-lacks-pods"
+  | "neighbour-taken-not-to-start"
   | "strategy-keeps-settings"
   | "claim-annotations-change"
   | "job-may-change"

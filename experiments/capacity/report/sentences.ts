@@ -223,6 +223,7 @@ const plainSentences: Record<PlainCode, Sentence> = {
     "These terminating pods and unfinished rollouts count as they are, but may soon free room or quota",
   ),
   "neighbour-lacks-pods": listing("These other workloads lack pods, which may take nodes before yours do"),
+  "neighbour-taken-not-to-start": listing("These other workloads lack pods, which are taken never to start"),
   "strategy-keeps-settings": withAdvice(
     listing("Server-side apply, as by Helm 4, refuses the new strategy of these"),
     "First set its type, and rollingUpdate to null, in one kubectl patch.",

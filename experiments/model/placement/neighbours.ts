@@ -24,7 +24,7 @@ export interface Neighbours {
   readonly lacking: readonly string[];
   /**
    * The pods that may take nodes at any time, by workload. Missing pods count if their workload is in a namespace where
-   * the application changes pods, or has a pending pod that now finds a node.
+   * the application changes pods, or has a pending pod that now finds a node. If any do, such pending pods count too.
    */
   readonly arriving: ReadonlyMap<string, readonly Pod[]>;
   /**
@@ -58,22 +58,30 @@ export function neighboursOf(
   const sharesQuota = (pod: Pod) => near.has(namespaceOf(pod)) && limited.has(namespaceOf(pod));
   // The bound for nodes knows neither the removed nodes nor the missing pods beyond the limit.
   const isBeyondBound = (count: number) => removedNodes.size > 0 || count >= limits.maxRolloutReplicas;
-  const arriving = new Map(byWorkload.filter(([name, [pod = {}]]) => competes(name, pod)));
-  // The bound starts from the cluster as it is, where the unblocked pods take no room yet.
-  if (arriving.size > 0) {
-    for (const { owner, pod } of unblocked) {
-      arriving.getOrInsert(ownerText(owner), []).push(pod);
-    }
-  }
+  const competing = byWorkload.filter(([name, [pod = {}]]) => competes(name, pod));
   return {
     lacking: byWorkload.map(([name]) => name),
-    arriving,
+    arriving: competing.length === 0 ? new Map() : withUnblockedPods(competing, unblocked),
     unpredictable: byWorkload
       .filter(([name, { 0: pod = {}, length }]) =>
         mayAdmit(pod) || sharesQuota(pod) || competes(name, pod) && isBeyondBound(length)
       )
       .map(([name]) => name),
   };
+}
+
+/** The bound for nodes starts from the cluster as it is, where the unblocked pods take no room yet. */
+function withUnblockedPods(
+  missing: readonly (readonly [string, readonly Pod[]])[],
+  unblocked: readonly ClusterPod[],
+): Map<string, Pod[]> {
+  const byWorkload = new Map(missing.map(([name, pods]) => [name, [...pods]]));
+  for (const { owner, pod } of unblocked) {
+    // The bound takes a workload's nodes from its first pod, and an affinity pins each daemon to another node.
+    const { affinity: _affinity, ...unpinned } = pod.spec ?? { containers: [] };
+    byWorkload.getOrInsert(ownerText(owner), []).push(owner.kind === "DaemonSet" ? { ...pod, spec: unpinned } : pod);
+  }
+  return byWorkload;
 }
 
 /** Names the terminating pods and unfinished rollouts, whose room a pod that does not fit now may get later. */
@@ -85,10 +93,15 @@ export function temporaryUseRemarks({ contents, applied }: Pick<Application, "co
   return remarkOn("fits", "may-free-room", [...terminating.map(({ pod }) => nameOf(pod)), ...rolling]);
 }
 
-/** Returns a remark that names the workloads which make the answer unknown, and one for the rest. */
-export function neighbourRemarks({ lacking, unpredictable }: Neighbours): Remark[] {
+/** Names the workloads that make the answer unknown, those that the bound counts, and those that it leaves out. */
+export function neighbourRemarks({ lacking, arriving, unpredictable }: Neighbours): Remark[] {
+  const { counted = [], ignored = [] } = Object.groupBy(
+    new Set(lacking).difference(new Set(unpredictable)),
+    (name) => arriving.has(name) ? "counted" : "ignored",
+  );
   return [
     ...remarkOn("unknown", "neighbour-may-start", unpredictable),
-    ...remarkOn("fits", "neighbour-lacks-pods", new Set(lacking).difference(new Set(unpredictable))),
+    ...remarkOn("fits", "neighbour-lacks-pods", counted),
+    ...remarkOn("fits", "neighbour-taken-not-to-start", ignored),
   ];
 }

@@ -5,6 +5,7 @@ import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.t
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { hostLabel } from "../../objects/shapes.ts";
 import type { CapacityAnswer } from "../answer_types.ts";
 
 /** Returns a StatefulSet whose only pod is on that node, or pending if the node's name is empty. */
@@ -52,7 +53,12 @@ for (const namespace of ["default", "team"]) {
   });
 }
 
-for (const namespace of ["default", "team"]) {
+for (
+  const [namespace, sentence] of [["default", /before yours do: statefulset\/db/], [
+    "team",
+    /never to start: statefulset\/team\/db/,
+  ]] as const
+) {
   Deno.test(`a StatefulSet in ${namespace} whose pod stays pending is named, and takes no room`, async () => {
     const cluster = [
       node("n0", { cpu: 4 }),
@@ -61,9 +67,34 @@ for (const namespace of ["default", "team"]) {
     ];
     const { verdict, summary } = await answerOnAdding(cluster, [workload("Deployment", "web", 2, requesting(1))]);
     assert.equal(verdict, "fits");
-    assert.match(summary, /lack pods, which may take nodes before yours do: statefulset\/(team\/)?db/);
+    assert.match(summary, sentence);
   });
 }
+
+Deno.test("a pending pod of a DaemonSet takes room on its node, whichever comes first in the dump", async () => {
+  const onN1 = { nodeSelector: { [hostLabel]: "n1" } };
+  for (const targets of [["n0", "n1"], ["n1", "n0"]]) {
+    const daemons = podsOf("DaemonSet", "agent", ["", ""], requesting(3)).map((pod, i) => {
+      const matchFields = [{ key: "metadata.name", operator: "In", values: targets.slice(i, i + 1) }];
+      const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
+      return { ...pod, spec: { ...requesting(3), affinity: { nodeAffinity } } };
+    });
+    const cluster = [
+      node("n0", { cpu: 6 }),
+      node("n1", { cpu: 6 }),
+      { ...workload("StatefulSet", "big", 2, requesting(6)), status: { observedGeneration: 1 } },
+      ...podsOf("StatefulSet", "big", ["n0", "n1"], requesting(6)),
+      workload("DaemonSet", "agent", 2, requesting(3)),
+      ...daemons,
+      ...withFirstPod("team", "db", 2, "", requesting(1, onN1)),
+    ];
+    const manifests = [
+      workload("StatefulSet", "big", 0, requesting(6)),
+      workload("StatefulSet", "web", 2, requesting(1, onN1)),
+    ];
+    assert.equal((await answerOnAdding(cluster, manifests)).verdict, "unknown", targets.join());
+  }
+});
 
 Deno.test("the loss of a node is unknown if it lets a StatefulSet create more pods", async () => {
   // The evicted pod preempts a larger one, which moves to the tainted node and leaves room for the pending pod too.
