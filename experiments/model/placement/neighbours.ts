@@ -20,18 +20,15 @@ interface Application {
 }
 
 export interface Neighbours {
-  /** The names of the other workloads that lack pods. */
-  readonly lacking: readonly string[];
-  /**
-   * The pods that may take nodes at any time, by workload. Missing pods count if their workload is in a namespace where
-   * the application changes pods, or has a pending pod that now finds a node. If any do, such pending pods count too.
-   */
-  readonly arriving: ReadonlyMap<string, readonly Pod[]>;
+  /** The missing pods of the other workloads in the namespaces where the application changes pods, by workload. */
+  readonly lacking: ReadonlyMap<string, readonly Pod[]>;
   /**
    * The names of the other workloads whose effect no bound covers. Under a quota, their pods and claims may take what
    * the application needs or frees, and a dump does not show when their controllers will try again.
    */
   readonly unpredictable: readonly string[];
+  /** The names of the remaining workloads that lack pods, which are taken never to start. */
+  readonly ignored: readonly string[];
 }
 
 /**
@@ -50,38 +47,26 @@ export function neighboursOf(
   const byWorkload = released.size + resuming.size === 0
     ? []
     : [...missingPodsIn(contents, released, features)].filter(([name]) => released.size > 0 || resuming.has(name));
-  if (byWorkload.length === 0) return { lacking: [], arriving: new Map(), unpredictable: [] };
+  if (byWorkload.length === 0) return { lacking: new Map(), unpredictable: [], ignored: [] };
   const near = new Set([...changed.map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf));
   const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
   const mayAdmit = admissionTestOf(contents, rollouts.earlier, applied);
-  const competes = (name: string, pod: Pod) => near.has(namespaceOf(pod)) || resuming.has(name);
-  const sharesQuota = (pod: Pod) => near.has(namespaceOf(pod)) && limited.has(namespaceOf(pod));
-  // The bound for nodes knows neither the removed nodes nor the missing pods beyond the limit.
-  const isBeyondBound = (count: number) => removedNodes.size > 0 || count >= limits.maxRolloutReplicas;
-  const competing = byWorkload.filter(([name, [pod = {}]]) => competes(name, pod));
+  // The bound for nodes does not know the removed nodes, the unblocked pods or the missing pods beyond the limit.
+  const isBeyondBound = (pod: Pod, count: number) =>
+    limited.has(namespaceOf(pod)) || removedNodes.size + unblocked.length > 0 || count >= limits.maxRolloutReplicas;
+  const lacking = new Map(byWorkload.filter(([, [pod = {}]]) => near.has(namespaceOf(pod))));
+  const { unpredictable = [], others = [] } = Object.groupBy(
+    byWorkload,
+    ([name, { 0: pod = {}, length }]) =>
+      resuming.has(name) || mayAdmit(pod) || lacking.has(name) && isBeyondBound(pod, length)
+        ? "unpredictable"
+        : "others",
+  );
   return {
-    lacking: byWorkload.map(([name]) => name),
-    arriving: competing.length === 0 ? new Map() : withUnblockedPods(competing, unblocked),
-    unpredictable: byWorkload
-      .filter(([name, { 0: pod = {}, length }]) =>
-        mayAdmit(pod) || sharesQuota(pod) || competes(name, pod) && isBeyondBound(length)
-      )
-      .map(([name]) => name),
+    lacking,
+    unpredictable: unpredictable.map(([name]) => name),
+    ignored: others.map(([name]) => name).filter((name) => !lacking.has(name)),
   };
-}
-
-/** The bound for nodes starts from the cluster as it is, where the unblocked pods take no room yet. */
-function withUnblockedPods(
-  missing: readonly (readonly [string, readonly Pod[]])[],
-  unblocked: readonly ClusterPod[],
-): Map<string, Pod[]> {
-  const byWorkload = new Map(missing.map(([name, pods]) => [name, [...pods]]));
-  for (const { owner, pod } of unblocked) {
-    // The bound takes a workload's nodes from its first pod, and an affinity pins each daemon to another node.
-    const { affinity: _affinity, ...unpinned } = pod.spec ?? { containers: [] };
-    byWorkload.getOrInsert(ownerText(owner), []).push(owner.kind === "DaemonSet" ? { ...pod, spec: unpinned } : pod);
-  }
-  return byWorkload;
 }
 
 /** Names the terminating pods and unfinished rollouts, whose room a pod that does not fit now may get later. */
@@ -94,14 +79,10 @@ export function temporaryUseRemarks({ contents, applied }: Pick<Application, "co
 }
 
 /** Names the workloads that make the answer unknown, those that the bound counts, and those that it leaves out. */
-export function neighbourRemarks({ lacking, arriving, unpredictable }: Neighbours): Remark[] {
-  const { counted = [], ignored = [] } = Object.groupBy(
-    new Set(lacking).difference(new Set(unpredictable)),
-    (name) => arriving.has(name) ? "counted" : "ignored",
-  );
+export function neighbourRemarks({ lacking, unpredictable, ignored }: Neighbours): Remark[] {
   return [
     ...remarkOn("unknown", "neighbour-may-start", unpredictable),
-    ...remarkOn("fits", "neighbour-lacks-pods", counted),
+    ...remarkOn("fits", "neighbour-lacks-pods", new Set(lacking.keys()).difference(new Set(unpredictable))),
     ...remarkOn("fits", "neighbour-taken-not-to-start", ignored),
   ];
 }

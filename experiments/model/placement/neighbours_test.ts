@@ -45,20 +45,20 @@ for (const namespace of ["default", "team"]) {
       ];
       const { verdict } = await answerOnAdding(cluster, manifests);
       const hasRoomForAll = waiting.replicas * waiting.cpu + cacheCpu + added.replicas * added.cpu <= room;
-      if (verdict !== (hasRoomForAll ? "fits" : "unknown")) wrong.push(seed);
+      if (verdict === "fits" ? !hasRoomForAll : waiting.replicas === 1) wrong.push(seed);
       verdicts.add(verdict);
     }
-    assert.deepEqual(wrong, []);
+    assert.deepEqual(wrong, [], "these seeds fit without room for all, or do not fit although no pod is missing");
     assert.equal(verdicts.size, 2);
   });
 }
 
-for (
-  const [namespace, sentence] of [["default", /before yours do: statefulset\/db/], [
-    "team",
-    /never to start: statefulset\/team\/db/,
-  ]] as const
-) {
+const sentencesByNamespace = {
+  default: /may take nodes before yours do: statefulset\/db/,
+  team: /taken never to start: statefulset\/team\/db/,
+};
+
+for (const [namespace, sentence] of Object.entries(sentencesByNamespace)) {
   Deno.test(`a StatefulSet in ${namespace} whose pod stays pending is named, and takes no room`, async () => {
     const cluster = [
       node("n0", { cpu: 4 }),
@@ -94,6 +94,20 @@ Deno.test("a pending pod of a DaemonSet takes room on its node, whichever comes 
     ];
     assert.equal((await answerOnAdding(cluster, manifests)).verdict, "unknown", targets.join());
   }
+});
+
+Deno.test("another workload's pending pod may leave too little room beside the missing pods of a neighbour", async () => {
+  const cluster = [
+    node("n0", { cpu: 6 }),
+    ...withFirstPod("default", "big", 1, "n0", requesting(5)),
+    ...withFirstPod("default", "db", 2, "n0", requesting(1)),
+    ...withFirstPod("team", "cache", 1, "", requesting(3)),
+  ];
+  const manifests = [
+    workload("StatefulSet", "big", 0, requesting(5)),
+    workload("StatefulSet", "web", 2, requesting(1)),
+  ];
+  assert.equal((await answerOnAdding(cluster, manifests)).verdict, "unknown");
 });
 
 Deno.test("the loss of a node is unknown if it lets a StatefulSet create more pods", async () => {

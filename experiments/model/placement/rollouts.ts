@@ -147,9 +147,9 @@ export class Rollouts {
 
   /**
    * Returns the names of the workloads that may not get all their new pods.
-   * @param arriving the pods that other workloads may start at any time, by workload
+   * @param missing the pods that other workloads lack, by workload
    */
-  async run(added: ReadonlySet<ClusterPod>, arriving: ReadonlyMap<string, readonly Pod[]>): Promise<string[]> {
+  async run(added: ReadonlySet<ClusterPod>, missing: ReadonlyMap<string, readonly Pod[]>): Promise<string[]> {
     const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
@@ -187,7 +187,7 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
-    const heldBack = [...arriving].filter(([name]) => !next.has(name))
+    const heldBack = [...missing].filter(([name]) => !next.has(name))
       .map(([name, pods]): RolloutPods => ({
         name,
         role: "neighbour",

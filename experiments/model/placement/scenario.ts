@@ -139,15 +139,15 @@ async function unspreadWhileUnreachable(
 async function stuckRolloutsOf(
   scenario: CapacityScenario,
   final: Simulation,
-  { arriving }: Neighbours,
+  { lacking }: Neighbours,
   deps: SimulationDeps,
 ): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  if (rollouts.workloads.size + arriving.size === 0) return [];
+  if (rollouts.workloads.size + lacking.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
-  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, arriving);
+  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, lacking);
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }
