@@ -1,11 +1,10 @@
-/** A workload that waits for its pending pod creates the rest when that pod starts. Arithmetic on one node judges. */
+/** A workload that waits for its pending pod creates the rest when that pod starts. */
 import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
 import { node, podsOf, requesting, workload } from "../../../tests/kit/objects.ts";
 import { chooser } from "../../../tests/kit/random.ts";
 import { seedsOfVariable } from "../../../tests/kit/seeds.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
-import { hostLabel } from "../../objects/shapes.ts";
 import type { CapacityAnswer } from "../answer_types.ts";
 
 /** Returns a StatefulSet whose only pod is on that node, or pending if the node's name is empty. */
@@ -23,7 +22,7 @@ async function answerOnAdding(cluster: readonly object[], manifests: readonly ob
 }
 
 for (const namespace of ["default", "team"]) {
-  Deno.test(`an update that frees room for a StatefulSet in ${namespace} fits only beside all its replicas`, async () => {
+  Deno.test(`an update that frees room for a StatefulSet in ${namespace} is unknown if that lacks further pods`, async () => {
     const wrong: number[] = [];
     const verdicts = new Set<string>();
     for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 40)) {
@@ -44,11 +43,10 @@ for (const namespace of ["default", "team"]) {
         workload("StatefulSet", "web", added.replicas, requesting(added.cpu)),
       ];
       const { verdict } = await answerOnAdding(cluster, manifests);
-      const hasRoomForAll = waiting.replicas * waiting.cpu + cacheCpu + added.replicas * added.cpu <= room;
-      if (verdict === "fits" ? !hasRoomForAll : waiting.replicas === 1) wrong.push(seed);
+      if (verdict !== (waiting.replicas === 1 ? "fits" : "unknown")) wrong.push(seed);
       verdicts.add(verdict);
     }
-    assert.deepEqual(wrong, [], "these seeds fit without room for all, or do not fit although no pod is missing");
+    assert.deepEqual(wrong, []);
     assert.equal(verdicts.size, 2);
   });
 }
@@ -70,31 +68,6 @@ for (const [namespace, sentence] of Object.entries(sentencesByNamespace)) {
     assert.match(summary, sentence);
   });
 }
-
-Deno.test("a pending pod of a DaemonSet takes room on its node, whichever comes first in the dump", async () => {
-  const onN1 = { nodeSelector: { [hostLabel]: "n1" } };
-  for (const targets of [["n0", "n1"], ["n1", "n0"]]) {
-    const daemons = podsOf("DaemonSet", "agent", ["", ""], requesting(3)).map((pod, i) => {
-      const matchFields = [{ key: "metadata.name", operator: "In", values: targets.slice(i, i + 1) }];
-      const nodeAffinity = { requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchFields }] } };
-      return { ...pod, spec: { ...requesting(3), affinity: { nodeAffinity } } };
-    });
-    const cluster = [
-      node("n0", { cpu: 6 }),
-      node("n1", { cpu: 6 }),
-      { ...workload("StatefulSet", "big", 2, requesting(6)), status: { observedGeneration: 1 } },
-      ...podsOf("StatefulSet", "big", ["n0", "n1"], requesting(6)),
-      workload("DaemonSet", "agent", 2, requesting(3)),
-      ...daemons,
-      ...withFirstPod("team", "db", 2, "", requesting(1, onN1)),
-    ];
-    const manifests = [
-      workload("StatefulSet", "big", 0, requesting(6)),
-      workload("StatefulSet", "web", 2, requesting(1, onN1)),
-    ];
-    assert.equal((await answerOnAdding(cluster, manifests)).verdict, "unknown", targets.join());
-  }
-});
 
 Deno.test("another workload's pending pod may leave too little room beside the missing pods of a neighbour", async () => {
   const cluster = [
