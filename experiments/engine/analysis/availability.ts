@@ -84,6 +84,7 @@ export function availabilityCaveats(availability: Availability | undefined, reco
   const open = namesWhere(({ outages }) => outages.some(({ unexplainedMs }) => unexplainedMs > 0));
   const hint = recording.setup.system === "virtual" ? "" : " A busy machine inflates the figures in that way.";
   const unexplained: Caveat = {
+    code: "outage-unexplained",
     text: `Up to ${
       timerText(unexplainedMsOf(availability))
     } of the time in which ${open} failed has no cause in the faults.${hint}`,
@@ -91,12 +92,14 @@ export function availabilityCaveats(availability: Availability | undefined, reco
   };
   const failing = namesWhere(({ hasRecovered }) => !hasRecovered);
   const unended: Caveat = {
+    code: "probe-left-down",
     text: `${failing} failed when the run ended, and may have been down for longer.`,
     inconclusive: [],
     // Otherwise the run has seen the probes recover, or has a problem.
     ...recording.endsBroken && { coversChecks: true },
   };
   const cutShort: Caveat = {
+    code: "run-cut-short",
     text: "The run stopped before the end of its steps, so its figures and its history say nothing about the rest.",
     inconclusive: recording.traffic.map(({ name }) => name),
   };
@@ -123,7 +126,7 @@ function earlyElectionCaveats({ controlPlane, setup }: RunRecording): Caveat[] {
   const text =
     "The store saw its leader's connections close, and elected another at once. After a real loss of power " +
     "it would first wait for storeElection, as it does after a partition or in virtual time.";
-  return [{ text, inconclusive: [] }];
+  return [{ code: "early-election", text, inconclusive: [] }];
 }
 
 /** The effect of a full disk depends on the room in a member's preallocated log, which the simulator does not reproduce. */
@@ -134,10 +137,15 @@ function fullDiskCaveats(recording: RunRecording): Caveat[] {
   const text = "A real member of the store can write a few MB to its preallocated log on a full disk";
   if (setup.system === "virtual") {
     const difference = "and then serves reads. A simulated one has less room, and may stop altogether";
-    return [{ text: `${text}, ${difference}, so these outages can be longer than real ones.`, inconclusive: [] }];
+    return [{
+      code: "full-disk-simulated",
+      text: `${text}, ${difference}, so these outages can be longer than real ones.`,
+      inconclusive: [],
+    }];
   }
   if (spans.every((span) => beganOutage(span, recording))) return [];
   return [{
+    code: "full-disk-unnoticed",
     text: `${text}. No failure of the API or the store can be told from the effects of other steps, so the disk may ` +
       "have had none. What the report says about the quorum counts the member as lost all the same.",
     inconclusive: traffic.map(({ name }) => name),
@@ -166,6 +174,8 @@ function stallCaveats({ traffic }: RunRecording): Caveat[] {
   const text = `For ${timerText(longestMs)} in all, operations were slow while the probes' own process stalled, and ` +
     "were not counted as late. An outage in that time may have been missed.";
   return traffic.flatMap(({ name, unobservedMs: durationMs = 0 }) =>
-    durationMs === 0 ? [] : [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }]
+    durationMs === 0
+      ? []
+      : [{ code: "generator-stalled", text, inconclusive: [], unmeasured: { traffic: name, durationMs } }]
   );
 }

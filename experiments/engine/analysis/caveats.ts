@@ -1,9 +1,10 @@
 /** Says what a run's faults and traffic did not test. These caveats stand beside the verdict. */
+import type { Doubt, DoubtCode } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
 
-export interface Caveat {
-  readonly text: string;
+/** A caveat is a doubt with the figures that it touches. */
+export interface Caveat extends Doubt {
   /** The traffic whose figures say nothing about the step, so that an expectation of it cannot be met. */
   readonly inconclusive: readonly string[];
   /** A client whose outages were measured, but whose lost writes and stale reads say nothing about the steps. */
@@ -37,21 +38,23 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
   const wasReached = steps.some(reaches) || requested.some(({ requests }) => requests.some(({ error }) => error));
 
   function ofStep(text: string, { unaffected, sides, sidesWithPods, servingPods, otherPods }: StepReach): Caveat[] {
-    const caveat = (words: string, inconclusive: readonly TrafficRecording[] = []) => ({
+    const caveat = (code: DoubtCode, words: string, inconclusive: readonly TrafficRecording[] = []) => ({
+      code,
       text: `${text}: ${words}.`,
       inconclusive: namesOf(inconclusive),
     });
     if (unaffected.length > 0) {
       const more = unaffected.length > 3 ? [`The same holds for ${unaffected.length - 3} more targets`] : [];
-      return [caveat([...unaffected.slice(0, 3), ...more].join(". "), ofPods)];
+      return [caveat("fault-has-no-effect", [...unaffected.slice(0, 3), ...more].join(". "), ofPods)];
     }
     if (requested.length === 0) return [];
     const behind = `no pod behind ${namesOf(requested).join(" or ")}`;
-    if (sidesWithPods === 0) return [caveat(`It hit components of the cluster, and ${behind}`)];
+    if (sidesWithPods === 0) return [caveat("fault-hit-components", `It hit components of the cluster, and ${behind}`)];
     const missed = hasRealPods && otherPods > 0
-      ? caveat(`It hit ${behind}, but ${otherPods} that those may depend on`)
-      : caveat(`It hit ${behind}`, wasReached ? [] : requested);
+      ? caveat("fault-missed", `It hit ${behind}, but ${otherPods} that those may depend on`)
+      : caveat("fault-missed", `It hit ${behind}`, wasReached ? [] : requested);
     const uncrossed = caveat(
+      "fault-not-crossed",
       "The requests came from outside the nodes, and so did not cross between the sides. Traffic from one side to " +
         "the other was not measured",
       sidesWithPods > 1 ? modelled : [],
@@ -63,21 +66,23 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
   }
 
   return [
-    ...missingPods.map((text) => ({ text, inconclusive: namesOf(traffic) })),
-    ...caveats.map((text) => ({ text, inconclusive: [] })),
+    ...missingPods.map((text): Caveat => ({ code: "dump-lacks-pods", text, inconclusive: namesOf(traffic) })),
+    ...caveats.map((doubt) => ({ ...doubt, inconclusive: [] })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...missedClientCaveats(recording),
     ...absentClientCaveats(recording),
     ...steps.flatMap(({ text, missed }): Caveat[] =>
-      missed === undefined ? [] : [{ text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
+      missed === undefined
+        ? []
+        : [{ code: "step-left-out", text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
     ),
     ...steps.flatMap(keptWritesCaveat),
     ...earlyPowerLossCaveat(steps),
-    ...faultProblems.map((text) => ({ text, inconclusive: namesOf(ofPods) })),
+    ...faultProblems.map((text): Caveat => ({ code: "fault-interrupted", text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
     ...traffic.flatMap(silenceCaveat),
     ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
-    ...traffic.flatMap(({ caveats = [] }) => caveats.map((text) => ({ text, inconclusive: [] }))),
+    ...traffic.flatMap(({ caveats = [] }) => caveats.map((doubt) => ({ ...doubt, inconclusive: [] }))),
   ];
 }
 
@@ -104,6 +109,7 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     wasReached && aimed.length > 0 && !aimed.some((step) => hitsClient(step, name))
   )
     .map(({ name }): Caveat => ({
+      code: "data-not-at-risk",
       text: `No fault hit ${name} or its database, so none put its data at risk.`,
       inconclusive: [],
       untestedData: name,
@@ -115,6 +121,7 @@ function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     // A step that names only components is meant to leave the pods alone.
     const isExcused = wasReached || reach?.sidesWithPods === 0;
     return [{
+      code: "fault-missed",
       text: `${text}: ${what}.`,
       ...isExcused ? { inconclusive: [] } : { inconclusive: namesOf(clients), coversChecks: true },
     }];
@@ -129,7 +136,7 @@ function inferredDatabaseCaveat(steps: readonly StepRow[], name: string): Caveat
   if (hitting[0] === undefined || objects.includes(undefined)) return [];
   const text = `${hitting[0].text}: ${name} was not seen to connect to ${objects[0]}. If that is not a part of its ` +
     "database, no fault has put its data at risk. A client's field database can name it.";
-  return [{ text, inconclusive: [] }];
+  return [{ code: "database-inferred", text, inconclusive: [] }];
 }
 
 /** A client that began after the last fault, or stopped reading before it, has not seen what it did. */
@@ -139,7 +146,11 @@ function absentClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat
     // An apply or a scale may disturb no pod, and so cannot make up for a fault that the client has missed.
     const last = hitting.findLast(({ kind }) => kind !== "apply" && kind !== "scale") ?? hitting.at(-1);
     if (last === undefined) return [];
-    const caveat = (words: string) => ({ text: `${last.text}: ${name} ${words}.`, inconclusive: [name] });
+    const caveat = (words: string): Caveat => ({
+      code: "client-absent",
+      text: `${last.text}: ${name} ${words}.`,
+      inconclusive: [name],
+    });
     if (firstOkAtMs > last.atMs) {
       return caveat(
         "had no operation that succeeded yet, and no fault of its database followed. Begin the steps with a sleep",
@@ -183,6 +194,7 @@ function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
   if (first === undefined) return [];
   const pods = others.length === 0 ? first : `${first} and ${others.length} more`;
   return [{
+    code: "unsynced-writes-kept",
     text: `${text}: The volumes of ${pods} kept what was not synced, which a real loss of power would not. ` +
       "The StorageClass crash-test forgets it.",
     inconclusive: [],
@@ -194,14 +206,14 @@ function earlyPowerLossCaveat(steps: readonly StepRow[]): Caveat[] {
   if (first === undefined || later.length > 0 || first !== steps[0] && first.atMs > writtenBackMs) return [];
   const text = `${first.text}: Unless a volume is strict, all writes before the first step were on its disk, so few ` +
     "were at risk. Begin the steps with a sleep, and use several rounds.";
-  return [{ text, inconclusive: [] }];
+  return [{ code: "early-power-loss", text, inconclusive: [] }];
 }
 
 function retryCaveat({ name, hidesLostPods }: TrafficRecording): Caveat[] {
   const text =
     `A userspace proxy relays ${name}, and tries another endpoint when one is silent for 2 s. kube-proxy does ` +
     "not, so requests that would fail on Kubernetes may have succeeded. A timeout of 2 s or less shows them.";
-  return hidesLostPods ? [{ text, inconclusive: [name] }] : [];
+  return hidesLostPods ? [{ code: "proxy-retries", text, inconclusive: [name] }] : [];
 }
 
 function cutOffCaveat({ name, cutOff }: TrafficRecording): Caveat[] {
@@ -213,14 +225,14 @@ function cutOffCaveat({ name, cutOff }: TrafficRecording): Caveat[] {
   const text =
     `For ${(durationMs / 1_000).toFixed(1)} s, a partition lay between ${shown} and every ready endpoint of ` +
     `${name}. Pods there could not reach it in that time, which the figures leave out.`;
-  return [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
+  return [{ code: "nodes-cut-off", text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
 }
 
 function silenceCaveat({ name, finalSilenceMs: durationMs }: TrafficRecording): Caveat[] {
   if (durationMs === undefined) return [];
   const text = `${name} printed no operation in the last ${(durationMs / 1_000).toFixed(1)} s of the run. That is an ` +
     "outage, but at most one failed request. A client should give every call a timeout.";
-  return [{ text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
+  return [{ code: "client-silent", text, inconclusive: [], unmeasured: { traffic: name, durationMs } }];
 }
 
 function namesOf(traffic: readonly TrafficRecording[]): string[] {

@@ -40,5 +40,5 @@ export function bystanderCaveats(recording: RunRecording): Caveat[] {
   const { bystanders } = recording;
   if (bystanders === undefined || !isHarmed(bystanders) || !isHarmExcused(recording)) return [];
   const text = `Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`;
-  return [{ text, inconclusive: [] }];
+  return [{ code: "harm-without-quorum", text, inconclusive: [] }];
 }

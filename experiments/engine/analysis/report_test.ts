@@ -198,7 +198,9 @@ function reportOfRuns(...runs: Partial<RunResult>[]): ExperimentReport {
 }
 
 Deno.test("a caveat names its variant, unless all of several cases share it", () => {
-  const saying = (...texts: string[]) => ({ caveats: texts.map((text) => ({ text, inconclusive: [] })) });
+  const saying = (...texts: string[]) => ({
+    caveats: texts.map((text) => ({ code: "fault-missed" as const, text, inconclusive: [] })),
+  });
   const caseSaying = (...texts: string[]) => ({
     ...saying(...texts),
     case: { target: "leader", fault: "kill" } as const,
@@ -209,7 +211,7 @@ Deno.test("a caveat names its variant, unless all of several cases share it", ()
 });
 
 Deno.test("a caveat that covers the checks makes a report inconclusive only if its run has checks", () => {
-  const caveats = [{ text: "missed", inconclusive: [], coversChecks: true }] as const;
+  const caveats = [{ code: "fault-missed", text: "missed", inconclusive: [], coversChecks: true }] as const;
   const reports = [[], ["passed"]].map((checks) => reportOfRuns({}, { caveats, checks }));
   assert.deepEqual(reports.map(({ green, verdict }) => [green, verdict]), [[true, "no expectations"], [
     false,

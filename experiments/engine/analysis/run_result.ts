@@ -146,7 +146,6 @@ export function resultOf(
   ];
   const availability = availabilityOf(recording);
   const judged = checkRegisters(recording.traffic);
-  const whyUndecided = judged?.registers.whyUndecided;
   const hasReaction = timeline.some(({ event }) =>
     !["fault", "step", "affected", "healed", "recovered"].includes(event)
   );
@@ -171,7 +170,7 @@ export function resultOf(
       ...caveatsOf(recording),
       ...availabilityCaveats(availability, recording),
       ...bystanderCaveats(recording),
-      ...whyUndecided ? [{ text: `Linearizability is undecided, because ${whyUndecided}.`, inconclusive: [] }] : [],
+      ...undecidedCaveats(judged?.registers.whyUndecided),
     ],
     notes: [...recording.traffic.flatMap(({ notes = [] }) => notes), ...latencyNote(traffic)],
     checks,
@@ -179,6 +178,12 @@ export function resultOf(
     problems,
     ...omitUndefined({ stoppedBy: recording.problems[0], nemesis: recording.nemesis, twoWriters }),
   };
+}
+
+function undecidedCaveats(why: string | undefined): Caveat[] {
+  return why
+    ? [{ code: "history-undecided", text: `Linearizability is undecided, because ${why}.`, inconclusive: [] }]
+    : [];
 }
 
 function trafficResult(

@@ -38,7 +38,12 @@ function reportFor(traffic: readonly Traffic[], expect: Expectations, ...runs: P
 const verdictsOf = (...input: Parameters<typeof reportFor>) =>
   reportFor(...input).expectations.map(({ traffic, figure, verdict }) => `${traffic} ${figure} ${verdict}`);
 const caveated = (fields: Partial<Caveat>) => ({
-  caveats: [{ text: "", inconclusive: [] }, { text: "", inconclusive: [], ...fields }],
+  caveats: [{ code: "fault-missed" as const, text: "", inconclusive: [] }, {
+    code: "fault-missed" as const,
+    text: "",
+    inconclusive: [],
+    ...fields,
+  }],
 });
 
 Deno.test("a limit holds up to its value in the worst run, and one on outages only if all have ended", () => {

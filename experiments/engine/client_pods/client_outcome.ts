@@ -1,4 +1,5 @@
 /** Judges a client pod that has ended: whether it has passed, which writes are lost, and what that count leaves in doubt. */
+import type { Doubt, DoubtCode } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { PodTraffic } from "../experiment_file/types.ts";
 import { batchMs, type ClientHistory } from "./client_lines.ts";
@@ -16,7 +17,7 @@ export interface ClientOutcome {
   readonly duplicates: number;
   readonly refusedButPresent: number;
   readonly failure: string | undefined;
-  readonly caveats: readonly string[];
+  readonly caveats: readonly Doubt[];
 }
 
 export interface OutcomeContext {
@@ -48,27 +49,40 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
       (isUnclear ? `it printed ${unclearText}` : undefined);
   const lost = hasOperations && !hasOnlyRegisters && failure === undefined ? acknowledged.difference(found) : null;
 
-  const caveats: string[] = [];
-  const caveat = (words: string) => caveats.push(`${traffic.name} ${words}.`);
-  if (unclear.count > 0 && !isUnclear) caveat(`was judged by its exit code alone, but printed ${unclearText}`);
-  if (wordy.count > 0) caveat(`printed ${wordy.text} with too many words. Each counts as a write without a server`);
+  const caveats: Doubt[] = [];
+  const caveat = (code: DoubtCode, words: string) => caveats.push({ code, text: `${traffic.name} ${words}.` });
+  if (unclear.count > 0 && !isUnclear) {
+    caveat("client-output-unclear", `was judged by its exit code alone, but printed ${unclearText}`);
+  }
+  if (wordy.count > 0) {
+    caveat(
+      "client-output-unclear",
+      `printed ${wordy.text} with too many words. Each counts as a write without a server`,
+    );
+  }
   if (
     (!hasOperations || hasOnlyRegisters) && failure === undefined && "atMs" in end && end.atMs < stepTimes.endedAtMs
   ) {
-    caveat("exited before the last step had ended, so it did not see all of the steps");
+    caveat("client-absent", "exited before the last step had ended, so it did not see all of the steps");
   }
   if ((operations[0]?.atMs ?? -Infinity) > stepTimes.beganAtMs) {
-    caveat("printed its first operation only after the first step had begun");
+    caveat("client-began-late", "printed its first operation only after the first step had begun");
   }
   if (lost !== null && askedAtMs === undefined) {
-    caveat("read back and exited before SIGTERM, so lost leaves out the writes that the database gave up later");
+    caveat(
+      "early-read-back",
+      "read back and exited before SIGTERM, so lost leaves out the writes that the database gave up later",
+    );
   }
   if (lost !== null && lost.size > 0) {
-    if (history.firstFoundAtMs < readBackFromMs) caveat('printed "has" before it was asked to, which does not count');
+    if (history.firstFoundAtMs < readBackFromMs) {
+      caveat("read-back-unclear", 'printed "has" before it was asked to, which does not count');
+    }
     const strangers = found.difference(new Set(operations.map(({ id }) => id)));
     // One ID that was never written is how a client shows that it has looked.
     if (strangers.size > 1) {
       caveat(
+        "read-back-unclear",
         `read back ${strangers.size} IDs that are in none of its operations, such as "${firstOf(strangers)}". ` +
           `If that is another spelling of an ID such as "${firstOf(lost)}", lost is too high`,
       );
@@ -77,6 +91,7 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
   const duplicates = history.foundTwiceSince(countsFromMs).intersection(history.idsOf("ok", "fail", "unknown"));
   if (duplicates.size > 0) {
     caveat(
+      "unexpected-writes",
       `read back ${duplicates.size} of its writes more than once. The first duplicate is "${firstOf(duplicates)}"`,
     );
   }
@@ -84,6 +99,7 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
   const refused = history.idsOf("fail").difference(history.idsOf("ok", "unknown")).intersection(found);
   if (refused.size > 0) {
     caveat(
+      "unexpected-writes",
       `read back ${refused.size} of its refused writes, such as "${firstOf(refused)}". ` +
         'After a timeout, a client should print "unknown" and not "fail"',
     );

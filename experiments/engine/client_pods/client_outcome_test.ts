@@ -48,7 +48,7 @@ Deno.test("each doubt about a client's result is one caveat", () => {
     [{}, exited(2_000), /^$/],
   ] as const;
   for (const [lines, end, expected] of cases) {
-    const [caveat = "", ...others] = judge(lines, end).caveats;
+    const [caveat = "", ...others] = judge(lines, end).caveats.map(({ text }) => text);
     match(caveat, expected);
     equal(others, []);
   }
@@ -66,5 +66,5 @@ Deno.test("an unclear line fails a client that uses the protocol or has a limit 
     match(failure ?? "", /that should be "ok ID/);
   }
   equal(judge(unclear).failure, undefined);
-  match(judge(unclear).caveats.join(), /exit code alone/);
+  match(judge(unclear).caveats[0]?.text ?? "", /exit code alone/);
 });

@@ -4,6 +4,7 @@ import type { LeaseObject } from "../../../client/mod.ts";
 import type { ComponentState } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, components, type Instance, parseMemberDetail } from "../../../cluster/model/mod.ts";
 import { objectText } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import * as causes from "../analysis/causes.ts";
 import { type FaultSpan, lanesOf, type RoleChange, spansWhere } from "../analysis/lanes.ts";
 import { leavesQuorum } from "../analysis/quorum.ts";
@@ -56,12 +57,14 @@ export class ControlPlaneLog {
     view.leases.subscribe({ updated: (old, lease) => this.#leaseChanged(old, lease) });
   }
 
-  /** Returns a sentence if the log has had no room for all changes. */
-  caveats(): string[] {
+  /** Returns a caveat if the log has had no room for all changes. */
+  caveats(): Doubt[] {
     if (this.#changes.length < maxRoleChanges) return [];
-    return [
-      `Only the first ${maxRoleChanges} changes of the processes' roles were recorded, so the lanes are wrong after those.`,
-    ];
+    return [{
+      code: "record-incomplete",
+      text:
+        `Only the first ${maxRoleChanges} changes of the processes' roles were recorded, so the lanes are wrong after those.`,
+    }];
   }
 
   async sample(): Promise<void> {

@@ -2,6 +2,7 @@
 import type { Pod } from "../../../api/gen/types.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
 import { objectText } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import type { LogLine, LogRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
@@ -124,10 +125,12 @@ export class RunLogs {
     })).filter(({ lines }) => lines.length > 0);
   }
 
-  caveats(): string[] {
+  caveats(): Doubt[] {
     const { size } = this.#unfollowed;
-    return size === 0 ? [] : [
-      `The logs of ${size} containers were not kept, because a run follows at most ${limits.maxFollowedContainers}.`,
-    ];
+    return size === 0 ? [] : [{
+      code: "record-incomplete",
+      text:
+        `The logs of ${size} containers were not kept, because a run follows at most ${limits.maxFollowedContainers}.`,
+    }];
   }
 }

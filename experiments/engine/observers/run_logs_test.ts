@@ -84,5 +84,5 @@ Deno.test("a caveat counts the containers beyond the limit, which are not follow
   const { logs } = followLogs(cluster);
   await cluster.put(pods, "a", withContainers(...Array.from({ length: maxFollowedContainers + 2 }, (_, i) => `${i}`)));
   await logs.end({ readsRest: false });
-  match(logs.caveats().join(), /^The logs of 2 containers were not kept/);
+  match(logs.caveats()[0]?.text ?? "", /^The logs of 2 containers were not kept/);
 });

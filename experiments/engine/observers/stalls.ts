@@ -1,5 +1,6 @@
 /** Notices when the process that sends a live run's requests does not run, as on a busy machine or after Ctrl-Z. */
 import type { Platform, Timer } from "../../../platform/mod.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import type { Span } from "../recording/rows.ts";
 
@@ -27,7 +28,7 @@ export class StallMonitor implements Disposable {
   }
 
   /** Returns a caveat if the process stalled for long between these monotonic times. */
-  caveats(originMs: number, endMs: number): string[] {
+  caveats(originMs: number, endMs: number): Doubt[] {
     const lengthsMs = this.stalls.filter(({ fromMs, toMs }) => toMs - fromMs >= limits.reportedStallMs).map((
       { fromMs, toMs },
     ) => Math.min(toMs, endMs) - Math.max(fromMs, originMs))
@@ -35,10 +36,12 @@ export class StallMonitor implements Disposable {
     if (lengthsMs.length === 0) return [];
     const often = lengthsMs.length === 1 ? "for" : `${lengthsMs.length} times, for up to`;
     const seconds = (lengthsMs.reduce((a, b) => Math.max(a, b)) / 1_000).toFixed(1);
-    return [
-      `The load generator itself stalled ${often} ${seconds} s. Gaps, latencies and timeouts of that time may not be ` +
-      "the application's, and an outage may have been missed. Repeat the run on a quieter machine.",
-    ];
+    return [{
+      code: "generator-stalled",
+      text:
+        `The load generator itself stalled ${often} ${seconds} s. Gaps, latencies and timeouts of that time may not be ` +
+        "the application's, and an outage may have been missed. Repeat the run on a quieter machine.",
+    }];
   }
 
   [Symbol.dispose](): void {

@@ -14,10 +14,10 @@ Deno.test("StallMonitor reports the stalls within a run, and neither a short del
   }
   const originMs = await pause(9_000);
   assert.deepEqual(monitor.caveats(originMs, await pause(100)), []);
-  assert.match(monitor.caveats(originMs, await pause(4_000)).join(), /stalled for 4\.0 s/);
+  assert.match(monitor.caveats(originMs, await pause(4_000))[0]?.text ?? "", /stalled for 4\.0 s/);
   const endMs = await pause(600);
   await pause(9_000);
-  assert.match(monitor.caveats(originMs, endMs).join(), /stalled 2 times, for up to 4\.0 s/);
+  assert.match(monitor.caveats(originMs, endMs)[0]?.text ?? "", /stalled 2 times, for up to 4\.0 s/);
 });
 
 Deno.test("a timer that is 30 ms late is a stall, and one of 500 ms is reported if over 30 ms of it are in the run", () => {

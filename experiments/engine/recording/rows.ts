@@ -1,5 +1,6 @@
 /** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
 import type { TimerName, TimerProfile } from "../../../cluster/model/mod.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import type { ProbeName, ProbePace } from "../clients/probe_paces.ts";
@@ -239,7 +240,7 @@ export interface TrafficRecording {
   readonly isHeldByPod?: boolean;
   /** How the traffic treated its Service, and the settings of that Service which it did not test. */
   readonly notes?: readonly string[];
-  readonly caveats?: readonly string[];
+  readonly caveats?: readonly Doubt[];
   /** Whether a userspace proxy relays the requests, and their timeout leaves it time to try another endpoint. */
   readonly hidesLostPods?: boolean;
   /** The nodes that a partition kept from every ready endpoint for longest, while requests from outside could reach one. */
@@ -401,8 +402,8 @@ export interface RunRecording {
   readonly nemesis?: Readonly<Record<string, number>>;
   /** For each `nemesis` step that began, ordinary steps that do what it did. */
   readonly nemesisSteps?: readonly (readonly WrittenStep[])[];
-  /** A sentence for each way in which the run did not begin as its input describes. */
-  readonly caveats?: readonly string[];
+  /** The doubts about the whole run. Unless its code is harmless, each one touches every figure and check. */
+  readonly caveats?: readonly Doubt[];
   /** A sentence for each reason why the dump of the run's cluster may lack pods, which would have taken room. */
   readonly missingPods?: readonly string[];
   /** A sentence for each fault that at some time could not follow its targets. */

@@ -43,9 +43,10 @@ Deno.test("a run that an interruption cut short stands for its row only if no ru
 });
 
 Deno.test("a caveat that all cases of a scenario share stands once, and any other names its case", () => {
+  const saying = (...texts: string[]) => texts.map((text) => ({ code: "timers-too-short" as const, text }));
   const report = reportFor({
-    kill: [faultedRun(0, { caveats: ["Shared."] })],
-    pause: [faultedRun(0, { caveats: ["Own.", "Shared."] })],
+    kill: [faultedRun(0, { caveats: saying("Shared.") })],
+    pause: [faultedRun(0, { caveats: saying("Own.", "Shared.") })],
   });
   equal(report.caveats.filter((text) => /Own|Shared/.test(text)), ["Shared.", "pause: Own."]);
 });

@@ -46,7 +46,7 @@ Deno.test("the checks of a row are the worst of its runs and of its own expectat
   equal(checksOf({}, expectationOf({ verdict: "red" })), "FAILED");
   equal(checksOf({ bystanders: { ...unharmed, podsEvicted: 1 } }), "harmed");
   equal(checksOf({}, expectationOf({ verdict: "inconclusive" })), "unsure");
-  equal(checksOf({ caveats: [{ text: "", inconclusive: [], coversChecks: true }] }), "unsure");
+  equal(checksOf({ caveats: [{ code: "fault-missed", text: "", inconclusive: [], coversChecks: true }] }), "unsure");
 });
 
 Deno.test("a run that was stopped has figures only if a fault had begun and ended", () => {

@@ -19,6 +19,7 @@ import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/
 import { forceDetachMs } from "../../../controllers/limits.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { nameOf } from "../../objects/objects.ts";
+import type { Doubt, DoubtCode } from "../../report/doubts.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { ClientPodContext } from "../client_pods/client_pod.ts";
 import { removeAbandonedClients } from "../client_pods/client_records.ts";
@@ -117,7 +118,7 @@ class Run {
   readonly #found: FoundTargets;
   readonly #dependencies: ClientDependencies;
   readonly #stepTimes = { beganAtMs: Infinity, endedAtMs: Infinity };
-  readonly #caveats: string[] = [];
+  readonly #caveats: Doubt[] = [];
   readonly #sources: TrafficSource[] = [];
   readonly #problems: string[] = [];
   readonly #tooLong = new AbortController();
@@ -253,7 +254,10 @@ class Run {
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
-        ...timerWarnings(this.#timers).map((warning) => `The timer ${warning}.`),
+        ...timerWarnings(this.#timers).map((warning): Doubt => ({
+          code: "timers-too-short",
+          text: `The timer ${warning}.`,
+        })),
         ...caveats,
         ...this.#caveats,
         ...this.#commands.caveats,
@@ -271,6 +275,10 @@ class Run {
       podsAfter: end.pods,
       problems: this.#problems,
     };
+  }
+
+  #doubt(code: DoubtCode, text: string): void {
+    this.#caveats.push({ code, text });
   }
 
   /** Runs `work`, and records an expected error as a problem. @returns whether it succeeded */
@@ -326,7 +334,8 @@ class Run {
     }
     // A real deployment was installed long before its first fault.
     for (const name of await cluster.volumePower?.writeBack() ?? []) {
-      this.#caveats.push(
+      this.#doubt(
+        "strict-volume",
         `An earlier release mounted the volume ${name}, so it is strict until its pod is created again.`,
       );
     }
@@ -355,10 +364,11 @@ class Run {
   async #deployBystanders(namespace: string): Promise<void> {
     const watch = this.#bystanders = new BystanderWatch(this.#view, this.#subject.platform.clock);
     await watch.deploy(this.#subject, namespace);
-    if (watch.application !== undefined) await this.#steps.awaitReady([watch.application], settleMs);
-    else {this.#caveats.push(
-        "No node takes pods, so no application ran beside the probes, and harm to pods is unknown.",
-      );}
+    if (watch.application !== undefined) return await this.#steps.awaitReady([watch.application], settleMs);
+    this.#doubt(
+      "no-bystanders",
+      "No node takes pods, so no application ran beside the probes, and harm to pods is unknown.",
+    );
   }
 
   /** Custom resources come last, because a step of `setup` may be what makes one ready. */
@@ -570,10 +580,16 @@ class Run {
     // The counts are complete only if the run's own watches have caught up, which may have hung with an apiserver.
     const { nodes, pods } = this.#view;
     await Promise.all([nodes.caughtUp(), pods.caughtUp()]).catch((error) => {
-      this.#caveats.push(`The last changes of the bystanders could not be read: ${errorMessage(error)}.`);
+      this.#doubt(
+        "bystanders-unknown",
+        `The last changes of the bystanders could not be read: ${errorMessage(error)}.`,
+      );
     });
     if (isBroken) {
-      return void this.#caveats.push("A fault lasted until the end, so the recovery from it was not checked.");
+      return this.#doubt(
+        "recovery-unchecked",
+        "A fault lasted until the end, so the recovery from it was not checked.",
+      );
     }
     const harmed = bystanders.lostNodes().filter(({ name }) => !this.#steps.targetedNodes.has(name));
     // The application need not be whole if steps have taken nodes away from it.

@@ -9,6 +9,7 @@ import { applyObject, applyObjects } from "../../../cluster/operations/lifecycle
 import { poll } from "../../../platform/async/mod.ts";
 import { ownGroups } from "../../input/completion/omissions.ts";
 import { groupOf, isBuiltIn, nameOf, objectText, ofKind } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
@@ -65,7 +66,7 @@ export async function install(objects: readonly ManifestObject[], context: Insta
 }
 
 /** Waits until each pod is ready, has ended or is gone. @returns a caveat if that does not happen */
-export async function awaitBarePods(names: readonly ObjectName[], context: InstallContext): Promise<string[]> {
+export async function awaitBarePods(names: readonly ObjectName[], context: InstallContext): Promise<Doubt[]> {
   const { client, dial } = context.subject;
   const pending = new Set(names);
   return caveatOf(
@@ -87,7 +88,7 @@ export async function awaitBarePods(names: readonly ObjectName[], context: Insta
 }
 
 /** Waits for the Ready conditions of all custom resources, also those that an operator creates. @returns a caveat */
-export async function awaitCustomResources(context: InstallContext): Promise<string[]> {
+export async function awaitCustomResources(context: InstallContext): Promise<Doubt[]> {
   const { client } = context.subject;
   const kinds = (await customKindsOf(client))
     .filter(({ info, schema }) => !ownGroups.test(info.group) && allowsField(schema, ["status", "conditions"]));
@@ -132,11 +133,9 @@ async function awaitNoObstacle(
 }
 
 /** The traffic may not need the object, so the run goes on. */
-function caveatOf(obstacle: Obstacle | undefined): string[] {
+function caveatOf(obstacle: Obstacle | undefined): Doubt[] {
   if (obstacle === undefined) return [];
-  return [
-    `The steps began although ${obstacle.object} was not ready after ${
-      timerText(limits.startTimeoutMs)
-    } (${obstacle.why}).`,
-  ];
+  const { object, why } = obstacle;
+  const text = `The steps began although ${object} was not ready after ${timerText(limits.startTimeoutMs)} (${why}).`;
+  return [{ code: "not-ready-at-start", text }];
 }

@@ -14,6 +14,7 @@ import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import { diskRankOf, ownerAnnotation, restoredOwnerOf, revisionLabel } from "../../input/completion/restored_pods.ts";
 import { followsManifest } from "../../input/field_origins.ts";
 import { infoOfObject, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import type { ContainerTimes } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
@@ -41,8 +42,8 @@ export interface RestoreContext {
   readonly updated: ReadonlySet<string>;
 }
 
-/** @returns a sentence if pods have moved, appeared or gone by the end @throws CliError */
-export async function restore(dump: readonly ManifestObject[], context: RestoreContext): Promise<string[]> {
+/** @returns a caveat if pods have moved, appeared or gone by the end @throws CliError */
+export async function restore(dump: readonly ManifestObject[], context: RestoreContext): Promise<Doubt[]> {
   if (dump.length === 0) return [];
   const { subject: { client, platform }, view, containers, signal } = context;
   const timed = dump.map(({ object }) => withTimes(object, containers));
@@ -163,7 +164,7 @@ function revisionsOf(objects: readonly KubeObject[], pods: readonly Pod[]): Cont
 }
 
 /** Compares the cluster with the dump, so that a report never takes for granted that they are the same. */
-function differences(dumped: readonly Pod[], view: ClusterView): string[] {
+function differences(dumped: readonly Pod[], view: ClusterView): Doubt[] {
   const before = new Map(dumped.map((pod) => [keyOf(pod), pod]));
   const running = view.pods.list().filter((pod) => !isPodTerminal(pod) && !pod.metadata?.deletionTimestamp);
   const after = new Map(running.map((pod) => [keyOf(pod), pod]));
@@ -176,6 +177,7 @@ function differences(dumped: readonly Pod[], view: ClusterView): string[] {
   };
   return Object.entries(changes).filter(([, pods]) => pods.length > 0).map(([what, pods]) => {
     const names = pods.slice(0, 3).map(nameOf).join(", ") + (pods.length > 3 ? ` and ${pods.length - 3} more` : "");
-    return `The run does not begin as the dump does. These pods ${what}: ${names}.`;
+    const text = `The run does not begin as the dump does. These pods ${what}: ${names}.`;
+    return { code: "start-differs-from-dump", text };
   });
 }

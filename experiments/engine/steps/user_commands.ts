@@ -11,6 +11,7 @@ import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/porta
 import { abortAfter, poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { type ChildProcess, ProcessError } from "../../../platform/mod.ts";
 import { objectText } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ObjectName, Step, UserCommand } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
@@ -39,7 +40,7 @@ export interface CommandContext {
 export class UserCommands {
   /** A sentence for each check that has passed, and for each that tested nothing. */
   readonly passed: string[] = [];
-  readonly caveats: string[] = [];
+  readonly caveats: Doubt[] = [];
   readonly #context: CommandContext;
 
   constructor(context: CommandContext) {
@@ -232,7 +233,8 @@ export class UserCommands {
     const isSimulated = this.#context.subject.dial === null || own.some((pod) => this.#isSimulated(pod));
     if (end?.type === "Complete") {
       if (isSimulated) {
-        this.caveats.push(`The pods of ${shown} were simulated, so it succeeded without running its command.`);
+        const text = `The pods of ${shown} were simulated, so it succeeded without running its command.`;
+        this.caveats.push({ code: "job-simulated", text });
       } else this.passed.push(`line ${line}: ${shown} succeeded`);
       return;
     }

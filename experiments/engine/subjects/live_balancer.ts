@@ -6,13 +6,16 @@ import { backendChanges } from "../../../cluster/host/balancer/mod.ts";
 import { balancerUrl, type ClusterSpec, instancesOf, tcpEndpoint } from "../../../cluster/model/mod.ts";
 import { logRepeatLimits } from "../../../platform/limits.ts";
 import type { Platform } from "../../../platform/mod.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import { passiveTransport } from "../clients/connections.ts";
 import { readLogTail } from "./member_log.ts";
 import type { Balancer, BalancerChange } from "./subject.ts";
 
-const repeatsCaveat =
-  `The balancer logs only ${logRepeatLimits.lines} equal changes of an apiserver in a row, and has ` +
-  "had that many. Later outages may lack their reason, or name an earlier event.";
+const repeatsCaveat: Doubt = {
+  code: "record-incomplete",
+  text: `The balancer logs only ${logRepeatLimits.lines} equal changes of an apiserver in a row, and has ` +
+    "had that many. Later outages may lack their reason, or name an earlier event.",
+};
 
 export function liveBalancer(spec: ClusterSpec, platform: Platform): Balancer {
   const sinceWallMs = platform.clock.now();

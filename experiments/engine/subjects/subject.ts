@@ -16,6 +16,7 @@ import {
 import { TargetObjectCache } from "../../../cluster/operations/control/portable.ts";
 import type { Command } from "../../../cluster/system/mod.ts";
 import type { ByteConnection, Platform, WebSocketChannel } from "../../../platform/mod.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import type { ApplicationTraffic } from "../experiment_file/types.ts";
@@ -62,7 +63,7 @@ export interface Balancer extends Disposable {
   /** Returns a transport with a connection of its own. */
   connect(): ClosableTransport;
   /** Returns the changes of its apiservers' health since it was asked for, and a sentence if some may be missing. */
-  history(): Promise<{ readonly changes: readonly BalancerChange[]; readonly caveats: readonly string[] }>;
+  history(): Promise<{ readonly changes: readonly BalancerChange[]; readonly caveats: readonly Doubt[] }>;
 }
 
 /** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */

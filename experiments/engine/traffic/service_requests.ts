@@ -167,9 +167,9 @@ export function startApplicationTraffic(
       const clients = traffic.keepAlive ? limits.keptConnections : limits.affinityClients;
       notes.push(`${shown} has sessionAffinity. Its requests are modelled as those of ${clients} clients.`);
     } else if (service.spec?.sessionAffinity === "ClientIP") {
-      const caveat =
+      const text =
         `${shown} has sessionAffinity, and all requests came from one address, so they met one pod at a time.`;
-      return { notes, caveats: [caveat] };
+      return { notes, caveats: [{ code: "one-client-address", text }] };
     }
     return { notes };
   }

@@ -156,9 +156,10 @@ export async function startWindowedTraffic(
         });
         audit.requireReached(revision);
         audit.compare();
-        const sampled = `${traffic.name}: The counts of requests, the outages and the gap are from a sample of one ` +
+        const text = `${traffic.name}: The counts of requests, the outages and the gap are from a sample of one ` +
           `request in ${log.stride}. The checks saw every operation.`;
-        return { requests: log.rows, windows: checks(), caveats: log.stride > 1 ? [sampled] : [] };
+        const caveats = log.stride > 1 ? [{ code: "requests-sampled", text } as const] : [];
+        return { requests: log.rows, windows: checks(), caveats };
       } finally {
         for (const watch of watches) watch.stop();
         await removeKeysAndClose(connections, prefix);

@@ -90,7 +90,7 @@ export class Runner {
     return {
       evidence,
       missed: workloads.filter((each) => !seen.has(each)),
-      notes: [...loss.isWorstPlacement ? [] : run.caveats ?? [], ...notes],
+      notes: [...loss.isWorstPlacement ? [] : run.caveats?.map(({ text }) => text) ?? [], ...notes],
       problem: run.problems[0]?.replace(/^line \d+: /, ""),
     };
   }
