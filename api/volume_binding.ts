@@ -1,4 +1,5 @@
 /** Volume binding conventions shared by the binder, scheduler, provisioners and kubelets. */
+import { hasCondition } from "./conditions.ts";
 import { uniqueVolumeName } from "./csi.ts";
 import type { Node, PersistentVolume, PersistentVolumeClaim, Pod, StorageClass, Volume } from "./gen/types.ts";
 import { matchesLabelSelector } from "./labels.ts";
@@ -77,6 +78,11 @@ export function localVolumeHandle({ metadata, spec }: Readonly<PersistentVolume>
 
 /** Set on the Node of a joined machine: the IPv4 address at which the other machines reach it. */
 export const machineAddressAnnotation = "sauropod.dev/machine";
+
+/** Returns whether a joining machine may take the name of this Node. The first machine's workers keep theirs. */
+export function canBeTakenOver(node: Readonly<Node>): boolean {
+  return node.metadata?.annotations?.[machineAddressAnnotation] !== undefined && !hasCondition(node, "Ready");
+}
 
 /** Set on nodes that do not share the first machine's disk. */
 export const otherMachineLabel = "sauropod.dev/other-machine";

@@ -12,12 +12,15 @@ import {
   type AutoApproval,
   autoApprovals,
   csrCleanupDecision,
+  joiningNodeName,
   phaseOf,
   signerRejection,
+  takeoverRejection,
   validityPeriod,
 } from "./core/certificate_request.ts";
 import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
+import { waitForInformers } from "./look_up.ts";
 import { controllerFor } from "./object_controller.ts";
 import type { Controller, ReconcileContext } from "./runner.ts";
 
@@ -30,7 +33,7 @@ type Request = Readonly<CertificateSigningRequest>;
 
 /** Approves kubelet client CSRs, signs approved CSRs, and garbage-collects old ones. */
 export function certificateRequestController(
-  { certificateSigningRequests: requests }: Informers,
+  { certificateSigningRequests: requests, nodes }: Informers,
   client: RestClient,
   random: Pick<Random, "bytes">,
   { certificates, authority }: SignerConfig,
@@ -38,9 +41,17 @@ export function certificateRequestController(
   async function approve(request: Request): Promise<Action | null> {
     const subject = await certificates.readRequest(requestPem(request));
     for (const approval of autoApprovals(request, subject)) {
-      if (await isAllowed(client, request, approval)) return condition(request, "approval", approved(approval));
+      if (!await isAllowed(client, request, approval)) continue;
+      const rejection = await joinRejection(joiningNodeName(request, subject));
+      return condition(request, "approval", rejection === null ? approved(approval) : denied(rejection));
     }
     return null;
+  }
+
+  async function joinRejection(node: string | null): Promise<string | null> {
+    if (node === null) return null;
+    await waitForInformers(client, [nodes]);
+    return takeoverRejection(nodes.get(node));
   }
 
   async function signRequest(request: Request, now: number): Promise<Action | null> {
@@ -122,6 +133,10 @@ type Condition = NewCondition & { readonly lastUpdateTime?: string };
 
 function approved({ message }: AutoApproval): Condition {
   return { type: "Approved", status: "True", reason: "AutoApproved", message };
+}
+
+function denied(message: string): Condition {
+  return { type: "Denied", status: "True", reason: "NodeNameInUse", message };
 }
 
 function failedCondition(message: string, now: number): Condition {

@@ -1,12 +1,14 @@
 /** Approves, signs and garbage-collects CertificateSigningRequests. @see kubernetes pkg/controller/certificates */
-import type { CertificateSigningRequest } from "../../api/gen/types.ts";
+import type { CertificateSigningRequest, Node } from "../../api/gen/types.ts";
 import { type ClockJumpCorrection, noClockJumpCorrection, parseTime } from "../../api/time.ts";
+import { canBeTakenOver } from "../../api/volume_binding.ts";
 import * as limits from "../limits.ts";
 import { minDelay } from "./action.ts";
 
 export const clientSigner = "kubernetes.io/kube-apiserver-client";
 const kubeletClientSigner = "kubernetes.io/kube-apiserver-client-kubelet";
 const kubeletServingSigner = "kubernetes.io/kubelet-serving";
+const nodeUserPrefix = "system:node:";
 
 export interface Subject {
   readonly commonName: string;
@@ -46,6 +48,19 @@ export function autoApprovals({ spec }: Readonly<CertificateSigningRequest>, sub
     message: "Auto approving kubelet client certificate after SubjectAccessReview.",
   };
   return spec.username === subject.commonName ? [self, other] : [other];
+}
+
+/** Returns the name of the node whose certificate the holder of a bootstrap token asks for, or null for other users. */
+export function joiningNodeName({ spec }: Readonly<CertificateSigningRequest>, subject: Subject): string | null {
+  return spec.groups?.includes("system:bootstrappers") ? subject.commonName.slice(nodeUserPrefix.length) : null;
+}
+
+/**
+ * Returns why a bootstrap token may not have the certificate of this Node, or null. Upstream approves any name, which
+ * lets a token read the Secrets of every node's pods.
+ */
+export function takeoverRejection(node: Readonly<Node> | undefined): string | null {
+  return node === undefined || canBeTakenOver(node) ? null : `the name ${node.metadata?.name} is in use`;
 }
 
 /** Returns why the signer rejects the request, null if it accepts it, or undefined for an unknown signer. */
@@ -98,7 +113,7 @@ function isOfNodes({ organizations }: Subject): boolean {
 }
 
 function isNodeName({ commonName }: Subject): boolean {
-  return commonName.startsWith("system:node:");
+  return commonName.startsWith(nodeUserPrefix);
 }
 
 /** Validates key usages. Key encipherment is optional because it applies only to RSA keys. */

@@ -100,6 +100,10 @@ Deno.test("a join token gets a machine its certificates and a pod CIDR; later it
     await makeNode(far, { name: "far", address: "192.168.1.2" }, platform);
     await admin.create(nodes, { metadata: { name: "worker-1" } });
     await assert.rejects(requireFreeName(guest, "worker-1"), /has a node named "worker-1" already/);
+    const requestAs = (node: string) =>
+      during(server, () => requestCertificate(guest, { node, purpose: "client" }, time));
+    await assert.rejects(requestAs("worker-1"), /denied .*the name worker-1 is in use/);
+    await requestAs("far");
     const wanted = { node: "far", purpose: "server", addresses: ["10.64.237.1"] } as const;
     const serving = await during(server, () => requestCertificate(far, wanted, time));
     const names = new X509Certificate(serving.cert).subjectAltName;
@@ -128,6 +132,8 @@ Deno.test("a join token gets a machine its certificates and a pod CIDR; later it
     const ready = [{ type: "Ready", status: "True" }];
     await admin.patch(nodes, { name: "far", subresource: "status" }, "merge", { status: { conditions: ready } });
     await assert.rejects(requireFreeName(guest, "far"), /has a node named "far" already/);
+    await assert.rejects(requestAs("far"), /denied .*the name far is in use/);
+    await during(server, () => requestCertificate(far, { node: "far", purpose: "client" }, time));
     // The machine that had the name before does not take its successor's Node along.
     await announceLeaving(far, { name: "far", address: "192.168.1.9" });
     assert.equal((await admin.get(nodes, "far")).metadata?.annotations?.[leavingAnnotation], undefined);
