@@ -165,7 +165,7 @@ export const specShape: Shape = objectOf<ClusterSpec>({
   traceSamplingPerMillion: count,
   registryPort: port,
   firstPort: between(0, 65_536 - portBlockSize),
-  joined: objectOf<Field<"joined">>({ node: text, number: count, server: text }, { address: text }),
+  joined: objectOf<Field<"joined">>({ node: text, number: count, server: text }, { address: text, joinedAtMs: count }),
   roster: objectOf<Field<"roster">>({
     format: count,
     epoch: number,

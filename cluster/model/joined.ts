@@ -8,7 +8,12 @@ export interface JoinedMachine {
   readonly server: string;
   /** The address at which other machines reach this one. Earlier versions did not record it. */
   readonly address?: string;
+  /** When this machine joined, in ms since the epoch. Earlier versions did not record it. */
+  readonly joinedAtMs?: number;
 }
+
+/** This holds the `joinedAtMs` of the Node's machine, by which an earlier machine of that name sees that it was replaced. */
+export const joinedAtAnnotation = "sauropod.dev/joined-at-ms";
 
 /** A leaving machine sets this annotation on its Node, and the `machines` component then deletes the Node. */
 export const leavingAnnotation = "sauropod.dev/leaving";

@@ -75,6 +75,7 @@ export {
 export type { Flag, Flags, FlagSources, ParsedValue } from "./flag_types.ts";
 export { hubControllers } from "./hub.ts";
 export {
+  joinedAtAnnotation,
   type JoinedMachine,
   joinTimeoutAnnotation,
   leavingAnnotation,

@@ -64,7 +64,7 @@ export interface RosterFields {
   /** This machine's entry in the roster; absent on a worker. */
   readonly machineId?: string;
   readonly addressChanges?: readonly AddressChange[];
-  /** Set if this machine was removed, or the cluster was recovered without it. No components run here. */
+  /** Set if this machine was removed or replaced, or the cluster was recovered without it. No components run here. */
   readonly isRemoved?: true;
 }
 

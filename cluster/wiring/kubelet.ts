@@ -5,6 +5,7 @@ import {
   hasOtherMachines,
   heartbeatHedgeMs,
   isRootless,
+  joinedAtAnnotation,
   optionsOfWorker,
   overriddenCapacity,
   tcpEndpoint,
@@ -37,8 +38,11 @@ export function kubeletConfig({ spec, instance, timers, dataDirectory, identity 
       ...spec.joined && { [otherMachineLabel]: "true" },
       ...hasOtherMachines(spec) && { [diskLabel]: spec.joined?.node ?? "" },
     },
-    // This restores the annotation that pod routes need, in case the Node was deleted while its machine was off.
-    annotations: machine === undefined ? undefined : { [machineAddressAnnotation]: machine },
+    // This restores the annotations that say whose Node it is, in case the Node was deleted while its machine was off.
+    annotations: machine === undefined ? undefined : {
+      [machineAddressAnnotation]: machine,
+      ...spec.joined?.joinedAtMs && { [joinedAtAnnotation]: `${spec.joined.joinedAtMs}` },
+    },
     ...(spec.cloud === undefined ? {} : { taints: [uninitializedTaint] }),
     isRootless: isRootless(spec),
     hasOwnRoot: spec.isolateNodes === true,

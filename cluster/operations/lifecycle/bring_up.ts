@@ -54,7 +54,7 @@ import {
   writeCreationProgress,
 } from "../../directory/mod.ts";
 import { withPodFacingEndpoints } from "./advertised_addresses.ts";
-import { confirmMembership, refreshRosterBeforeStart, requireMembership } from "./membership.ts";
+import { confirmMembership, refreshMembershipBeforeStart, requireMembership } from "./membership.ts";
 import { publishWellKnownObjects, removePlaceholderPods } from "./well_known_objects.ts";
 import { removeKubeconfig, requireMergeable, writeKubeconfig } from "../../host/kubeconfig/mod.ts";
 import {
@@ -346,8 +346,8 @@ export async function resumeClusterLocked(
     if (isPortable(spec)) spec = await withPortBlock(spec, held.use(reservePortBlock(spec)).firstPort, options);
     // The certificates may have expired while the cluster was stopped.
     await renewCertificates(`${dataDirectory(name)}/${clusterPaths.pki}`, platform.clock.now());
-    if (otherMachines(spec).length > 0) {
-      mayHaveStaleRoster = !await refreshRosterBeforeStart(name, warn, platform);
+    if (otherMachines(spec).length > 0 || spec.joined !== undefined) {
+      mayHaveStaleRoster = !await refreshMembershipBeforeStart(spec, warn, platform);
       spec = await requireSpec(name, platform.disk);
     }
     requireMembership(spec);

@@ -3,13 +3,13 @@ import type { Platform } from "../../../platform/mod.ts";
 import { failedError } from "../../system/mod.ts";
 import { createLiveControl } from "../control/mod.ts";
 import { clusterPaths, dataDirectory, requireSpec } from "../../directory/mod.ts";
-import type { ClusterSpec } from "../../model/mod.ts";
+import { type ClusterSpec, isWorkerOnly, otherMachines } from "../../model/mod.ts";
 
 /** @throws CliError if this machine has been removed from the cluster */
 export function requireMembership({ name, isRemoved }: ClusterSpec): void {
   if (!isRemoved) return;
   throw failedError(
-    `This machine no longer belongs to cluster "${name}": it was removed, or the cluster was recovered without it`,
+    `This machine no longer belongs to cluster "${name}": it was removed or replaced, or the cluster was recovered without it`,
     {
       hint: `deno task cluster down --name ${name} deletes its data, after which it can join again; ` +
         `first save what is in ${dataDirectory(name)}/${clusterPaths.volumes}, the only copy of its local volumes`,
@@ -18,18 +18,25 @@ export function requireMembership({ name, isRemoved }: ClusterSpec): void {
 }
 
 /**
- * Refreshes the roster before starting, so that members and kubelets do not act on a stale one.
- * @returns whether another machine responded
+ * Stores what the other machines say about this one before it starts, so that members and kubelets do not act on a
+ * stale roster, or for a Node that another machine has taken over.
+ * @returns false if there are machines to ask, and none responded
  */
-export async function refreshRosterBeforeStart(
-  name: string,
+export async function refreshMembershipBeforeStart(
+  spec: ClusterSpec,
   warn: (line: string) => void,
   platform: Platform,
 ): Promise<boolean> {
-  const { refreshRoster } = await import("../machines/mod.ts");
-  const hasResponse = await refreshRoster(createLiveControl(name, platform));
-  if (!hasResponse) warn("No other machine serves the API: it needs a majority of the store's voters to be started");
-  return hasResponse;
+  const hasOthers = otherMachines(spec).length > 0;
+  const { askIfReplaced, markRemoved, refreshRoster } = await import("../machines/mod.ts");
+  const control = createLiveControl(spec.name, platform);
+  const [hasRoster, isReplaced] = await Promise.all([
+    !hasOthers || refreshRoster(control),
+    isWorkerOnly(spec) && askIfReplaced(spec, platform),
+  ]);
+  if (isReplaced) await markRemoved(control);
+  if (!hasRoster) warn("No other machine serves the API: it needs a majority of the store's voters to be started");
+  return hasRoster && isReplaced !== null;
 }
 
 /**
@@ -38,8 +45,9 @@ export async function refreshRosterBeforeStart(
  * @throws CliError if this machine has been removed from the cluster
  */
 export async function confirmMembership(spec: ClusterSpec, platform: Platform): Promise<void> {
-  const { fetchOtherRosters, withRoster } = await import("../machines/mod.ts");
+  const { askIfReplaced, fetchOtherRosters, withRoster } = await import("../machines/mod.ts");
   const rosters = await fetchOtherRosters(spec, platform);
+  if (isWorkerOnly(spec) && await askIfReplaced(spec, platform)) requireMembership({ ...spec, isRemoved: true });
   // The spec is read after the requests, so that a removal that was stored meanwhile counts.
   const current = await requireSpec(spec.name, platform.disk);
   requireMembership(rosters.reduce(withRoster, current));

@@ -21,6 +21,7 @@ import {
   withMachine,
   withSharedSettings,
 } from "../../model/mod.ts";
+import { isTakenOver } from "./node.ts";
 import { hasUnpublishedAddress, publishAddress } from "./readdress.ts";
 import { changeRoster, directClient, type PublishedRoster, readRoster } from "./roster_object.ts";
 
@@ -104,6 +105,26 @@ export async function refreshRoster(control: MachineControl): Promise<boolean> {
   return rosters.length > 0;
 }
 
+/** Returns whether this is a worker whose Node another machine has taken over. The roster does not list workers. */
+async function isReplaced(spec: ClusterSpec, client: RestClient): Promise<boolean> {
+  return spec.joined !== undefined && isWorkerOnly(spec) && await isTakenOver(client, spec.joined);
+}
+
+/** Asks each control-plane machine once. @returns whether this worker was replaced, or null if none responded */
+export async function askIfReplaced(spec: ClusterSpec, platform: Platform): Promise<boolean | null> {
+  const answers = await Promise.all(
+    controlPlaneAddresses(spec).map(async (server) => {
+      using client = clientOf(server, spec, platform);
+      return await isReplaced(spec, client).catch(() => null);
+    }),
+  );
+  return answers.includes(true) || (answers.includes(false) ? false : null);
+}
+
+export async function markRemoved(control: MachineControl): Promise<void> {
+  await control.changeSpec((spec) => ({ ...spec, isRemoved: true }));
+}
+
 /** Polls every control plane, because after `recover` abandoned machines may have a quorum and serve an old roster. */
 export async function followRoster(control: MachineControl, stopped: AbortSignal): Promise<void> {
   const { platform } = control;
@@ -113,7 +134,14 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
   // A previous process may have exited between writing the spec and reloading the supervisor.
   let isReloadDue = true;
 
-  async function follow(server: string, client: RestClient): Promise<void> {
+  async function follow(server: string, client: RestClient, spec: ClusterSpec): Promise<void> {
+    if (await isReplaced(spec, client).catch(() => false)) {
+      platform.log.warn("another machine has taken over this machine's Node", { node: spec.joined?.node });
+      return await changeMutex.run(async () => {
+        await markRemoved(control);
+        await control.reload();
+      });
+    }
     const published = await fetchRosterFrom(server, client).catch(() => null);
     if (published === null) return;
     await changeMutex.run(async () => {
@@ -139,6 +167,7 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
       { tls: adminTls(spec), requestTimeoutMs: responseMs },
       platform,
     );
+    if (await isReplaced(spec, client)) return;
     await publishAddress(control, client);
     // Imported lazily, because few clusters ever rotate a key.
     if (needsKeys) await (followKeys ??= (await import("./key_distribution.ts")).createKeyUpdater(control))(client);
@@ -157,7 +186,7 @@ export async function followRoster(control: MachineControl, stopped: AbortSignal
       const client = clients.get(server) ?? clientOf(server, spec, platform);
       clients.set(server, client);
       pollingServers.add(server);
-      follow(server, client)
+      follow(server, client, spec)
         .catch((error) => platform.log.warn("cannot follow the roster", { error: errorMessage(error) }))
         .finally(() => pollingServers.delete(server));
     }

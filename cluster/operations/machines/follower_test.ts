@@ -13,6 +13,7 @@ import {
   followRoster,
   refreshRoster,
 } from "./follower.ts";
+import { makeNode } from "./node.ts";
 import { hasUnpublishedAddress, withAddresses } from "./readdress.ts";
 import { ensureRosterPublished, readRoster } from "./roster_object.ts";
 
@@ -100,5 +101,20 @@ operationTest(
     assert.equal(hasUnpublishedAddress(cluster.spec), false);
     const members = await withStore(cluster.context, (store) => store.membership.list());
     assert.equal(members.find(({ id }) => id === "store-0")?.peerAddress, "tcp:a2:2390");
+  },
+);
+
+operationTest(
+  "a worker stops, and publishes no new address, once another machine has taken over its Node",
+  joinedWorker,
+  async (cluster) => {
+    await cluster.api.client.create(nodes, nodeOf("w", "w"));
+    await makeNode(cluster.api.client, { name: "w", address: "successor" }, cluster.platform);
+    cluster.spec = withAddresses(cluster.spec, [[null, "moved"]]);
+    void followRoster(cluster.context, cluster.signal);
+    await cluster.sleep(2_500);
+    assert.equal(cluster.spec.isRemoved, true);
+    assert.equal(cluster.actions[0], "reload");
+    assert.equal(cluster.api.objects(nodes)[0]?.metadata?.annotations?.[machineAddressAnnotation], "successor");
   },
 );

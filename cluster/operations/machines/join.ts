@@ -121,9 +121,13 @@ export async function provisionJoiningMachine(
   await writeCreationProgress(name, { step: "prepare", joining: { node: nodeName, server, address } }, platform.disk);
   // The roster has the deadline of a control plane's join.
   const timeoutMs = keys === null ? 2 * waitMs : undefined;
-  const number = await registerNode({ ...candidate, server, ca, directory, vxlan, timeoutMs }, tokenClient, platform);
+  const registered = await registerNode(
+    { ...candidate, server, ca, directory, vxlan, timeoutMs },
+    tokenClient,
+    platform,
+  );
   const localSpec = {
-    ...joinedMachineSpec(shared, { name, port, joined: { node: nodeName, number, server, address } }),
+    ...joinedMachineSpec(shared, { name, port, joined: { node: nodeName, ...registered, server, address } }),
     ...controlPlane,
     ...hasNftables && { proxyMode: "nft" as const },
   };
@@ -142,7 +146,7 @@ async function requirePathMtu(server: string, platform: Platform): Promise<void>
   throw notReadyError(cause, { hint: cure });
 }
 
-/** Creates the Node, and gets its certificates. @returns the worker's number */
+/** Creates the Node, and gets its certificates. */
 async function registerNode(
   { name: node, address, server, ca, directory, vxlan, timeoutMs }:
     & JoinCandidate
@@ -150,7 +154,7 @@ async function registerNode(
     & { readonly vxlan: boolean; readonly timeoutMs: number | undefined },
   tokenClient: RestClient,
   platform: Platform,
-): Promise<number> {
+): Promise<{ readonly number: number; readonly joinedAtMs: number }> {
   const write = (file: string, text: string) =>
     writeText(platform.disk, `${directory}/${clusterPaths.pki}/${file}`, text);
   // Imported lazily, because no other command requests certificates.
@@ -163,14 +167,14 @@ async function registerNode(
   }
   await write("ca.crt", ca);
   using client = directClient([server], { tls: { ca, ...own } }, platform);
-  await makeNode(client, { name: node, address, timeoutMs }, platform);
+  const joinedAtMs = await makeNode(client, { name: node, address, timeoutMs }, platform);
   await setVxlan(client, node, vxlan);
   const podCidr = await awaitPodCidr(client, node, platform);
   const addresses = [podCidr.replace(/0\/24$/, "1")];
   const serving = await requestCertificate(client, { node, purpose: "server", addresses }, platform);
   await write(`${node}-serving.crt`, serving.cert);
   await write(`${node}-serving.key`, serving.key);
-  return workerNumberOf(podCidr);
+  return { number: workerNumberOf(podCidr), joinedAtMs };
 }
 
 function freePortOf(server: string, address: string): number | null {

@@ -4,9 +4,11 @@ export { finishJoin, freeMemberPort } from "./control_plane_join.ts";
 export { signaturePrefix } from "./discovery.ts";
 export {
   adoptRoster,
+  askIfReplaced,
   changeSettings,
   controlPlaneAddresses,
   fetchOtherRosters,
+  markRemoved,
   refreshRoster,
   withRoster,
 } from "./follower.ts";

@@ -6,8 +6,14 @@ import type { RestClient } from "../../../client/types.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { failedError, notReadyError } from "../../system/portable.ts";
-import { isReady, joinTimeoutAnnotation, leavingAnnotation, vxlanAnnotation } from "../../model/mod.ts";
-import { machineAddressAnnotation } from "../../../api/volume_binding.ts";
+import {
+  joinedAtAnnotation,
+  type JoinedMachine,
+  joinTimeoutAnnotation,
+  leavingAnnotation,
+  vxlanAnnotation,
+} from "../../model/mod.ts";
+import { canBeTakenOver, machineAddressAnnotation } from "../../../api/volume_binding.ts";
 import type { PublishedRoster } from "./roster_object.ts";
 
 type NodeObject = Node & KubeObject;
@@ -49,15 +55,14 @@ export async function awaitFormerMachine(
 /** Checks that the name is free. As in kubeadm, a NotReady Node's name may be reused. @throws {CliError} */
 export async function requireFreeName(client: RestClient, name: string): Promise<void> {
   const node = await findNode(client, name);
-  // The names of the first machine's workers are never reusable.
-  const hasJoined = node?.metadata?.annotations?.[machineAddressAnnotation] !== undefined;
-  if (node === null || (hasJoined && !isReady(node))) return;
+  if (node === null || canBeTakenOver(node)) return;
   throw failedError(`The cluster has a node named "${name}" already`, { hint: "choose another with --node-name" });
 }
 
 /**
  * Creates this machine's Node, or takes over a reusable one.
  * @param address where other machines reach this one @param timeoutMs after which the cluster drops an unfinished join
+ * @returns the time of the join, which is later than that of the Node's former machine
  */
 export async function makeNode(
   client: RestClient,
@@ -67,16 +72,18 @@ export async function makeNode(
     readonly timeoutMs?: number | undefined;
   },
   { clock, timers }: Pick<Platform, "clock" | "timers">,
-): Promise<void> {
+): Promise<number> {
+  const now = Math.floor(clock.now());
   const annotations = {
     [machineAddressAnnotation]: address,
+    [joinedAtAnnotation]: `${now}`,
     ...timeoutMs !== undefined &&
       { [joinTimeoutAnnotation]: `${timeoutMs} ms from ${new Date(clock.now()).toISOString()}` },
   };
   for (let waitedMs = 0;; waitedMs += pollIntervalMs) {
     try {
       await client.create<NodeObject>(nodes, { metadata: { name, annotations } });
-      return;
+      return now;
     } catch (error) {
       if (!isAlreadyExists(error) || waitedMs >= madeWithinMs) throw error;
     }
@@ -84,13 +91,32 @@ export async function makeNode(
     const { metadata } = await client.get<NodeObject>(nodes, name);
     // A machine that has announced its departure is about to be removed.
     if (metadata?.annotations?.[leavingAnnotation] === undefined) {
+      // The former machine's clock may have been ahead of this one.
+      const joinedAtMs = Math.max(now, joinedAtMsOf(metadata) + 1);
       await client.patch(nodes, { name }, "merge", {
-        metadata: { annotations: { [joinTimeoutAnnotation]: null, ...annotations } },
+        metadata: {
+          annotations: { [joinTimeoutAnnotation]: null, ...annotations, [joinedAtAnnotation]: `${joinedAtMs}` },
+        },
       });
-      return;
+      return joinedAtMs;
     }
     await timers.sleep(pollIntervalMs);
   }
+}
+
+function joinedAtMsOf(metadata: Node["metadata"]): number {
+  return Number(metadata?.annotations?.[joinedAtAnnotation]) || 0;
+}
+
+/**
+ * Returns whether a machine that joined later holds this machine's Node. Addresses cannot tell that: a successor may
+ * have the same one, and a restored Node may show an outdated one.
+ */
+export async function isTakenOver(
+  client: RestClient,
+  { node, joinedAtMs = 0 }: Pick<JoinedMachine, "node" | "joinedAtMs">,
+): Promise<boolean> {
+  return joinedAtMsOf((await findNode(client, node))?.metadata) > joinedAtMs;
 }
 
 export async function clearJoinTimeout(client: RestClient, name: string): Promise<void> {

@@ -25,7 +25,7 @@ import {
 import { withdrawFromRoster } from "./control_plane_join.ts";
 import { adoptRoster, controlPlaneAddresses, refreshRoster } from "./follower.ts";
 import { removalBlocker } from "./membership_plan.ts";
-import { announceLeaving } from "./node.ts";
+import { announceLeaving, isTakenOver } from "./node.ts";
 import { readMachinesOverview } from "./overview.ts";
 import { changeRoster, directClient, readRoster } from "./roster_object.ts";
 import { isNotFound } from "../../../client/mod.ts";
@@ -139,7 +139,10 @@ export async function deregisterMachine(control: MachineControl): Promise<string
 
 async function deregisterWorker(spec: ClusterSpec, control: MachineControl): Promise<string | null> {
   if (spec.joined === undefined) return null;
-  return await deregisterNode(spec.joined, () => clientOf(spec, controlPlaneAddresses(spec), control));
+  return await deregisterNode(
+    { joinedAtMs: 0, ...spec.joined },
+    () => clientOf(spec, controlPlaneAddresses(spec), control),
+  );
 }
 
 /** Has the Node of a join deleted that ended before it wrote its spec. @returns what the user has to do, or null */
@@ -156,11 +159,13 @@ export async function withdrawJoin(
 }
 
 async function deregisterNode(
-  { node, server, address }: Omit<JoinedMachine, "number">,
+  { node, server, address, joinedAtMs }: Omit<JoinedMachine, "number">,
   connect: () => RestClient & Disposable,
 ): Promise<string | null> {
   try {
     using client = connect();
+    // An unfinished join has not stored its time, so only its address tells whether the Node is its own.
+    if (joinedAtMs !== undefined && await isTakenOver(client, { node, joinedAtMs })) return null;
     await announceLeaving(client, { name: node, address });
     return null;
   } catch (error) {
