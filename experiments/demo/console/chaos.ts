@@ -74,8 +74,9 @@ export function chaosHelp(subject: Subject): string {
   return ["chaos, or sauropod chaos, breaks the cluster:", ...alignColumns(rows)].join("\n");
 }
 
-function lacksDisksFor(name: string, { hasFlawlessDisks = false }: Subject): boolean {
-  return hasFlawlessDisks && faultVerbs.some((verb) => verb === name && faultKinds[verb].needsFaultyDisks);
+function lacksDisksFor(name: string, { simulation }: Subject): boolean {
+  return simulation?.hasFlawlessDisks === true &&
+    faultVerbs.some((verb) => verb === name && faultKinds[verb].needsFaultyDisks);
 }
 
 /** @returns the exit code @throws CommandError */

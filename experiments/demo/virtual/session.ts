@@ -108,14 +108,15 @@ export class DemoSession {
 
   /** Whether an added action has changed the kind of simulation that the script needs, so that it must be replayed. */
   get needsReplay(): boolean {
-    return this.subject.isAbridged !== isAbridgeable(this.#plan, this.script);
+    return this.subject.simulation.isAbridged !== isAbridgeable(this.#plan, this.script);
   }
 
   /** Whether the command with this ID, or a file since the command before it, is the first to need the full simulation. */
   #changesSimulation(id: number): boolean {
     const isAbridgeableUpTo = (count: number) =>
       isAbridgeable(this.#plan, { ...this.script, actions: this.script.actions.slice(0, count) });
-    return !this.subject.isAbridged && !isAbridgeableUpTo(id) && isAbridgeableUpTo(this.terminal.at(-1)?.id ?? 0);
+    return !this.subject.simulation.isAbridged && !isAbridgeableUpTo(id) &&
+      isAbridgeableUpTo(this.terminal.at(-1)?.id ?? 0);
   }
 
   get prompt(): string {

@@ -23,7 +23,7 @@ import type { Timer } from "../../../platform/mod.ts";
 import { serviceOf } from "../../../proxy/mod.ts";
 import type { ObjectName } from "../experiment_file/types.ts";
 import type { PodRow } from "../recording/rows.ts";
-import type { Subject } from "../subjects/subject.ts";
+import type { ProgramModel, Subject } from "../subjects/subject.ts";
 
 /** The Service of the cluster's DNS. */
 export const dnsService = { resource: "services", namespace: "kube-system", name: "kube-dns" } as const;
@@ -93,8 +93,8 @@ export class ClusterView implements Disposable {
     for (const listener of this.#changeListeners) listener();
   }
 
-  get programs(): Subject["programs"] {
-    return this.#subject.programs;
+  get programs(): ProgramModel | undefined {
+    return this.#subject.simulation?.programs;
   }
 
   get faults(): FaultTable {

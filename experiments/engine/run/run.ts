@@ -152,7 +152,7 @@ class Run {
     // Simulated pods look up no names and call no API.
     const systemObjects = needsSystemPods ? "all" : subject.dial === null ? "none" : "dependencies";
     const timeline = this.#timeline = new Timeline(view, this.#timers, subject.platform.clock, {
-      bootMs: subject.machineBootMs,
+      bootMs: subject.simulation?.machineBootMs,
       systemObjects,
     });
     const { containers, traffic, finders = new Map() } = variant;
@@ -601,7 +601,7 @@ class Run {
   async #awaitTrafficRecovery(): Promise<void> {
     const { monitorGraceMs, podEvictionMs } = this.#timers.node;
     await this.#subject.platform.timers.sleep(this.#quietMs, this.#signal);
-    const marginMs = limits.recoveryMarginMs + (this.#subject.machineBootMs ?? 0);
+    const marginMs = limits.recoveryMarginMs + (this.#subject.simulation?.machineBootMs ?? 0);
     let waitMs = monitorGraceMs + podEvictionMs + marginMs;
     while (await this.#awaitQuiet(this.#quietMs, waitMs) !== null) {
       const taintedAtMs = this.#timeline.events.findLast(({ event }) => event === "tainted")?.atMs ?? -Infinity;

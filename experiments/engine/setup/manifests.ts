@@ -12,8 +12,8 @@ export function hasSimulatedPods({ dial, cluster }: Subject): boolean {
 
 /** Returns an object with the times of its containers, if the subject needs to be told them. */
 export function timedFor(subject: Subject, object: KubeObject, times: ContainerTimes): KubeObject {
-  const pod = subject.programs && podPartOf(object)?.pod;
-  const isKnown = pod !== undefined && subject.programs?.knowsTimesOf(pod);
+  const pod = subject.simulation?.programs && podPartOf(object)?.pod;
+  const isKnown = pod !== undefined && subject.simulation?.programs?.knowsTimesOf(pod);
   return hasSimulatedPods(subject) && !isKnown ? withTimes(object, times) : object;
 }
 

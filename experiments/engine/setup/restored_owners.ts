@@ -24,7 +24,7 @@ const adoptedKinds: ReadonlyMap<string | undefined, readonly string[]> = new Map
 /** Returns the reference to its owner for each object that another controller selects. */
 export function contestedReferences(
   objects: readonly KubeObject[],
-  { firstUidOf }: Subject,
+  { simulation }: Subject,
 ): Map<KubeObject, OwnerReference> {
   const controllers = objects.filter(({ kind }) => adoptedKinds.has(kind));
   const byName = new Map(controllers.map((each) => [nameOf(each), each]));
@@ -40,7 +40,11 @@ export function contestedReferences(
     }
     const info = must(infoOfObject(owner), "a built-in kind");
     const reference = controllerReference(info, owner);
-    const uid = must(firstUidOf, "only a simulation restores a dump")(info, namespaceOf(owner), reference.name);
+    const uid = must(simulation, "only a simulation restores a dump").firstUidOf(
+      info,
+      namespaceOf(owner),
+      reference.name,
+    );
     return { ...reference, uid };
   }
 

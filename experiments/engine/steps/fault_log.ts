@@ -195,7 +195,7 @@ export class FaultLog {
     if (!hitsLeader && this.#subject.system !== "virtual") polling.intervalMs = rolePeriodMs;
     // An abridged store keeps its quorum, so it elects a leader soon or not at all.
     const { tickMs, electionTicks } = timersOf(cluster.spec.timers, cluster.spec.timerOverrides).store;
-    if (this.#subject.isAbridged) polling.timeoutMs = abridgedElectionTimeouts * tickMs * electionTicks;
+    if (this.#subject.simulation?.isAbridged) polling.timeoutMs = abridgedElectionTimeouts * tickMs * electionTicks;
     let wasVacant = false;
     const leader = await poll(platform, polling, async () => {
       const states = await storeStates(cluster);

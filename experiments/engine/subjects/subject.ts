@@ -66,53 +66,68 @@ export interface Balancer extends Disposable {
   history(): Promise<{ readonly changes: readonly BalancerChange[]; readonly caveats: readonly Doubt[] }>;
 }
 
-/** A running cluster that can be broken and watched. Disposal removes it, if it was created for the run. */
-export interface Subject extends AsyncDisposable {
-  readonly system: System;
-  /** The name of the subject in reports, unless it is a whole cluster on one machine. */
-  readonly title?: string | undefined;
-  /** Whether the cluster outlives the run, so that the run must undo its changes. */
-  readonly isShared: boolean;
-  /** Whether it is an abridged simulation. */
-  readonly isAbridged?: boolean;
-  /** Only the simulation of the demo's page has it. */
-  readonly programs?: ProgramModel | undefined;
-  /** Whether it is a simulation that was started with disks that cannot fail. */
-  readonly hasFlawlessDisks?: boolean;
-  /** How long a new machine takes to boot, if it is a simulation with an autoscaler. */
-  readonly machineBootMs?: number;
-  /** The interval at which to ask for the states of its components, if that is too costly for the usual one. */
-  readonly rolePeriodMs?: number;
+/** The ways by which users reach a cluster. They suffice for measuring it. */
+export interface ApiAccess {
   /** The run's clock and timers, live or virtual. */
   readonly platform: Platform;
   /** These two must not be used if the cluster's spec is `storeOnly`. */
   readonly client: RestClient;
   readonly transport: Transport;
-  readonly cluster: FaultableCluster;
-  /** Connects to a Service or a real pod from outside the nodes. It is null if all pods are simulated. */
+  /** Returns new clients for traffic to the API or the store. */
+  registers(kind: "api" | "store"): RegisterUsers;
+  /** Returns the balancer in front of the apiservers. A store alone and a cluster on machines have none. */
+  balancer?(): Promise<Balancer>;
+  /** A simulation and a store alone have none. */
+  readonly access?: CommandAccess;
+  /** Connects to a Service or a real pod from outside the nodes. It is null if no pod can be dialled. */
   readonly dial: Dial | null;
   /** Returns a client that sends requests over the connections of `dial`, if there are any. */
   httpClient?(traffic: ApplicationTraffic): ApplicationClient | null;
-  /** The directory of a live cluster of Sauropod's. */
-  readonly directory?: string;
-  /** Only a live cluster of Sauropod's has it. */
-  readonly access?: CommandAccess;
-  /** Returns the TCP peers of a node's isolated pods, by the pods' UIDs. Only nodes of this machine have any. */
-  podPeers?(node: string): Promise<ReadonlyMap<string, TcpPeers>>;
-  /** Returns the UID that the first object of a name gets, which only a simulation knows in advance. */
-  readonly firstUidOf?: (info: ResourceInfo, namespace: string, name: string) => string;
   /** Whether an address may belong to a simulated pod, and so must never be dialled. */
   isSimulated(address: string): boolean;
+}
+
+/** The parts of a cluster that can be broken, and the means to break them. */
+export interface FaultControl {
+  readonly cluster: FaultableCluster;
   /** Resolves when the change is in effect. Null only reads the faults. */
   changeFaults(change: FaultChange | null): Promise<PublishResult>;
-  /** Returns new clients for traffic to the API or the store. */
-  registers(kind: "api" | "store"): RegisterUsers;
-  /** Returns the balancer in front of the apiservers. Only a whole cluster on one machine has it. */
-  balancer?(): Promise<Balancer>;
+}
+
+/** The views of a cluster that its API does not give. A run explains less without them, and measures the same. */
+export interface Introspection {
+  /** The directory of a live cluster of Sauropod's. */
+  readonly directory?: string;
+  /** The interval at which to ask for the states of its components, if that is too costly for the usual one. */
+  readonly rolePeriodMs?: number;
+  /** Returns the TCP peers of a node's isolated pods, by the pods' UIDs. Only nodes of this machine have any. */
+  podPeers?(node: string): Promise<ReadonlyMap<string, TcpPeers>>;
   /** Connects to the members of Sauropod's store, if they can be reached. */
   connectStore?(): StoreConnections;
   /** Returns the changes of role that the members of the store have logged since a time of the wall clock. */
   memberLog?(sinceWallMs: number): Promise<MemberLogEvent[]>;
+  readonly simulation?: SimulationFacts;
+}
+
+export interface SimulationFacts {
+  readonly isAbridged: boolean;
+  /** Only the simulation of the demo's page has it. */
+  readonly programs: ProgramModel | undefined;
+  /** Whether it was started with disks that cannot fail. */
+  readonly hasFlawlessDisks: boolean;
+  /** How long a new machine takes to boot, if the cluster has an autoscaler. */
+  readonly machineBootMs: number | undefined;
+  /** Returns the UID that the first object of a name gets. */
+  firstUidOf(info: ResourceInfo, namespace: string, name: string): string;
+}
+
+/** A running cluster on which an experiment runs. Disposal removes it, if it was created for the run. */
+export interface Subject extends ApiAccess, FaultControl, Introspection, AsyncDisposable {
+  readonly system: System;
+  /** The name of the subject in reports, unless it is a whole cluster on one machine. */
+  readonly title?: string | undefined;
+  /** Whether the cluster outlives the run, so that the run must undo its changes. */
+  readonly isShared: boolean;
   /** Runs `work`, and advances virtual time until it has ended. */
   drive<T>(work: () => Promise<T>): Promise<T>;
 }
@@ -123,7 +138,7 @@ export function inProcessFaults(
   { client, ...topology }: Pick<FaultableCluster, "spec" | "instances"> & { readonly client: RestClient },
   platform: Platform,
   currentTopology: TargetSource["topology"] = () => topology,
-): Subject["changeFaults"] {
+): FaultControl["changeFaults"] {
   const targets: TargetSource = {
     topology: currentTopology,
     watchObjects: async (onChange) => new TargetObjectCache(onChange, { ...platform, client }),

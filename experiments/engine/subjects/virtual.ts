@@ -43,7 +43,7 @@ import { isStoreNemesis } from "../experiment_file/steps.ts";
 import type { ClusterDescription, Step, Variant } from "../experiment_file/types.ts";
 import { readModelledMetrics } from "./modelled_metrics.ts";
 import { startOwnBalancer } from "./own_balancer.ts";
-import { inProcessFaults, type ProgramModel, type Subject } from "./subject.ts";
+import { inProcessFaults, type ProgramModel, type SimulationFacts, type Subject } from "./subject.ts";
 
 /** The fields of `cluster` that the simulator follows, and those that only say how a live cluster runs. */
 const followedFields: readonly string[] = [
@@ -133,6 +133,7 @@ export interface VirtualOptions {
 }
 
 export interface VirtualSubject extends Subject {
+  readonly simulation: SimulationFacts;
   /** A caller that paces virtual time runs this instead of calling `drive`. */
   readonly world: World;
 }
@@ -210,16 +211,18 @@ export async function virtualSubject(
     system: "virtual",
     world,
     isShared: false,
-    programs: model,
-    isAbridged,
-    ...spec.cloud?.workers && { machineBootMs: machineBootMs[timers] },
-    hasFlawlessDisks: !hasFaultyDisks,
+    simulation: {
+      programs: model,
+      isAbridged,
+      machineBootMs: spec.cloud?.workers ? machineBootMs[timers] : undefined,
+      hasFlawlessDisks: !hasFaultyDisks,
+      firstUidOf: (info, namespace, name) => firstUidOf(seed, info, `${namespace}/${name}`),
+    },
     platform,
     client,
     transport,
     cluster,
     dial: null,
-    firstUidOf: (info, namespace, name) => firstUidOf(seed, info, `${namespace}/${name}`),
     isSimulated: () => true,
     async changeFaults(change) {
       if (isAbridged && change?.kind === "add") {
