@@ -140,3 +140,33 @@ Deno.test("a remote transport sets no limit on a response that makes progress", 
   for (let i = 0; i < 2 * parts; i++) await time.advance(900);
   assert.equal((await (await response).bytes()).length, parts);
 });
+
+Deno.test("an http:// server gets no credentials, and no plug-in is run or file read for it", async () => {
+  const users = [
+    { token: "t" },
+    { tokenFile: "token" },
+    { username: "u", password: "p" },
+    { exec: { command: "plugin" } },
+    { "auth-provider": { name: "oidc", config: { "id-token": "t" } } },
+    {},
+  ];
+  for (const server of ["http://a:1", "HTTP://a:1", "a:1", "http://u:p@a:1"]) {
+    for (const user of users) {
+      const text = JSON.stringify({
+        ...config,
+        clusters: [{ name: "two", cluster: { server } }],
+        users: [{ name: "two", user: { ...user, as: "jane" } }],
+      });
+      const overrides = { headers: { "impersonate-user": "jane" } };
+      assert.deepEqual(readKubeconfig(text), { endpoints: ["http://a:1"], tls: {}, overrides, remote: true });
+      const access = await openKubeconfig({
+        defaultPaths: () => ["config"],
+        readFile: (path) => Promise.resolve(path === "config" ? text : assert.fail(path)),
+        resolve: (_, path) => path,
+        run: () => assert.fail("the plug-in ran"),
+        now: () => 0,
+      });
+      assert.deepEqual([access.token, await access.currentToken?.()], [undefined, undefined]);
+    }
+  }
+});

@@ -65,7 +65,7 @@ export function selectContext(files: readonly KubeconfigEntry[], wanted: string 
   const context = findEntry(files, "context", name).fields;
   const cluster = findEntry(files, "cluster", text(context.cluster));
   const given = text(cluster.fields.server).trim();
-  // kubectl takes a bare host and port for plain HTTP, and sends no credentials there.
+  // kubectl takes a bare host and port for plain HTTP.
   const isBare = !given.includes("://");
   const url = URL.parse(isBare ? `http://${given}` : given);
   if (url === null || !/^https?:$/.test(url.protocol)) throw new KubeconfigError(`Context "${name}" has no server URL`);
@@ -74,11 +74,17 @@ export function selectContext(files: readonly KubeconfigEntry[], wanted: string 
     : given;
   const login = url.username ? { username: unescapeUrl(url.username), password: unescapeUrl(url.password) } : {};
   // As in kubectl, a user who is not named or not defined is anonymous.
-  const named = isBare ? undefined : entriesOf(files, "user").find((each) => each.name === text(context.user));
-  const user = named !== undefined && Object.keys(named.fields).length > 0
+  const named = entriesOf(files, "user").find((each) => each.name === text(context.user));
+  const entry = named !== undefined && Object.keys(named.fields).length > 0
     ? named
     : { fields: login, file: cluster.file };
+  const user = url.protocol === "https:" ? entry : withoutCredentials(entry);
   return { name, namespace: text(context.namespace), server: server.replace(/\/$/, ""), cluster, user };
+}
+
+/** Keeps only impersonation, which is all of a user that kubectl sends without TLS. */
+function withoutCredentials({ fields, file }: KubeconfigEntry): KubeconfigEntry {
+  return { fields: Object.fromEntries(Object.entries(fields).filter(([name]) => /^as(-|$)/.test(name))), file };
 }
 
 function unescapeUrl(value: string): string {

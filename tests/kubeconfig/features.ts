@@ -96,9 +96,11 @@ const trust: Record<string, Feature> = {
       fixes: ["proxy"],
     },
   ),
-  "plain HTTP without a user": works((draft) => Object.assign(draft, { pair: null, user: null }), {
-    fixes: ["user", "proxy"],
-  }),
+  "plain HTTP": works((draft) => draft.pair = null, { fixes: ["user", "proxy"] }),
+  "plain HTTP with a password and impersonation": works(
+    (draft) => Object.assign(draft, { pair: null, user: { username: "u", password: "p", as: "jane" } }),
+    { fixes: ["user", "proxy"] },
+  ),
   "another CA": untrusted(/certificate .*trusted CA/, "foreign"),
   "no CA": fails(/certificate .*trusted CA/, (draft) => draft.ca = "", { isUntrusted: true }),
   "the system's CA, but not the kubeconfig's": fails(/certificate .*trusted CA/, (draft) => {
