@@ -5,6 +5,7 @@ import { benchText } from "../experiments/bench/report/text.ts";
 import type { BenchOptions } from "../experiments/bench/setup.ts";
 import { runBench } from "../experiments/bench_command.ts";
 import { capacityText } from "../experiments/capacity/report/text.ts";
+import { ResultSaver } from "../experiments/report/output_files.ts";
 import { defaultTextWidth, oneLine } from "../experiments/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
@@ -14,7 +15,9 @@ import { terminalWidth } from "./terminal_width.ts";
 export function bench(options: BenchOptions, output: "text" | "json"): Promise<number> {
   return runInterruptible(async (signal) => {
     const progress = progressLine();
+    const saver = new ResultSaver();
     const report = await runBench(options, {
+      saver,
       signal,
       onStatus: (text) => progress.show(text),
       onFinished({ run, workload, pods, bound, latencyMs, problems: [problem] }, runs, label) {
@@ -28,6 +31,7 @@ export function bench(options: BenchOptions, output: "text" | "json"): Promise<n
     }).finally(progress.clear);
     if (output === "json") print(JSON.stringify(report, null, 2));
     else print((report.capacity.length > 0 ? capacityText : benchText)(report, terminalWidth(defaultTextWidth)));
+    saver.requireSaved();
     if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   }, "cleaning up");

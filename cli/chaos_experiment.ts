@@ -19,6 +19,7 @@ import { standardInput } from "../experiments/engine/report/junit.ts";
 import { runTitle } from "../experiments/engine/report/tables.ts";
 import { experimentText } from "../experiments/engine/report/text.ts";
 import type { ManifestOptions } from "../experiments/input/mod.ts";
+import { ResultSaver } from "../experiments/report/output_files.ts";
 import { defaultTextWidth, oneLine, timeText } from "../experiments/report/text.ts";
 import { reexecInOwnNetwork } from "./chaos_machines.ts";
 import { runInterruptible } from "./interruptible.ts";
@@ -26,7 +27,7 @@ import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { terminalWidth } from "./terminal_width.ts";
 import { fetchImages } from "./up.ts";
 
-export interface OutputOptions {
+export interface OutputOptions extends Pick<PipelineOptions, "accept"> {
   readonly out: string | undefined;
   readonly output: "text" | "json";
   readonly json: string | undefined;
@@ -85,15 +86,21 @@ export async function runAndReport(
   // The paths are resolved first, because traffic to the store changes the working directory.
   const paths = { html: toAbsolutePath(options.report), json: toAbsolutePath(options.json) };
   return await runInterruptible(async (signal) => {
-    const report = await runPipeline(experiment, { ...pipeline, signal, onProgress }, fetchImages);
-    if (paths.html !== undefined) await Deno.writeTextFile(paths.html, experimentHtml(report));
+    const saver = new ResultSaver();
+    const report = await runPipeline(
+      experiment,
+      { ...pipeline, accept: options.accept, saver, signal, onProgress },
+      fetchImages,
+    );
+    await saver.save(async () => paths.html && await Deno.writeTextFile(paths.html, experimentHtml(report)));
     if (options.output === "text") print(experimentText(report, terminalWidth(defaultTextWidth)));
     const outcome = outcomeOf(report);
     if (outcome.json !== undefined) {
       const json = JSON.stringify(outcome.json, null, 2);
-      if (paths.json !== undefined) await Deno.writeTextFile(paths.json, json + "\n");
+      await saver.save(async () => paths.json && await Deno.writeTextFile(paths.json, json + "\n"));
       if (options.output === "json") print(json);
     }
+    saver.requireSaved();
     if (paths.html !== undefined) printNote(`report: ${paths.html}`);
     if (options.out !== undefined) printNote(`report: ${options.out}/report.html`);
     return outcome.code;

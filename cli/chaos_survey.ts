@@ -3,7 +3,7 @@ import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
 import { defaultTextWidth } from "../experiments/report/text.ts";
 import { kubeconfigFlagOf } from "../experiments/input/kubeconfig_source.ts";
 import type { ManifestOptions } from "../experiments/input/mod.ts";
-import { writeFiles } from "../experiments/report/output_files.ts";
+import { ResultSaver, writeFiles } from "../experiments/report/output_files.ts";
 import { parseAccepted } from "../experiments/survey/accepted.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
 import { surveyFiles, surveyPage } from "../experiments/survey/report/files.ts";
@@ -58,7 +58,9 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
       // The text leaves the details of the findings to the page, so that is written without --out too.
       ...options.out !== undefined ? surveyFiles(report, out) : report.findings.length > 0 && surveyPage(report, out),
     };
-    if (Object.keys(files).length > 0) await writeFiles(out, files);
+    const saver = new ResultSaver();
+    if (Object.keys(files).length > 0) await saver.save(() => writeFiles(out, files));
+    saver.requireSaved();
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   });
 }

@@ -19,6 +19,7 @@ import { type Fault, readFault } from "../experiments/explore/faults.ts";
 import { operatorUser } from "../experiments/explore/injector.ts";
 import { coverageText, findingText, junitXml, type Report } from "../experiments/explore/report.ts";
 import { readScenario } from "../experiments/explore/scenario.ts";
+import { ResultSaver } from "../experiments/report/output_files.ts";
 import { createDenoPlatform } from "../platform/deno/mod.ts";
 import { ok, print, printFailure, printNote, printProgress, progressLine } from "./output.ts";
 import { resolveVersionSettings } from "../cluster/options/mod.ts";
@@ -107,7 +108,8 @@ export async function exploreOperator(request: ExploreFlags): Promise<number> {
     print(findingText(finding));
     printFailure(`Found a bug (${runSummary})`);
   }
-  if (junit !== undefined) await writeText(junit, junitXml(report, request.setup));
+  const saver = new ResultSaver();
+  if (junit !== undefined) await saver.save(() => writeText(junit, junitXml(report, request.setup)));
   if (finding !== null && replay === null) {
     const saved = JSON.stringify({ format: failureFormat, faults: finding.faults });
     await writeText(save, `${saved}\n`).then(
@@ -115,6 +117,7 @@ export async function exploreOperator(request: ExploreFlags): Promise<number> {
       (error) => printNote(`${errorMessage(error)}; to run it again, give --replay a file with ${saved}`),
     );
   }
+  saver.requireSaved();
   return finding === null ? exitCode.ok : exitCode.violated;
 }
 

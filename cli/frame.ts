@@ -59,11 +59,18 @@ export async function runVerb(
       print(forInstalledUser(verbsByTopic(verbs)));
       return exitCode.ok;
     }
+    const { reports } = chosenVerb(verbs, words) ?? {};
+    if (reports !== undefined) await (await import("./earlier_reports.ts")).emptyEarlierReports(reports, words);
     await root.parseAsync(words, { from: "user" });
     return withExamplesHint(status ?? exitCode.ok);
   } catch (error) {
     return withExamplesHint(reportError(error), errorMessage(error));
   }
+}
+
+function chosenVerb(verbs: readonly (Verb | VerbGroup)[], [word, ...rest]: readonly string[]): Verb | undefined {
+  const found = verbs.find(({ name }) => name === word);
+  return found !== undefined && "verbs" in found ? chosenVerb(found.verbs, rest) : found;
 }
 
 /** A longer flag gets a line of its own, so that it does not squeeze the descriptions of all others. */

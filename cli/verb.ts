@@ -24,7 +24,17 @@ export interface Verb {
   readonly notes: string | undefined;
   /** Whether everything after the first argument is passed to another program. */
   readonly passesThrough: boolean;
+  readonly reports?: ReportPlaces | undefined;
   run(given: Readonly<Record<string, unknown>>, sources: FlagSources): Promise<ExitStatus>;
+}
+
+/** A verb with this field writes reports into `--out` and these places. Earlier ones are emptied before it starts. */
+export interface ReportPlaces {
+  /** The flags that name one file each. */
+  readonly files?: readonly string[];
+  readonly defaultDirectory?: string;
+  /** An argument with which the verb writes no report. */
+  readonly except?: string;
 }
 
 /** A group of subcommands, such as `member` in `cluster member add`. */
@@ -76,6 +86,7 @@ interface Definition<F, A> {
   readonly examples?: readonly string[];
   readonly notes?: string;
   readonly passesThrough?: true;
+  readonly reports?: ReportPlaces;
 }
 
 // deno-lint-ignore ban-types -- no flags: no values
@@ -93,6 +104,7 @@ export function defineVerb<const F extends Flags = None, const A extends Argumen
     examples: definition.examples ?? [],
     notes: definition.notes,
     passesThrough: definition.passesThrough ?? false,
+    reports: definition.reports,
     // The cast is safe, because `frame.ts` parsed each value with its flag's or argument's definition.
     run: (given, sources) => definition.run(given as ParsedInput<F, A>, sources),
   };

@@ -16,7 +16,7 @@ import {
 
 /** @throws CliError for bad input, before any run */
 export async function runBench(given: BenchOptions, hooks: BenchHooks): Promise<BenchReport> {
-  const setup = await setupOf(given);
+  const setup = { ...await setupOf(given), saver: hooks.saver };
   const input = await readCasesOrQuestion(setup.options);
   if ("cases" in input) return await measure(input, setup, hooks);
   // The import is lazy, because only a question needs the code of the controllers and of admission.

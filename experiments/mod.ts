@@ -22,6 +22,8 @@ export interface ExperimentOptions {
   readonly seed?: number;
   /** The number of runs of each variant. Defaults to the file's `repeat`, or else 1. */
   readonly repeat?: number;
+  /** The codes of doubts that do not change the verdict, beside those of the file's `accept`. By default there are none. */
+  readonly accept?: readonly string[];
   /** Ends the experiment early. It then heals, cleans up and reports what it has. */
   readonly signal?: AbortSignal;
 }
@@ -34,6 +36,7 @@ const optionsShape = shape.objectOf<ExperimentOptions>({}, {
   out: shape.text,
   seed: shape.number,
   repeat: shape.number,
+  accept: shape.list(shape.text),
   signal: shape.satisfying("an AbortSignal", (value) => value instanceof AbortSignal),
 });
 
@@ -55,8 +58,9 @@ export async function runExperiment(
 ): Promise<ExperimentReport> {
   const problem = shape.problemOf(optionsShape, options);
   if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
-  const { signal, virtual, fullSimulation, ...values } = options;
+  const { signal, virtual, fullSimulation, accept = [], ...values } = options;
   const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);
+  flags.push(...accept.map((code) => `--accept=${code}`));
   if (fullSimulation) flags.push("--full-simulation");
   const isFile = typeof experiment === "string";
   // A bare word could be the name of a built-in scenario.

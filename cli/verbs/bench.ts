@@ -15,6 +15,7 @@ import { formatNames } from "../../experiments/bench/input/formats/mod.ts";
 import * as limits from "../../experiments/bench/limits.ts";
 import { maxNodes } from "../../experiments/input/limits.ts";
 import { parsePolicy, policyChoices, queueNames } from "../../experiments/bench/policy_names.ts";
+import { acceptFlag } from "../accept_flag.ts";
 import {
   duration,
   names,
@@ -257,10 +258,12 @@ export const bench = defineVerb({
       help: "write the report as HTML, JSON, JUnit and CSV, or the recorded trace",
       parse: path,
     },
+    accept: acceptFlag,
     output: outputFlag,
   },
+  reports: { except: "record" },
   flagGroups: {
-    "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "out", "output"],
+    "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "accept", "out", "output"],
     "Latency": ["rates", "nodeCounts", "slo", "against"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
     "Charts and manifests": [...manifestFlagNames, "setString", "releaseName", "resetValues"],
@@ -295,7 +298,7 @@ export const bench = defineVerb({
     "deno task cluster bench record --for 1h --out trace",
   ],
   notes:
-    "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, no rate met --slo, or the answer to a question is not that all fits.",
+    "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, no rate met --slo, a doubt was not accepted, or the answer to a question is not that all fits.",
   async run({ output, kubeconfig, context, for: forMs = 0, ...given }, sources) {
     const isRecord = given.input === "record";
     const stray = [...sources.keys()].find((name) => isRecord ? !recordFlags.includes(name) : name === "for");

@@ -6,6 +6,7 @@ import { scenarios } from "../../experiments/chaos/scenarios.ts";
 import { controlPlaneLoad, maxRounds } from "../../experiments/engine/limits.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
+import { acceptFlag } from "../accept_flag.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
 import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
 import { defineVerb } from "../verb.ts";
@@ -96,13 +97,27 @@ export const chaosRun = defineVerb({
       parse: parseCases,
       defaultText: "all 19",
     },
+    accept: acceptFlag,
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
     ...manifestFlags,
     output: outputFlag,
   },
+  reports: { files: ["json", "report"] },
   flagGroups: {
-    "Common": ["virtual", "fullSimulation", "out", "repeat", "seed", "name", "against", "output", "json", "report"],
+    "Common": [
+      "virtual",
+      "fullSimulation",
+      "out",
+      "repeat",
+      "seed",
+      "name",
+      "against",
+      "accept",
+      "output",
+      "json",
+      "report",
+    ],
     "The manifests of an experiment file": manifestFlagNames,
     "The built-in scenarios only": ["load", "for", "cases", "timers", "timerOverrides", "on", "bug"],
   },
@@ -112,7 +127,7 @@ export const chaosRun = defineVerb({
     "deno task cluster chaos run leader-kill --repeat 20 --load 200rps --report failover.html",
   ],
   notes:
-    "Exit code 4: an expectation or a step failed, an acknowledged write was lost, a watch skipped, repeated or reordered an event, or the history is not linearizable.",
+    "Exit code 4: an expectation or a step failed, an acknowledged write was lost, a watch skipped, repeated or reordered an event, the history is not linearizable, or a doubt was not accepted.",
   async run({ scenario: word, load, for: forMs, virtual, out, against, ...given }, sources) {
     for (const file of [given.json, given.report]) if (file !== undefined) await requireWritableFile(file);
     if (given.fullSimulation && !virtual) throw usageError("--full-simulation needs --virtual");

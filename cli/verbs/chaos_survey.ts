@@ -89,6 +89,7 @@ export const chaosSurvey = defineVerb({
     },
     output: outputFlag,
   },
+  reports: { defaultDirectory: "sauropod-survey" },
   examples: [
     "deno task cluster chaos survey -f examples/hello.yaml",
     "deno task cluster chaos survey -f ./chart --namespace shop --values prod.yaml --set replicaCount=3",

@@ -65,6 +65,7 @@ export const explore = defineVerb({
   },
   takes: { operator: { help: "the command that runs the operator, after --; it is given KUBECONFIG", many: true } },
   passesThrough: true,
+  reports: { files: ["junit"] },
   examples: ["deno task cluster explore --setup scenario.yaml -- ./bin/manager"],
   notes:
     "The exit code is 4 if a bug was found. It never restarts the operator against a stale apiserver, and never hides a step's state from it.",

@@ -51,6 +51,8 @@ export interface BenchmarkOptions {
   readonly controlPlanes?: number;
   readonly allInOne?: boolean;
   readonly kubernetesVersion?: string;
+  /** The codes of doubts that do not change the verdict. */
+  readonly accept?: Names;
   readonly out?: string;
   /** Ends the benchmark early. It then cleans up, and reports what it has. */
   readonly signal?: AbortSignal;

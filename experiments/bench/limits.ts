@@ -72,3 +72,5 @@ export const maxTimelineRows = 100_000;
 export const plotPoints = 400;
 /** Pods of one shape share an object. The cache of them is emptied at this size. */
 export const maxCachedShapes = 20_000;
+/** A rate or a factor beyond this, or below its inverse, would make times too long or too short to be exact. */
+export const maxFactor = 1_000_000;

@@ -66,13 +66,19 @@ export class RunResults {
     }
     this.notes.push(...recording.notes ?? []);
     for (const warning of [...recording.warnings ?? [], ...run.warnings]) this.#warnings.add(`${label}: ${warning}`);
-    if (this.#out === undefined) return;
-    await appendRun(this.#out, run, recording.log, this.#kinds);
-    const warning = await writeHistogram(this.#out, run);
-    if (warning !== null) this.#warnings.add(`${label}: ${warning}`);
-    for (const [name, text] of recording.logs ?? []) {
-      await writeFiles(this.#out, { [`logs/run-${run.result.run}-${name}.log`]: text });
-    }
+    await this.#save(async (out) => {
+      await appendRun(out, run, recording.log, this.#kinds);
+      const warning = await writeHistogram(out, run);
+      if (warning !== null) this.#warnings.add(`${label}: ${warning}`);
+      for (const [name, text] of recording.logs ?? []) {
+        await writeFiles(out, { [`logs/run-${run.result.run}-${name}.log`]: text });
+      }
+    });
+  }
+
+  async #save(write: (out: string) => Promise<void>): Promise<void> {
+    const out = this.#out;
+    if (out !== undefined) await (this.#setup.saver?.save(() => write(out)) ?? write(out));
   }
 
   /** The names of the workloads that have a complete run. */
@@ -139,7 +145,7 @@ export class RunResults {
 
   /** Writes the remaining files of `--out`. @param render is called only if there is such a directory */
   async finish(report: BenchReport, render: () => ReportPage): Promise<void> {
-    if (this.#out !== undefined) await finishDirectory(this.#out, report, render());
+    await this.#save((out) => finishDirectory(out, report, render()));
   }
 }
 

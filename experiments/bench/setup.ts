@@ -6,6 +6,8 @@ import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import { pauses } from "../engine/measurement/pauses.ts";
 import { kubeconfigFlagOf } from "../input/kubeconfig_source.ts";
+import type { DoubtCode } from "../report/doubts.ts";
+import type { ResultSaver } from "../report/output_files.ts";
 import { type ContenderOptions, contendersOf } from "./choose_contenders.ts";
 import { type Contender, hasQueue } from "./contenders.ts";
 import { curveFlagOf, type CurveOptions, type InputOptions } from "./input/options.ts";
@@ -18,9 +20,12 @@ export interface BenchOptions extends InputOptions, ContenderOptions, CurveOptio
   readonly repeat?: number | undefined;
   readonly seed?: number | undefined;
   readonly out?: string | undefined;
+  readonly accept?: readonly DoubtCode[] | undefined;
 }
 
 export interface BenchHooks {
+  /** Without it, a failure to write into `out` ends the benchmark. */
+  readonly saver?: ResultSaver | undefined;
   /** Ends the benchmark early. It then cleans up, and reports what it has. */
   readonly signal: AbortSignal;
   /** Receives a line about the present run, as often as it changes. */
@@ -29,7 +34,7 @@ export interface BenchHooks {
   readonly onFinished: (result: BenchRun, runs: number | null, label: string) => void;
 }
 
-export interface BenchSetup {
+export interface BenchSetup extends Pick<BenchHooks, "saver"> {
   readonly options: BenchOptions;
   readonly versionSettings: ReturnType<typeof resolveVersionSettings>;
   readonly contenders: readonly Contender[];

@@ -3,6 +3,10 @@ export const maxRuns = 1_000;
 export const maxTraffic = 200;
 /** The seeds of two consecutive runs' traffic are this far apart. Changing it would change every recording. */
 export const trafficSeedStride = 20;
+/** Above it, the seeds of a run's traffic would not be exact. */
+export const maxSeed = 2 ** 48;
+export const maxRunDays = 7;
+export const maxVaryDepth = 16;
 export const maxSteps = 500;
 export const maxRounds = 200;
 /** A run ends with a problem when it has sent this many requests, so that its rows fit in memory. */

@@ -8,7 +8,8 @@ import { cliPlatform } from "../../cluster/host/access/mod.ts";
 import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
 import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
-import { lockDirectory, writeFiles } from "../report/output_files.ts";
+import type { DoubtCode } from "../report/doubts.ts";
+import { lockDirectory, type ResultSaver, writeFiles } from "../report/output_files.ts";
 import { type ExperimentReport, type FinishedRun, isRed, type Provenance, reportOf } from "./analysis/report.ts";
 import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
@@ -18,6 +19,7 @@ import type { Experiment } from "./experiment_file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
 import { canRun, groupsOf, type PlannedRun, planRuns, type RunGroup } from "./plan/runs.ts";
+import { sizeProblems } from "./plan/sizes.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
 import { nemesisFileOf } from "./report/nemesis_file.ts";
@@ -41,6 +43,10 @@ export interface PipelineOptions {
   readonly name?: string | undefined;
   /** The directory for the report's files. */
   readonly out?: string | undefined;
+  /** Without it, a failure to write into `out` ends the experiment. */
+  readonly saver?: ResultSaver | undefined;
+  /** The codes of doubts that are accepted beside those of the file. */
+  readonly accept?: readonly DoubtCode[] | undefined;
   /** Ends the experiment early. It then heals, cleans up and reports what it has. */
   readonly signal?: AbortSignal | undefined;
   readonly onProgress?: ((progress: ExperimentProgress) => void) | undefined;
@@ -71,6 +77,11 @@ export async function runPipeline(
   // Traffic to the store changes the working directory.
   const out = options.out === undefined ? undefined : resolve(options.out);
   const path = resolve(given.file);
+  const save = async (write: (directory: string) => Promise<void>) => {
+    if (out !== undefined) await (options.saver?.save(() => write(out)) ?? write(out));
+  };
+  const tooLarge = sizeProblems(given);
+  if (tooLarge.length > 0) throw experimentError(given.file, tooLarge);
   const existing = await chooseExisting(given, options);
   const variants = await Promise.all(
     given.variants.map(async (each) =>
@@ -109,19 +120,19 @@ export async function runPipeline(
       const text = nemesisFileOf({ ...experiment, file: path }, { run, group, seed }, recording.nemesisSteps, out);
       const nemesisFile = `nemesis-run-${run}.yaml`;
       if (text !== undefined) {
-        await writeFiles(out, { [nemesisFile]: text });
+        await save((out) => writeFiles(out, { [nemesisFile]: text }));
         const note = `The steps that the nemesis took in run ${run} are in ${nemesisFile}, beside the report.`;
         result = { ...result, nemesisFile, notes: [...result.notes, note] };
       }
     }
     const latenciesMs = recording.traffic.map(({ requests }) => Float32Array.from(requests, (row) => row.latencyMs));
     finished.push({ result, latenciesMs });
-    if (out !== undefined) {
-      await writeMutex.run(async () => {
+    await save((out) =>
+      writeMutex.run(async () => {
         await appendRun(out, result, requestLines(run, recording.traffic));
         await appendEvidence(out, run, recording);
-      });
-    }
+      })
+    );
     onProgress({ kind: "finished", runs: planned.length, result });
   }
 
@@ -160,6 +171,7 @@ export async function runPipeline(
 
   async function conclude(interrupted: boolean): Promise<ExperimentReport> {
     const { file, source, seed, repeat } = experiment;
+    const accepted = [...new Set([...experiment.accept ?? [], ...options.accept ?? []])];
     const provenance: Provenance = {
       file,
       source,
@@ -170,11 +182,12 @@ export async function runPipeline(
       cores: navigator.hardwareConcurrency,
       loadAverage,
       interrupted,
+      ...accepted.length > 0 && { accepted },
       assumptions: assumptionsOf(variants),
       ...notMeasured.length > 0 && { notMeasured },
     };
     const report = reportOf(provenance, groups, finished);
-    if (out !== undefined) await finishDirectory(out, report);
+    await save((out) => finishDirectory(out, report));
     return report;
   }
 

@@ -1,4 +1,12 @@
-import { hostPlatform, systemFailure, usageError } from "../../cluster/system/mod.ts";
+import {
+  CliError,
+  failedError,
+  hostPlatform,
+  isSystemError,
+  systemFailure,
+  usageError,
+} from "../../cluster/system/mod.ts";
+import { DiskError } from "../../platform/mod.ts";
 
 const lockName = ".sauropod-lock";
 /** A command whose launcher was killed needs some seconds to take its cluster down and write its report. */
@@ -52,6 +60,26 @@ export async function writeFiles(
     }
   } catch (cause) {
     throw usageError(`Cannot write to ${directory}: ${systemFailure(cause).reason}`, { cause });
+  }
+}
+
+/** Puts off the failure to save a result, so that the runs go on and their result is still printed. */
+export class ResultSaver {
+  #failure: unknown;
+
+  async save(write: () => Promise<unknown>): Promise<void> {
+    try {
+      await write();
+    } catch (error) {
+      if (!(error instanceof CliError || error instanceof DiskError || isSystemError(error))) throw error;
+      this.#failure ??= error;
+    }
+  }
+
+  /** @throws the first failure, which is never one of bad input */
+  requireSaved(): void {
+    const cause = this.#failure;
+    if (cause !== undefined) throw cause instanceof CliError ? failedError(cause.message, { cause }) : cause;
   }
 }
 

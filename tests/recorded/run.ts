@@ -38,7 +38,7 @@ export async function outputOf({ args, writeInput }: Case): Promise<Output> {
   return { exitCode, texts: new Map(texts.map(([name, text]) => [name, masked(text)])) };
 }
 
-async function runCli(args: readonly string[], directory: string) {
+export async function runCli(args: readonly string[], directory: string) {
   using stack = new DisposableStack();
   stack.adopt(Deno.cwd(), Deno.chdir);
   Deno.chdir(directory);

@@ -3,6 +3,7 @@ import { tryParseQuantity } from "../../../api/quantity.ts";
 import type { Mutable } from "../../../base/objects.ts";
 import { parseDurationMs, ValueError } from "../../../base/values/mod.ts";
 import type { Amounts } from "../../objects/shapes.ts";
+import { maxFactor } from "../limits.ts";
 import type { Lifetime } from "./arrivals.ts";
 import { parseAmount } from "./cells.ts";
 
@@ -31,8 +32,13 @@ export function parseAmounts(text: string, of: "pod" | "node"): Partial<Amounts>
 export function parseFactor(text: string): number {
   const [, digits = "", suffix] = /^\s*(\d*[.,]?\d+(?:e\d+)?)\s*(%|x)?\s*$/i.exec(text) ?? [];
   const value = Number(digits.replace(",", ".")) / (suffix === "%" ? 100 : 1);
-  if (value > 0 && Number.isFinite(value) && !/^[1-9]\d*,\d{3}$/.test(digits)) return value;
-  throw new ValueError("Not a positive number, such as 1.3.");
+  if (!(value > 0 && Number.isFinite(value)) || /^[1-9]\d*,\d{3}$/.test(digits)) {
+    throw new ValueError("Not a positive number, such as 1.3.");
+  }
+  if (value < 1 / maxFactor || value > maxFactor) {
+    throw new ValueError(`Not between ${1 / maxFactor} and ${maxFactor}.`);
+  }
+  return value;
 }
 
 /** Parses pods a second. `max` is Infinity. */

@@ -1,5 +1,6 @@
 /** Combines the results of all runs into the report, which docs/experiment-reports.md describes. */
 import type { Assumption } from "../../objects/assumption.ts";
+import type { DoubtCode } from "../../report/doubts.ts";
 import {
   type Difference,
   mean,
@@ -27,6 +28,8 @@ export interface Provenance {
   readonly cores: number;
   readonly loadAverage: number;
   readonly interrupted: boolean;
+  /** The codes of `--accept` and `accept:`. */
+  readonly accepted?: readonly DoubtCode[];
   /** Every stand-in, omission and ignored field of the input. */
   readonly assumptions: readonly Assumption[];
   /** The cases of the scenario `control-plane` that cannot be run on Kubernetes. */

@@ -30,6 +30,7 @@ import {
 } from "../../input/completion/restored_cluster.ts";
 import { missingPodsOf, readCluster, readObjects, requireChartForValues } from "../../input/mod.ts";
 import type { Input, ManifestOptions } from "../../input/types.ts";
+import { type DoubtCode, parseDoubtCode } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import { chaosMeshAdvice, isChaosMesh } from "./chaos_mesh.ts";
 import { readFinders } from "./commands.ts";
@@ -72,7 +73,7 @@ export async function readExperiment(source: string, file: string, flags: Manife
   const documents = tree === undefined ? [] : expandVary(reader.builder, tree);
   const variants: Variant[] = [];
   for (const document of documents) if (reader.isSound) variants.push(await reader.variant(document));
-  const { seed, repeat } = reader;
+  const { seed, repeat, accept } = reader;
   if (tree !== undefined && variants.length * repeat > limits.maxRuns) {
     reader.builder.refuse(tree, `${variants.length} variants, ${repeat} times each, exceed ${limits.maxRuns} runs`);
   }
@@ -83,6 +84,7 @@ export async function readExperiment(source: string, file: string, flags: Manife
     source: redacted,
     seed,
     repeat,
+    ...accept.length > 0 && { accept },
     variants: redacted === source ? variants : renamed(variants, redacted),
   };
 }
@@ -143,6 +145,7 @@ class FileReader {
   readonly builder: ConfigBuilder;
   seed = 1;
   repeat = 1;
+  accept: DoubtCode[] = [];
   readonly #file: string;
   readonly #flags: ManifestOptions;
   /** Variants share most of their manifests. */
@@ -209,6 +212,7 @@ class FileReader {
       },
       steps: (each) => steps = readSteps(builder, each),
       targets: (each) => finders = readFinders(builder, each),
+      accept: (each) => this.accept = builder.items(each).flatMap((item) => builder.value(item, parseDoubtCode) ?? []),
       seed: (each) => this.seed = builder.value(each, parseWholeNumber) ?? 1,
       repeat: (each) => this.repeat = builder.value(each, (text) => parseIntegerBetween(text, 1, limits.maxRuns)) ?? 1,
     });

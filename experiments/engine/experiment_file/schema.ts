@@ -2,6 +2,7 @@ import { asRecord } from "../../../base/json.ts";
 import { configJsonSchema, schemaOfField } from "../../../cluster/compat/config/mod.ts";
 import { faultKinds } from "../../../cluster/host/faults/mod.ts";
 import type { Flag, Flags } from "../../../cluster/model/mod.ts";
+import { doubtCodes } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import { clientPodFields, commandFields } from "./commands.ts";
 import { containerFields, expectFields, experimentFormat, subjectFields, trafficFields } from "./fields.ts";
@@ -132,6 +133,11 @@ export function experimentJsonSchema(): Schema {
       repeat: { description: "runs of each variant", type: "integer", minimum: 1, maximum: limits.maxRuns, default: 1 },
       seed: { description: "seed of the first repetition", type: "integer", minimum: 0, default: 1 },
       expect: object(expectFields),
+      accept: {
+        description: "the codes of doubts that do not change the verdict",
+        type: ["array", "string"],
+        items: { enum: doubtCodes },
+      },
     }),
     required: ["apiVersion", "kind", "steps"],
   };

@@ -5,6 +5,7 @@ import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import type { Input, ManifestOptions } from "../../input/types.ts";
 import type { Assumption } from "../../objects/assumption.ts";
+import type { DoubtCode } from "../../report/doubts.ts";
 
 export interface Experiment {
   readonly file: string;
@@ -12,6 +13,7 @@ export interface Experiment {
   readonly source: string;
   readonly seed: number;
   readonly repeat: number;
+  readonly accept?: readonly DoubtCode[];
   readonly variants: readonly Variant[];
   /** Whether the live runs of a repetition follow each other on one temporary cluster. All variants must then describe the same one. */
   readonly reusesCluster?: true;

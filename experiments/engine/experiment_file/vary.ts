@@ -66,6 +66,10 @@ function listedVariants(reader: ConfigReader, base: DocumentNode, vary: Document
 /** Splits a field's path. Returns null, and refuses `origin`, if that field cannot vary. */
 function keysOf(reader: ConfigReader, path: string, origin: DocumentNode): string[] | null {
   const keys = path.split(/[.[\]]+/).filter((key) => key !== "");
+  if (keys.length > limits.maxVaryDepth) {
+    reader.refuse({ ...origin, path: "vary" }, `a path has at most ${limits.maxVaryDepth} parts`);
+    return null;
+  }
   if (["cluster", "traffic", "setup", "steps", "targets", "containers", "expect"].includes(keys[0] ?? "")) return keys;
   reader.refuse(origin, "must begin with cluster, traffic, steps, setup, targets, containers or expect");
   return null;
