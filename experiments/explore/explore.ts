@@ -1,6 +1,7 @@
 import { failedError } from "../../cluster/system/errors.ts";
 import { mapLimit } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
+import { SecretMask } from "../report/secret_mask.ts";
 import { apiFaults, crashPlans, type Fault, faultText, seededPlans, type StepActivity } from "./faults.ts";
 import { differenceText, type ExploreFinding, type Report, type RunRecord } from "./report.ts";
 import { type Baseline, type ExploreRunResult, runScenario, type RunSettings } from "./run.ts";
@@ -34,6 +35,7 @@ const pauseMsMin = 130;
 export async function explore(settings: ExploreSettings, platform: Platform, runOnce = runScenario): Promise<Report> {
   const { onProgress, replay, seed } = settings;
   const records: RunRecord[] = [];
+  const secrets = new SecretMask();
   const longWaits = { settleMs: longerWait.settle * settings.settleMs, waitMs: longerWait.wait * settings.waitMs };
   /** The number of failures that did not repeat. After the first, every run waits longer. */
   let unconfirmed = 0;
@@ -45,7 +47,7 @@ export async function explore(settings: ExploreSettings, platform: Platform, run
   ): Promise<ExploreRunResult> {
     const startedMs = platform.clock.monotonic();
     const result = await runOnce(
-      { ...settings, ...unconfirmed > 0 && longWaits, ...waits },
+      { ...settings, secrets, ...unconfirmed > 0 && longWaits, ...waits },
       faults,
       baseline,
       platform,

@@ -58,7 +58,9 @@ export class OperatorProcess {
   #collect(stream: ReadableStream<Uint8Array>, signal: AbortSignal): Promise<void> {
     const decoder = new TextDecoder();
     const write = (bytes: Uint8Array) => {
-      this.output = (this.output + decoder.decode(bytes, { stream: true })).slice(-outputLengthMax);
+      const all = this.output + decoder.decode(bytes, { stream: true });
+      // The rest of a line that was cut goes too, because part of a Secret's value could not be masked.
+      this.output = all.length > outputLengthMax ? all.slice(-outputLengthMax).replace(/^.*\n(?=.)/, "") : all;
     };
     return stream.pipeTo(new WritableStream({ write }), { signal }).catch(() => {});
   }

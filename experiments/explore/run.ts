@@ -10,6 +10,7 @@ import { applyObject, deleteObject } from "../../cluster/operations/lifecycle/ap
 import { CliError, failedError } from "../../cluster/system/errors.ts";
 import { poll } from "../../platform/async/mod.ts";
 import type { Platform } from "../../platform/mod.ts";
+import { SecretMask } from "../report/secret_mask.ts";
 import { DataHistory } from "./data_history.ts";
 import type { Fault, StepActivity } from "./faults.ts";
 import { FaultInjector } from "./injector.ts";
@@ -35,6 +36,8 @@ export interface RunSettings {
   /** If true, an operator that crashes under a fault is restarted without being reported as a failure. */
   readonly allowCrashes?: boolean;
   readonly signal: AbortSignal;
+  /** The Secrets of earlier runs, whose values a difference may quote. */
+  readonly secrets?: SecretMask;
 }
 
 /** The expected behaviour, taken from the runs without faults. */
@@ -108,6 +111,7 @@ class Run {
   /** The leader locks other than Leases, by their keys in the store. */
   readonly #locks = new Map<string, KubeObject>();
   readonly #history = new DataHistory();
+  readonly #secrets: SecretMask;
   #state: ClusterState | null = null;
   #lastChangeMs = 0;
   #crashes = 0;
@@ -118,6 +122,7 @@ class Run {
 
   constructor(settings: RunSettings, baseline: Baseline | null, platform: Platform) {
     this.#settings = settings;
+    this.#secrets = settings.secrets ?? new SecretMask();
     this.#baseline = baseline;
     this.#platform = platform;
     this.kubeconfig = `${settings.directory}/${platform.random.uuid()}.json`;
@@ -172,11 +177,19 @@ class Run {
       steps,
       watched,
       pauseMs,
-      failure,
+      failure: failure && { ...failure, differences: failure.differences.map((each) => this.#maskDifference(each)) },
       injected,
       crashes: this.#crashes,
-      story: this.#eventLog,
-      output,
+      story: this.#eventLog.map((line) => this.#secrets.mask(line)),
+      output: this.#secrets.mask(output),
+    };
+  }
+
+  #maskDifference({ expected, actual, ...rest }: StateDifference): StateDifference {
+    return {
+      ...rest,
+      expected: expected && this.#secrets.mask(expected),
+      actual: actual && this.#secrets.mask(actual),
     };
   }
 
@@ -190,6 +203,7 @@ class Run {
         for (const { type, kv } of events) {
           const key = fromUtf8(kv.key);
           const object: Json | null = type === "put" && kv.value[0] === 0x7b ? JSON.parse(fromUtf8(kv.value)) : null;
+          if (object?.kind === "Secret") this.#secrets.add(object);
           if (object !== null && isLeaderLock(object)) this.#locks.set(key, object);
           else this.#locks.delete(key);
           if (typeof object?.kind === "string" && !isIgnored(object, this.#settings.scenario.ignore)) {
@@ -240,7 +254,7 @@ class Run {
   }
 
   #operatorError(what: string): CliError {
-    const output = this.operator.output.trimEnd();
+    const output = this.#secrets.mask(this.operator.output).trimEnd();
     return failedError(`The operator ${what}`, {
       hint: output === ""
         ? "it printed nothing; it has to use the cluster that KUBECONFIG names"
@@ -262,7 +276,7 @@ class Run {
       });
       if (refusal === "") return true;
       const message = `The scenario's ${object.kind} ${object.metadata?.name} was refused: ${refusal}`;
-      if (this.#baseline === null || !hasOperator) throw failedError(message);
+      if (this.#baseline === null || !hasOperator) throw failedError(this.#secrets.mask(message));
       this.#record(message);
       return false;
     };

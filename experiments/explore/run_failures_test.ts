@@ -49,3 +49,14 @@ Deno.test("a refused object of the set-up is an error, also in a run with faults
   const scenario = { setup: [configMap("sound"), configMap("Not_A_Name")], steps: [], ignore: [] };
   await assert.rejects(run("exit 3", baseline, { scenario }), /ConfigMap Not_A_Name was refused/);
 });
+
+Deno.test("the values of Secrets are masked in an operator's output and in differences", async () => {
+  const secret = { apiVersion: "v1", kind: "Secret", metadata: { name: "db" }, stringData: { key: "made-up-value" } };
+  const given = { scenario: { setup: [secret], steps: [], ignore: [] } };
+  const script = "echo password made-up-value; exit 3";
+  await assert.rejects(run(script, null, given), { hint: "its last output:\npassword ***(1)" });
+  const states = [new Map([["Secret default/db", new Map()]])];
+  const { output, failure } = await run(script, { ...baseline, states }, given);
+  assert.match(output, /^password \*{3}\(1\)$/m);
+  assert.equal(failure?.differences.find(({ field }) => field === "data.key")?.actual, '"***(1)"');
+});

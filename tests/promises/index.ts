@@ -53,6 +53,7 @@ export const promises: Readonly<Record<string, string>> = {
     Each says what is missing => experiments/input/dumps/layouts_test.ts => may be missing never fits
     never ask for Secrets or ConfigMaps => experiments/input/cluster_test.ts => asks for no Secret
     So the following are removed from them => tests/long/redaction_test.ts => holds a password of the input
+    replace the values of the Secrets that they have seen => tests/sim/seen_secrets_test.ts => holds no value of a Secret
     a redacted dump gives the same answers => tests/long/redaction_test.ts => give the same answers
     A remedy never copies a removed value => tests/long/redaction_test.ts => with its patches and experiments
   `,

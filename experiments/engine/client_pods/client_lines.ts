@@ -38,7 +38,7 @@ function latencyOf(word = ""): number | undefined {
 }
 
 /** Returns undefined for a line outside the protocol. A sentence that begins with `ok` or `has` has too many words. */
-export function parseClientLine(text: string): ClientLine | undefined {
+export function parseClientLine(text: string, mask = (reason: string) => reason): ClientLine | undefined {
   if (!/^\s*(ok|fail|unknown|has)\s/.test(text)) return undefined;
   const [word, id, ...rest] = text.trim().split(/\s+/);
   if (id === undefined) return undefined;
@@ -47,7 +47,7 @@ export function parseClientLine(text: string): ClientLine | undefined {
   if (latencyMs !== undefined) rest.pop();
   const detail = withoutUrlCredentials(rest.join(" "));
   if (word === "ok") return rest.length > 1 ? undefined : { word, id, detail, latencyMs };
-  return { word: word === "fail" ? word : "unknown", id, detail: detail.slice(0, reasonLengthMax), latencyMs };
+  return { word: word === "fail" ? word : "unknown", id, detail: mask(detail).slice(0, reasonLengthMax), latencyMs };
 }
 
 /** Capitals count only in an `OK` with a number, because tools print `OK` and `Unknown host` of their own accord. */
@@ -100,15 +100,21 @@ export class ClientHistory {
   /** Whether a client without the check has printed a line of a register. */
   lacksCheck = false;
 
-  constructor(check?: "registers") {
+  readonly #mask: (text: string) => string;
+
+  /** @param mask hides secrets in a text before it is shortened */
+  constructor(check?: "registers", mask = (text: string) => text) {
+    this.#mask = mask;
     this.registers = check === undefined ? null : [];
   }
 
   /** @returns whether the line belongs to the protocol */
   add({ atMs, text }: LogLine): boolean {
-    const line = parseClientLine(text) ?? this.#parseWordy(text) ?? this.#addRegisterLine(text, atMs);
+    const line = parseClientLine(text, this.#mask) ?? this.#parseWordy(text) ?? this.#addRegisterLine(text, atMs);
     if (line === undefined) {
-      if (resemblesProtocol(text) || this.registers !== null && resemblesRegisterLine(text)) this.unclear.add(text);
+      if (resemblesProtocol(text) || this.registers !== null && resemblesRegisterLine(text)) {
+        this.unclear.add(this.#mask(text));
+      }
       return false;
     }
     if (line.word === "has") {
@@ -133,7 +139,7 @@ export class ClientHistory {
     if (this.operations.length === 0 || !/^\s*ok\s/.test(text)) return undefined;
     const [, id = "", ...rest] = text.trim().split(/\s+/);
     if (!/\d/.test(id)) return undefined;
-    this.wordy.add(text);
+    this.wordy.add(this.#mask(text));
     return { word: "ok", id, detail: "", latencyMs: latencyOf(rest.at(-1)) };
   }
 

@@ -3,6 +3,7 @@ import type { Pod } from "../../../api/gen/types.ts";
 import { hollowNodeLabel } from "../../../api/simulated.ts";
 import { objectText } from "../../objects/objects.ts";
 import type { Doubt } from "../../report/doubts.ts";
+import { SecretMask } from "../../report/secret_mask.ts";
 import * as limits from "../limits.ts";
 import type { LogLine, LogRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
@@ -15,6 +16,12 @@ export class KeptLog {
   #first = 0;
   #length = 0;
   dropped = 0;
+  /** Masks a line that is about to be shortened, after which a value in it could no longer be recognised. */
+  readonly mask: (text: string) => string;
+
+  constructor(secrets = new SecretMask()) {
+    this.mask = (text) => secrets.mask(text);
+  }
 
   add(line: LogLine): void {
     this.#lines.push(line);
@@ -36,7 +43,7 @@ export class KeptLog {
   /** Returns the last lines that are not blank as the end of a message, or "" if there are none. */
   tailText(): string {
     const last = this.lines.map(({ text }) => text.trim()).filter((text) => text !== "").slice(-3);
-    return last.length === 0 ? "" : `: ${last.join(" | ").slice(-300)}`;
+    return last.length === 0 ? "" : `: ${this.mask(last.join(" | ")).slice(-300)}`;
   }
 }
 
@@ -48,6 +55,7 @@ function lengthOf({ text }: LogLine): number {
 export class RunLogs {
   readonly #subject: Subject;
   readonly #view: ClusterView;
+  readonly #secrets: SecretMask;
   readonly #logs = new Map<string, Pick<LogRecording, "kind" | "source"> & { readonly log: KeptLog }>();
   /** The followed containers, by their pod's UID and their name. */
   readonly #followed = new Map<string, { readonly follower: LogFollower; containerID: string }>();
@@ -55,14 +63,20 @@ export class RunLogs {
   readonly #unfollowed = new Set<string>();
   #isEnded = false;
 
-  constructor(subject: Subject, view: ClusterView) {
+  constructor(subject: Subject, view: ClusterView, secrets = new SecretMask()) {
+    this.#secrets = secrets;
     this.#subject = subject;
     this.#view = view;
   }
 
   /** Returns the log of a source. The pods of one name, such as those of a StatefulSet, share theirs. */
   of(kind: LogRecording["kind"], source: string): KeptLog {
-    return this.#logs.getOrInsertComputed(`${kind} ${source}`, () => ({ kind, source, log: new KeptLog() })).log;
+    return this.#logs.getOrInsertComputed(`${kind} ${source}`, () => ({ kind, source, log: this.unlisted() })).log;
+  }
+
+  /** Returns a new log that is not part of the recording. */
+  unlisted(): KeptLog {
+    return new KeptLog(this.#secrets);
   }
 
   /** Follows every real pod outside kube-system from now on. */

@@ -36,6 +36,7 @@ import { PeriodicWork } from "../observers/periodic.ts";
 import { withProbeKills } from "../observers/probe_kills.ts";
 import { awaitRecovery } from "../observers/recovery.ts";
 import { RunLogs } from "../observers/run_logs.ts";
+import { SeenSecrets } from "../observers/seen_secrets.ts";
 import { StallMonitor } from "../observers/stalls.ts";
 import { Timeline } from "../observers/timeline.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
@@ -85,19 +86,28 @@ const virtualWorkloadGapMs = 200;
 const settleMs = 30_000;
 /** A wait is first announced when it has lasted this long, and then at the longer interval. */
 const waitNoticeMs = { first: 10_000, repeated: 30_000 };
+const secretsWaitMs = 5_000;
 const dnsDeployment = { resource: "deployments", namespace: dnsService.namespace, name: "coredns" } as const;
 
 /** @throws CliError if the cluster rejects the manifests */
 export function driveRun(subject: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
   return subject.drive(async () => {
     using view = new ClusterView(subject);
+    using secrets = new SeenSecrets(subject);
     // The view of a store without an API stays empty.
     const synced = subject.cluster.spec.storeOnly ? Promise.resolve() : view.start();
+    const secretsSynced = secrets.start();
     await raceTimeout(subject.platform.timers, settleMs, synced, () => {
       throw notReadyError("The cluster's API does not respond", { hint: "deno task cluster status shows why" });
     });
+    // A user who may not list Secrets can still run an experiment.
+    if (subject.system !== "virtual") {
+      await raceTimeout(subject.platform.timers, secretsWaitMs, secretsSynced, () => {});
+    }
     view.faults = (await subject.changeFaults(null)).table;
-    return await new Run(subject, view, variant, options).record();
+    const recording = await new Run(subject, view, variant, options, secrets).record()
+      .catch((error) => Promise.reject(secrets.maskError(error)));
+    return secrets.maskRecording(recording);
   });
 }
 
@@ -138,11 +148,15 @@ class Run {
   #balancer: Balancer | undefined;
   #tookAllSteps = false;
 
-  constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions) {
+  constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions, secrets: SeenSecrets) {
     this.#subject = subject;
     this.#view = view;
     this.#variant = variant;
-    this.#options = options;
+    this.#options = {
+      ...options,
+      onEvent: (event) => options.onEvent?.(secrets.maskEvent(event)),
+      onWaiting: (what) => options.onWaiting?.(secrets.mask(what)),
+    };
     const { spec } = subject.cluster;
     this.#timers = timersOf(spec.timers, spec.timerOverrides);
     this.#signal = AbortSignal.any([options.signal, this.#tooLong.signal]);
@@ -156,7 +170,7 @@ class Run {
       systemObjects,
     });
     const { containers, traffic, finders = new Map() } = variant;
-    this.#logs = new RunLogs(subject, view);
+    this.#logs = new RunLogs(subject, view, secrets);
     this.#dependencies = new ClientDependencies(subject, view);
     const commandContext = { subject, view, logs: this.#logs, signal: this.#signal };
     this.#commands = new UserCommands(commandContext);

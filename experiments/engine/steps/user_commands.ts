@@ -16,7 +16,7 @@ import { timerText } from "../analysis/causes.ts";
 import type { ObjectName, Step, UserCommand } from "../experiment_file/types.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { LineSplitter, LogFollower } from "../observers/log_follower.ts";
-import { KeptLog, type RunLogs } from "../observers/run_logs.ts";
+import type { RunLogs } from "../observers/run_logs.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 const pollMs = 250;
@@ -56,7 +56,7 @@ export class UserCommands {
   /** @param source the name of its output in the report @returns its standard output @throws CliError unless it exits with 0 */
   async run(command: UserCommand, source: string): Promise<string[]> {
     const { subject: { platform: { clock, timers } }, logs, signal } = this.#context;
-    const own = { all: new KeptLog(), stdout: new KeptLog() };
+    const own = { all: logs.unlisted(), stdout: logs.unlisted() };
     const splitters = { stdout: new LineSplitter(), stderr: new LineSplitter() };
     const keep = (stream: Stream, lines: readonly string[]) => {
       const kept = [logs.of("command", source), own.all, ...stream === "stdout" ? [own.stdout] : []];
@@ -250,7 +250,7 @@ export class UserCommands {
     const waiting = pod.status?.containerStatuses?.find(({ state }) => state?.waiting?.message)?.state?.waiting
       ?.message;
     if (waiting !== undefined) return `: ${waiting}`;
-    const log = new KeptLog();
+    const log = this.#context.logs.unlisted();
     await new LogFollower(this.#context.subject, pod, pod.spec?.containers[0]?.name ?? "", (line) => log.add(line))
       .readRest();
     return log.tailText();

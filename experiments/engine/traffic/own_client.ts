@@ -25,7 +25,7 @@ export async function startPodTraffic(
   { operations, output, expectsWrites, hasLimitOnLost }: PodTrafficOptions,
 ): Promise<TrafficSource> {
   const { stepTimes, subject: { platform: { clock } } } = context;
-  const history = new ClientHistory(traffic.check);
+  const history = new ClientHistory(traffic.check, output.mask);
   const client = await RunningClient.start(
     traffic,
     context,
