@@ -58,14 +58,19 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
       for (const path of decoded.unknownFields) {
         const field = path.replaceAll(/\[\d+\]/g, "[]");
         const assumed = `Kubernetes ${rules.features.version} has no such field, so it is ignored`;
-        const first = assumption(object, field, assumed);
+        const first = assumption("input-as-read", object, field, assumed);
         unknownFields.getOrInsert(`${object.kind} ${field}`, { first, others: -1 }).others++;
       }
     } catch (error) {
       if (!(error instanceof ValueError)) throw error;
       skipsDefinition ||= isOptional === true && given.object.kind === "CustomResourceDefinition";
       if (isOptional) {
-        skipped.push({ object: given.file, field: "", assumed: `${problemText(given, error)}, so it is skipped.` });
+        skipped.push({
+          code: "dump-incomplete",
+          object: given.file,
+          field: "",
+          assumed: `${problemText(given, error)}, so it is skipped.`,
+        });
       } else problems.push(problemText(given, error));
     }
   }
@@ -91,7 +96,8 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   ];
   // A dump that Sauropod has written also states the gaps that its objects show.
   const gaps = [...new Map(found.map((gap) => [gap.text, gap])).values()];
-  const lacks = gaps.map(({ text, resource = file, isForbidden }) => ({
+  const lacks = gaps.map(({ text, resource = file, isForbidden }): Assumption => ({
+    code: "dump-incomplete",
     object: isForbidden ? resource : file,
     field: "",
     assumed: text,

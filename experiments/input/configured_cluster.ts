@@ -38,7 +38,12 @@ export async function configuredCluster(
   return {
     objects: [...nodesOf(request).map((object) => ({ object, file })), ...manifests.objects],
     assumptions: [
-      ...isSized ? [] : [{ object: file, field: "nodeCpus", assumed: `A node without a size has ${size}.` }],
+      ...isSized ? [] : [{
+        code: "stand-in" as const,
+        object: file,
+        field: "nodeCpus",
+        assumed: `A node without a size has ${size}.`,
+      }],
       ...manifests.assumptions,
     ],
   };

@@ -103,7 +103,7 @@ export async function listCluster(client: RestClient, { isForInstallation }: Lis
       if (isNeeded || !(error instanceof ApiError) || error.code !== 403 && error.code !== 404) throw error;
       if (error.code === 404) return false;
       const assumed = `The kubeconfig's user may not list ${info.resource}, so none were read.`;
-      assumptions.push({ object: info.resource, field: "", assumed });
+      assumptions.push({ code: "dump-incomplete", object: info.resource, field: "", assumed });
       if (!resourcesForInstallation.includes(info) && !policyResources.includes(info)) {
         gaps.push({ text: assumed, resource: info.resource, isForbidden: true });
       }
@@ -120,7 +120,7 @@ export async function listCluster(client: RestClient, { isForInstallation }: Lis
   }
   if (unserved.length > 0) {
     const assumed = `The cluster has no CRD for ${unserved.join(", ")}, so it has no such routes.`;
-    assumptions.push({ object: gatewayGroup, field: "", assumed });
+    assumptions.push({ code: "input-as-read", object: gatewayGroup, field: "", assumed });
   }
   // A cluster that does not serve this version of the policies may serve an older one.
   const arePoliciesListed = policyResources.every((info) => lists.has(info));

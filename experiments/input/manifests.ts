@@ -89,12 +89,12 @@ export async function acceptSources<Source extends ManifestSource>(
       const earlier = byName.get(key);
       if (earlier !== undefined && isDeletedOnSuccess(object) && !isDeletedOnSuccess(earlier.object)) {
         const assumed = `The hook in ${placeOf(given)} is left out, because Helm deletes it once it has succeeded.`;
-        assumptions.push(assumption(object, "", assumed));
+        assumptions.push(assumption("input-as-read", object, "", assumed));
         return;
       }
       if (earlier !== undefined) {
         const assumed = `The definition in ${placeOf(given)} replaces the one in ${placeOf(earlier)}.`;
-        assumptions.push(assumption(object, "", assumed));
+        assumptions.push(assumption("input-as-read", object, "", assumed));
       }
       byName.set(key, { ...given, object, written: given.object });
     } catch (error) {
@@ -116,7 +116,7 @@ export async function acceptSources<Source extends ManifestSource>(
     if (!isEmpty || !("path" in source)) continue;
     // The program before a pipe has probably failed.
     if (source.path === standardInput.path) throw usageError(`Cannot use ${standardInput.name}: it has no objects`);
-    assumptions.push({ object: source.path, field: "", assumed: "It has no objects." });
+    assumptions.push({ code: "input-as-read", object: source.path, field: "", assumed: "It has no objects." });
   }
   names.named().forEach(add);
   refuseProblems(problems, hintIfInvalid);
@@ -161,7 +161,7 @@ function accept(given: KubeObject, rules: ApiRules, findings: Findings, command:
   const omission = omissionOf(given, rules, command);
   if (omission !== null) {
     const named = { ...given, metadata: asRecord(given.metadata) };
-    assumptions.push(assumption(named, "", omission));
+    assumptions.push(assumption("input-as-read", named, "", omission));
     if (otherHookOf(given, command) === null) findings.removedObjects.push(nameOf(named));
     return null;
   }
@@ -179,7 +179,7 @@ function accept(given: KubeObject, rules: ApiRules, findings: Findings, command:
   rules.validate(object);
   if (getPath(given, "spec", "replicas") === undefined) delete asRecord(getPath(object, "spec"))["replicas"];
   const unknown = `Kubernetes ${rules.features.version} has no such field, so it is ignored.`;
-  assumptions.push(...unknownFields.map((field) => assumption(object, field, unknown)));
+  assumptions.push(...unknownFields.map((field) => assumption("input-as-read", object, field, unknown)));
   findings.unknownFields.push(...unknownFields.map((field) => ({ object: nameOf(object), field })));
   return object;
 }

@@ -112,6 +112,7 @@ Deno.test("a file without objects is an assumption, and standard input without o
   assert.deepEqual((await accept("a.yaml")).assumptions, [{
     object: "a.yaml",
     field: "",
+    code: "input-as-read",
     assumed: "It has no objects.",
   }]);
   await assert.rejects(accept("-"), /standard input: it has no objects/);

@@ -31,7 +31,12 @@ export function withNamespaces(read: SourceObjects, namespace: string | undefine
     const assumed =
       "Helm's output does not show the release's namespace, so the objects that name none go to default. " +
       "--namespace chooses another.";
-    assumptions.push({ object: unplaced.chart ?? unplaced.file, field: "metadata.namespace", assumed });
+    assumptions.push({
+      code: "input-as-read",
+      object: unplaced.chart ?? unplaced.file,
+      field: "metadata.namespace",
+      assumed,
+    });
   }
   const objects = all.map((each): SourceObject => {
     const { chart: _chart, ...given } = each;
@@ -39,7 +44,7 @@ export function withNamespaces(read: SourceObjects, namespace: string | undefine
     const object = { ...given.object, metadata: { ...given.object.metadata, namespace: target } };
     const assumed = `It names no namespace, and goes to ${target}, the only one that its chart names. ` +
       "--namespace chooses another.";
-    if (namespace === undefined) assumptions.push(assumption(object, "metadata.namespace", assumed));
+    if (namespace === undefined) assumptions.push(assumption("input-as-read", object, "metadata.namespace", assumed));
     return { ...given, object };
   });
   return { ...read, objects, assumptions: [...read.assumptions, ...assumptions] };

@@ -61,7 +61,7 @@ export async function renderChart(path: string, options: RenderOptions): Promise
   const hasDefaultValues = isBlank && set.length + setString.length === 0;
   return {
     objects,
-    assumptions: [{ object: path, field: "", assumed }],
+    assumptions: [{ code: "input-as-read", object: path, field: "", assumed }],
     isFromHelm: true,
     isRendered: true,
     hasDefaultValues,

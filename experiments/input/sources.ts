@@ -128,7 +128,10 @@ export async function readSource(
   const parts: SourceObjects[] = [];
   for (const file of files) parts.push(readFile(file, await readUserBytes(file, maxInputBytes)));
   const assumed = "The subdirectory is not read. -R reads it.";
-  return joined(parts, directories.map((object) => ({ object, field: "", assumed })));
+  return joined(
+    parts,
+    directories.map((object): Assumption => ({ code: "input-as-read", object, field: "", assumed })),
+  );
 }
 
 /** Returns whether an archive is a packaged chart, which has one directory with a Chart.yaml. */
@@ -165,7 +168,12 @@ async function readRecursively(directory: string, readFile: FileReader): Promise
     else skipped.push(path);
   }
   const assumed = "The symbolic link is not followed. Give its target by itself.";
-  const unfollowed = links.map((path) => ({ object: join(directory, path), field: "", assumed }));
+  const unfollowed = links.map((path): Assumption => ({
+    code: "input-as-read",
+    object: join(directory, path),
+    field: "",
+    assumed,
+  }));
   return joined(parts, [...unfollowed, ...skippedFiles(directory, skipped.filter((path) => !links.includes(path)))]);
 }
 
@@ -174,7 +182,7 @@ export function skippedFiles(object: string, paths: readonly string[]): Assumpti
   const named = paths.filter(isManifestName);
   const examples = named.length === 0 ? "" : ` They include ${someOf(named, 3)}.`;
   const assumed = `Files without objects, which are skipped: ${paths.length}.${examples}`;
-  return paths.length === 0 ? [] : [{ object, field: "", assumed }];
+  return paths.length === 0 ? [] : [{ code: "input-as-read", object, field: "", assumed }];
 }
 
 /** Returns the objects of several files as those of one source. */

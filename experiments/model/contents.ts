@@ -153,7 +153,9 @@ function wholeNode(node: Node, assumptions: Assumption[]): Node {
   const { name = "", labels } = node.metadata ?? {};
   const { capacity, allocatable = capacity } = node.status ?? {};
   if (allocatable === undefined) {
-    assumptions.push(assumption(node, "status.allocatable", "The node reports no resources, so it takes no pods."));
+    assumptions.push(
+      assumption("dump-adapted", node, "status.allocatable", "The node reports no resources, so it takes no pods."),
+    );
   }
   return {
     ...node,
@@ -190,7 +192,12 @@ function assumptionsOnPods(pods: readonly ClusterPod[], nodes: readonly Node[]):
       ],
       homeless > 0 && ["spec.nodeName", `The input lacks the nodes of ${counted(homeless, "pod")}, which stay there.`],
     ];
-    return rows.filter((row) => row !== false).map(([field = "", assumed = ""]) => ({ object, field, assumed }));
+    return rows.filter((row) => row !== false).map(([field = "", assumed = ""]): Assumption => ({
+      code: "dump-adapted",
+      object,
+      field,
+      assumed,
+    }));
   });
 }
 

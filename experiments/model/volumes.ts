@@ -171,7 +171,7 @@ export function standInsForStorage(
     if (volume === undefined) return undefined;
     taken.add(volume);
     const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
-    assumptions.push(assumption(claim, "", assumed));
+    assumptions.push(assumption("stand-in", claim, "", assumed));
     return volume;
   }
 
@@ -199,14 +199,16 @@ export function standInsForStorage(
     const lacks = `The input lacks ${known === undefined ? "the claim" : volumeName ? "its volume" : neededToBind}`;
     if (node === undefined) {
       objects.push(ofClass(claim, standInClass));
-      assumptions.push(assumption(claim, "", `${lacks}, so its volume is taken to be in the zone of its first pod.`));
+      assumptions.push(
+        assumption("stand-in", claim, "", `${lacks}, so its volume is taken to be in the zone of its first pod.`),
+      );
       continue;
     }
     const zone = labelOf(node, zoneLabel);
     const isZonal = zone !== undefined && !isShared(claim) && others.every((each) => labelOf(each, zoneLabel) === zone);
     objects.push(...bound(claim, newVolume(claim, isZonal ? { [zoneLabel]: zone } : {}, standInClass.provisioner)));
     const place = isZonal ? `in ${zone}, where its pod runs` : "accessible from every node";
-    assumptions.push(assumption(claim, "", `${lacks}, so the volume is taken to be ${place}.`));
+    assumptions.push(assumption("stand-in", claim, "", `${lacks}, so the volume is taken to be ${place}.`));
   }
   return { objects, assumptions, guesses };
 }
@@ -263,7 +265,7 @@ export function createClaims(
     const named = knowsClasses ? undefined : free.values().find((each) => keyOf(each) === volumeName);
     if (named === undefined) return withClass(given);
     const assumed = "The input has no StorageClass, so the default class is taken to be that of the claim's volume.";
-    assumptions.push(assumption(given, "spec.storageClassName", assumed));
+    assumptions.push(assumption("stand-in", given, "spec.storageClassName", assumed));
     return withClass(given, storageClassNameOf(named));
   }
 
@@ -289,11 +291,11 @@ export function createClaims(
       };
       created.push(waiting, ofClass(claim, waiting));
       const assumed = `The driver of ${name} chooses a zone before the pod is scheduled. It is taken to suit the pod.`;
-      assumptions.push(assumption(claim, "spec.storageClassName", assumed));
+      assumptions.push(assumption("stand-in", claim, "spec.storageClassName", assumed));
     } else if (storageClass === undefined && !knowsClasses) {
       created.push(ofClass(claim, standInClass));
       assumptions.push(
-        assumption(claim, "", "The input has no StorageClass, so a volume is made in the zone of its pod."),
+        assumption("stand-in", claim, "", "The input has no StorageClass, so a volume is made in the zone of its pod."),
       );
     } else created.push(claim);
   }

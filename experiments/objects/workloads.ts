@@ -20,7 +20,7 @@ function isQueued(object: KubeObject): boolean {
 export function suspensionsOf(objects: readonly KubeObject[]): Assumption[] {
   return objects.filter(isSuspended).map((each) => {
     const outcome = isQueued(each) ? "and counts as if its queue had started it" : "so its pods are not counted";
-    return assumption(each, "spec.suspend", `It is suspended, ${outcome}.`);
+    return assumption("input-as-read", each, "spec.suspend", `It is suspended, ${outcome}.`);
   });
 }
 

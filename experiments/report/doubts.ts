@@ -3,11 +3,13 @@
  * answer. To add a code, add a row to a file of `doubt_rows/`, or a file of rows to `doubtGroups`.
  */
 import { closestSpelling, ValueError } from "../../base/values/mod.ts";
+import { ofInput } from "./doubt_rows/input.ts";
 import type { DoubtRow } from "./doubt_rows/row.ts";
 import { ofRuns } from "./doubt_rows/runs.ts";
 
 /** The table, under the headings of the manual's list. No two groups share a code. */
 export const doubtGroups = {
+  "Manifests and dumps": ofInput,
   "Runs of an experiment": ofRuns,
 } as const;
 

@@ -14,7 +14,7 @@ import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
 import { isDeletionByUpdate, objectsOf, type Remark, remarkOn } from "../model/remark.ts";
-import { assumption } from "../objects/assumption.ts";
+import { type Assumption, assumption } from "../objects/assumption.ts";
 import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { Omission, ReadInput } from "./input/experiment_input.ts";
@@ -70,8 +70,15 @@ export async function readForCluster(
       assumptions: [
         ...application.assumptions,
         ...deleted.filter(({ object }) => obsolete.has(nameOf(object)))
-          .map(({ object }) => assumption(object, "", "The upgrade deletes it, because the chart no longer has it.")),
-        ...caveats.map((each) => ({ object: "the release", field: "", assumed: sentenceOf(each) })),
+          .map(({ object }) =>
+            assumption("input-as-read", object, "", "The upgrade deletes it, because the chart no longer has it.")
+          ),
+        ...caveats.map((each): Assumption => ({
+          code: "input-as-read",
+          object: "the release",
+          field: "",
+          assumed: sentenceOf(each),
+        })),
       ],
     },
     dump: { ...dump, objects: staying },

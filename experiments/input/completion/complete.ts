@@ -62,7 +62,12 @@ function startAtAutoscalersMinimum(draft: Draft): void {
     if (workload.spec === undefined || replicas === 0 || replicas >= minReplicas) continue;
     workload.spec.replicas = minReplicas;
     const name = objectText("horizontalpodautoscaler", autoscaler.metadata);
-    draft.assume(workload, "spec.replicas", `It starts with ${minReplicas} replicas, the minimum of ${name}.`);
+    draft.assume(
+      "input-as-read",
+      workload,
+      "spec.replicas",
+      `It starts with ${minReplicas} replicas, the minimum of ${name}.`,
+    );
   }
 }
 

@@ -1,7 +1,7 @@
 import type { KubeObject } from "../../../api/meta.ts";
 import { defaultStorageClass } from "../../../api/volume_binding.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
-import { type Assumption, assumption } from "../../objects/assumption.ts";
+import { type Assumption, assumption, type AssumptionCode } from "../../objects/assumption.ts";
 import { isBuiltIn, ofKind, type PodPart, podPartOf } from "../../objects/objects.ts";
 import type { Input } from "../types.ts";
 
@@ -92,14 +92,14 @@ export class Draft {
     return !this.#given.has(object);
   }
 
-  assume(object: KubeObject, field: string, assumed: string): void {
-    this.#assumptions.push(assumption(object, field, assumed));
+  assume(code: AssumptionCode, object: KubeObject, field: string, assumed: string): void {
+    this.#assumptions.push(assumption(code, object, field, assumed));
   }
 
-  leaveOut(object: KubeObject, why: string): void {
+  leaveOut(code: AssumptionCode, object: KubeObject, why: string): void {
     this.#given.delete(object);
     if (isBuiltIn(object)) this.#own.delete(keyOfObject(object));
-    this.assume(object, "", `It is left out, because ${why}.`);
+    this.assume(code, object, "", `It is left out, because ${why}.`);
   }
 
   rename(object: KubeObject, name: string): void {
@@ -112,7 +112,7 @@ export class Draft {
   addStandIn<T extends KubeObject>(object: T, user: KubeObject, assumed: string): T {
     this.#standIns.push({ file: "", ...this.#given.get(user), object });
     this.#own.set(keyOfObject(object), object);
-    this.assume(object, "", assumed);
+    this.assume("stand-in", object, "", assumed);
     return object;
   }
 

@@ -130,7 +130,8 @@ function isNeutral(field: string, value: unknown): boolean {
 export function ignoredFieldsOf(object: KubeObject): Assumption[] {
   if (!isBuiltIn(object)) return [];
   const sentence = ignoredKinds.get(object.kind ?? "");
-  const found = sentence === undefined ? [] : [assumption(object, "", sentence)];
+  const code = object.kind === "NetworkPolicy" ? "network-policy-ignored" : "pods-simulated";
+  const found = sentence === undefined ? [] : [assumption(code, object, "", sentence)];
   function visit(value: unknown, type: string, path: string): void {
     const classes = fieldClasses[type.replace("io.k8s.api.", "")];
     if (classes === undefined) return;
@@ -138,7 +139,7 @@ export function ignoredFieldsOf(object: KubeObject): Assumption[] {
       const field = getPath(value, name);
       if (isNeutral(name, field)) continue;
       const assumed = classes.ignored?.[name];
-      if (assumed !== undefined) found.push(assumption(object, `${path}.${name}`, assumed));
+      if (assumed !== undefined) found.push(assumption("pods-simulated", object, `${path}.${name}`, assumed));
       const inner = elementType(fieldType);
       if (inner.kind !== "ref") continue;
       if (!Array.isArray(field)) visit(field, inner.type, `${path}.${name}`);

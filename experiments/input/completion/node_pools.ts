@@ -57,7 +57,7 @@ export function withNodePools(request: UpRequest, objects: readonly KubeObject[]
     const names = `worker-${number * workers.length + 1} to worker-${(number + 1) * workers.length}`;
     const labels = Object.entries(pool.labels).map((pair) => pair.join("=")).join(", ");
     assumptions.push(
-      assumption(selection.object, selection.path, `For its node pool, ${names} get the labels ${labels}.`),
+      assumption("stand-in", selection.object, selection.path, `For its node pool, ${names} get the labels ${labels}.`),
     );
   }
   if (pools.every(({ labels }) => Object.keys(labels).length === 0)) return { request, assumptions };
@@ -138,7 +138,7 @@ function replaceNames(
       const replace = (value: string) => {
         if (own.includes(value) || onlyKnown && !replacements.has(value)) return value;
         const other = replacements.getOrInsert(value, own[replacements.size % own.length] ?? value);
-        assumptions.push(assumption(object, path, `For ${key}, ${other} stands in for ${value}.`));
+        assumptions.push(assumption("stand-in", object, path, `For ${key}, ${other} stands in for ${value}.`));
         return other;
       };
       if (key === hostLabel && spec.nodeName) spec.nodeName = replace(spec.nodeName);

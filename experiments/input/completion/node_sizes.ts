@@ -32,7 +32,12 @@ export function withNodeSizes(request: UpRequest, objects: readonly KubeObject[]
   const needed = neededPerNode(objects, poolSize);
   const assumptions: Assumption[] = [];
   const assume = (field: string, amount: string) =>
-    assumptions.push({ object: "cluster", field, assumed: `Each worker has ${amount}, so that the manifests fit.` });
+    assumptions.push({
+      code: "stand-in",
+      object: "cluster",
+      field,
+      assumed: `Each worker has ${amount}, so that the manifests fit.`,
+    });
   let sized = request;
   const cpus = Math.min(largestNode.cpus, Math.ceil(needed.get("cpu") ?? 0));
   if (request.nodeCpus === undefined && cpus * 1_000 > simulatedNodeSize.cpuMillis) {

@@ -16,8 +16,12 @@ export const ownGroups =
 export function omitWhatCannotRun(draft: Draft): void {
   if (draft.target.runsContainers) return omitUndefinedResources(draft);
   for (const object of draft.objects) {
-    if (!isBuiltIn(object) || object.kind === "CustomResourceDefinition") draft.leaveOut(object, "no operator runs");
-    else if (callingKinds.test(object.kind ?? "")) draft.leaveOut(object, "a simulated pod cannot answer its requests");
+    if (!isBuiltIn(object) || object.kind === "CustomResourceDefinition") {
+      draft.leaveOut("extension-left-out", object, "no operator runs");
+    } else if (callingKinds.test(object.kind ?? "")) {
+      const code = object.kind === "APIService" ? "extension-left-out" : "webhook-left-out";
+      draft.leaveOut(code, object, "a simulated pod cannot answer its requests");
+    }
   }
   omitPodFields(draft);
   for (const service of draft.ownOfKind<Service>("Service")) omitAddresses(draft, service);
@@ -26,7 +30,7 @@ export function omitWhatCannotRun(draft: Draft): void {
 /** Names the Jobs and CronJobs that wait for somebody to resume them, and so make no pod in a run. */
 export function suspendedJobsOf(objects: readonly KubeObject[]): Assumption[] {
   return objects.filter(isSuspended).map((each) =>
-    assumption(each, "spec.suspend", "It is suspended, so it makes no pods.")
+    assumption("input-as-read", each, "spec.suspend", "It is suspended, so it makes no pods.")
   );
 }
 
@@ -37,7 +41,9 @@ function omitUndefinedResources(draft: Draft): void {
   const groups = new Set(definitions.map(({ spec }) => spec.group));
   const isDefined = (object: KubeObject) => groups.has(groupOf(object)) || ownGroups.test(groupOf(object));
   for (const object of draft.objects) {
-    if (!isBuiltIn(object) && !isDefined(object)) draft.leaveOut(object, "the manifests have no CRD for it");
+    if (!isBuiltIn(object) && !isDefined(object)) {
+      draft.leaveOut("extension-left-out", object, "the manifests have no CRD for it");
+    }
   }
 }
 
@@ -47,12 +53,22 @@ function omitPodFields(draft: Draft): void {
     const { schedulerName = "default-scheduler" } = spec;
     if (schedulerName !== "default-scheduler" && !draft.target.schedulerNames.includes(schedulerName)) {
       spec.schedulerName = "default-scheduler";
-      draft.assume(object, `${path}.schedulerName`, `The default scheduler stands in for ${schedulerName}.`);
+      draft.assume(
+        "scheduler-replaced",
+        object,
+        `${path}.schedulerName`,
+        `The default scheduler stands in for ${schedulerName}.`,
+      );
     }
     for (const field of ["schedulingGates", "readinessGates"] as const) {
       if (spec[field] === undefined) continue;
       delete spec[field];
-      draft.assume(object, `${path}.${field}`, "The gates are open, because their controller does not run.");
+      draft.assume(
+        "gates-opened",
+        object,
+        `${path}.${field}`,
+        "The gates are open, because their controller does not run.",
+      );
     }
   }
 }
@@ -63,16 +79,21 @@ function omitAddresses(draft: Draft, service: Service): void {
   if (spec.clusterIP !== "None" && (spec.clusterIP || spec.clusterIPs !== undefined)) {
     delete spec.clusterIP;
     delete spec.clusterIPs;
-    draft.assume(service, "spec.clusterIP", "The Service gets an address of the simulated cluster.");
+    draft.assume("stand-in", service, "spec.clusterIP", "The Service gets an address of the simulated cluster.");
   }
   if (spec.ipFamilyPolicy === "RequireDualStack" || spec.ipFamilies?.includes("IPv6")) {
     delete spec.ipFamilyPolicy;
     delete spec.ipFamilies;
-    draft.assume(service, "spec.ipFamilies", "The Service has only IPv4, like the simulated cluster.");
+    draft.assume("stand-in", service, "spec.ipFamilies", "The Service has only IPv4, like the simulated cluster.");
   }
   const isOutside = (port = 0) => port !== 0 && (port < 30_000 || port > 32_767);
   for (const port of spec.ports?.filter(({ nodePort }) => isOutside(nodePort)) ?? []) {
-    draft.assume(service, "spec.ports.nodePort", `A node port of the default range stands in for ${port.nodePort}.`);
+    draft.assume(
+      "stand-in",
+      service,
+      "spec.ports.nodePort",
+      `A node port of the default range stands in for ${port.nodePort}.`,
+    );
     delete port.nodePort;
   }
   if (isOutside(spec.healthCheckNodePort)) delete spec.healthCheckNodePort;

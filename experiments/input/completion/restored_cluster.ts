@@ -77,7 +77,7 @@ export function restoredCluster(dump: Input, definitions: readonly KubeObject[] 
   const omitted = new Set(all.filter((each) => !isRestored(each)).map(kindOf));
   omitted.delete("Node");
   for (const kind of omitted) {
-    assumptions.push({ object: kind, field: "", assumed: "Objects of this kind are left out." });
+    assumptions.push({ code: "dump-adapted", object: kind, field: "", assumed: "Objects of this kind are left out." });
   }
   const kept = all.filter((each) => isRestored(each) && !isOfEveryCluster(each) && !hasEnded(each)).map(clone);
   const objects = restorePods(withoutEphemeralClaims(kept, assumptions), nodes, assumptions);
@@ -117,7 +117,7 @@ function completeWith(dump: Input, definitions: readonly KubeObject[]): Input {
   const objects = defined.map(({ object }) => object);
   selectNodesOfClaims([...objects, ...ofKind(dump.objects.map(({ object }) => object), "Pod")]);
   const assumed = objects.map((each) =>
-    assumption(each, "", "The dump lacks it, so a stand-in gets the immutable fields of its manifest.")
+    assumption("dump-adapted", each, "", "The dump lacks it, so a stand-in gets the immutable fields of its manifest.")
   );
   // A claim of the definitions may need a class of them in turn.
   return completeWith(
@@ -168,7 +168,9 @@ function withoutEphemeralClaims(objects: readonly KubeObject[], assumptions: Ass
   for (const claim of ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim")) {
     if (controllerOf(claim.metadata)?.kind !== "Pod") continue;
     names.add(nameOf(claim)).add(objectText("persistentvolume", { name: claim.spec?.volumeName ?? "" }));
-    assumptions.push(assumption(claim, "", "It is left out with its volume, and its pod gets a new ephemeral claim."));
+    assumptions.push(
+      assumption("dump-adapted", claim, "", "It is left out with its volume, and its pod gets a new ephemeral claim."),
+    );
   }
   return objects.filter((each) => !names.has(nameOf(each)));
 }
@@ -207,11 +209,18 @@ function capacityOf({ status }: Node): Record<string, string> {
 function nodeAssumptions(node: Node): Assumption[] {
   if (!isReady(node)) {
     return [
-      assumption(node, "status.conditions", "The node is not Ready in the dump. Here it is Ready, but cordoned."),
+      assumption(
+        "dump-adapted",
+        node,
+        "status.conditions",
+        "The node is not Ready in the dump. Here it is Ready, but cordoned.",
+      ),
     ];
   }
   return (node.spec?.taints ?? []).filter(({ key }) => derivedTaints.test(key) && !key.endsWith("/unschedulable"))
-    .map(({ key }) => assumption(node, "spec.taints", `The node is healthy here, so it lacks the taint ${key}.`));
+    .map(({ key }) =>
+      assumption("dump-adapted", node, "spec.taints", `The node is healthy here, so it lacks the taint ${key}.`)
+    );
 }
 
 /** A claim whose volume is not in the dump gets a new one, which must be where its pod is. */
@@ -245,7 +254,7 @@ function markDisks(objects: readonly KubeObject[], attachments: Attachments, ass
     if (attachment === "assumed-none" && volume.spec?.accessModes?.every((mode) => mode === "ReadWriteOnce")) {
       const assumed =
         "The dump lacks its CSIDriver, which is named like a network file system, so several nodes can use it at once.";
-      assumptions.push(assumption(volume, "spec.csi.driver", assumed));
+      assumptions.push(assumption("dump-adapted", volume, "spec.csi.driver", assumed));
     }
     // The other volumes are marked too, because the CSIDrivers that decide it are not restored.
     metadata.annotations = { ...metadata.annotations, [diskAnnotation]: `${isDisk}` };
@@ -288,7 +297,10 @@ function withValidObjects(input: Input, rules: ApiRules): Input {
       if (!(error instanceof ValueError)) throw error;
       const isPod = each.object.kind === "Pod";
       const outcome = isPod ? "A pod with only its labels, requests and node stands in" : "It is left out";
-      assumptions.push(assumption(each.object, "", `${outcome}, because this version refuses it: ${error.message}`));
+      const code = isPod ? "dump-adapted" : "object-refused";
+      assumptions.push(
+        assumption(code, each.object, "", `${outcome}, because this version refuses it: ${error.message}`),
+      );
       // The cast is safe, because it follows a check of the kind.
       return isPod ? [{ ...each, object: placeholderPod(each.object as Pod) }] : [];
     }

@@ -76,7 +76,7 @@ export function restorePods(
     ({ spec }) => !spec?.nodeName || nodeNames.has(spec.nodeName),
   );
   for (const pod of homeless) {
-    assumptions.push(assumption(pod, "", "It is left out, because its node is not in the dump."));
+    assumptions.push(assumption("dump-adapted", pod, "", "It is left out, because its node is not in the dump."));
   }
   // A ReplicaSet without replicas is only a Deployment's history.
   const others = given.filter((each) =>
@@ -96,6 +96,7 @@ export function restorePods(
     if (owner === undefined && isAdopted) {
       added.push(replicaSetOf(group, deployments.get(namespaceOf(first)) ?? []));
       assumptions.push({
+        code: "dump-adapted",
         object: name,
         field: "",
         assumed: "A stand-in is made from its pods, since the dump lacks it.",
@@ -104,7 +105,7 @@ export function restorePods(
     if (owner?.kind === "StatefulSet" || owner?.kind === "DaemonSet") assumptions.push(...finishRollout(owner, group));
     if (reference !== undefined && !isAdopted) {
       const assumed = "Its pods keep their room and their place, but nothing replaces one that is lost.";
-      assumptions.push({ object: name, field: "", assumed });
+      assumptions.push({ code: "dump-adapted", object: name, field: "", assumed });
     }
     for (const pod of group) restorePod(pod, isAdopted ? undefined : reference);
   }
@@ -165,13 +166,15 @@ export function clearAdmittedFields(objects: readonly KubeObject[]): Assumption[
     const value = spec.priorityClassName ? values.get(spec.priorityClassName) : defaultValue;
     if (spec.priority !== undefined && value !== undefined && spec.priority !== value) {
       const assumed = `Its priority is ${value} instead of ${spec.priority}, as a new pod's would be.`;
-      assumptions.push(assumption(object, `${path}.priority`, assumed));
+      assumptions.push(assumption("dump-adapted", object, `${path}.priority`, assumed));
     }
     if (
       object.kind === "Pod" &&
       sortedJson(spec.overhead ?? {}) !== sortedJson(overheads.get(spec.runtimeClassName) ?? {})
     ) {
-      assumptions.push(assumption(object, `${path}.overhead`, "It has the overhead that a new pod would have."));
+      assumptions.push(
+        assumption("dump-adapted", object, `${path}.overhead`, "It has the overhead that a new pod would have."),
+      );
     }
     delete spec.priority;
     delete spec.preemptionPolicy;
@@ -220,7 +223,14 @@ function finishRollout(owner: KubeObject, pods: readonly Pod[]): Assumption[] {
   const revision = (owner as StatefulSet).status?.updateRevision ?? first ?? `${owner.metadata?.name}-restored`;
   for (const { metadata = {} } of pods) metadata.labels = { ...metadata.labels, [revisionLabel]: revision };
   if (revisions.size === 1 && (first ?? revision) === revision) return [];
-  return [assumption(owner, "status", "Its rollout counts as finished, although its pods have other revisions.")];
+  return [
+    assumption(
+      "dump-adapted",
+      owner,
+      "status",
+      "Its rollout counts as finished, although its pods have other revisions.",
+    ),
+  ];
 }
 
 /** A simulated kubelet would refuse a pod for Windows, and no driver publishes devices. */
@@ -242,7 +252,14 @@ function omitDevicesAndSystem(object: KubeObject): Assumption[] {
   delete part.pod.spec.resourceClaims;
   const { containers, initContainers = [] } = part.pod.spec;
   for (const { resources } of [...initContainers, ...containers]) delete resources?.claims;
-  return [assumption(object, `${part.path}.resourceClaims`, "The pod needs no device, because no driver runs.")];
+  return [
+    assumption(
+      "dump-adapted",
+      object,
+      `${part.path}.resourceClaims`,
+      "The pod needs no device, because no driver runs.",
+    ),
+  ];
 }
 
 /** Returns a pod that has only the name, labels, owner, node and requests of another. */

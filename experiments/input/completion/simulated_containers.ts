@@ -26,7 +26,9 @@ function assumedHooks(object: KubeObject, { pod, path }: PodPart): Assumption[] 
       const { ms, isAssumed } = preStopLength(container);
       const assumed = `The preStop hook is not run. It is taken to last ${ms / 1_000} s, ` +
         "and the container to serve and pass its probes until then.";
-      return isAssumed ? [assumption(object, `${path}.${list}[${i}].lifecycle.preStop`, assumed)] : [];
+      return isAssumed
+        ? [assumption("pods-simulated", object, `${path}.${list}[${i}].lifecycle.preStop`, assumed)]
+        : [];
     })
   );
 }
@@ -34,7 +36,7 @@ function assumedHooks(object: KubeObject, { pod, path }: PodPart): Assumption[] 
 function assumedSidecars(object: KubeObject, { pod, path }: PodPart): Assumption[] {
   const assumed = "The sidecar's startup probe is taken to pass in time, and not to need a later container.";
   return (pod.spec.initContainers ?? []).flatMap(({ startupProbe }, i) =>
-    startupProbe ? assumption(object, `${path}.initContainers[${i}].startupProbe`, assumed) : []
+    startupProbe ? assumption("pods-simulated", object, `${path}.initContainers[${i}].startupProbe`, assumed) : []
   );
 }
 
@@ -55,5 +57,5 @@ function assumedPorts(object: KubeObject, { pod, path }: PodPart, services: read
     if (!owner?.isAssumed) return [];
     return `The container ${owner.container.name} is taken to listen on port ${port}. Declare the port in the one container that does.`;
   });
-  return [...new Set(sentences)].map((assumed) => assumption(object, `${path}.containers`, assumed));
+  return [...new Set(sentences)].map((assumed) => assumption("pods-simulated", object, `${path}.containers`, assumed));
 }

@@ -80,7 +80,9 @@ function addConfiguration(draft: Draft, user: KubeObject, { kind, name, keys }: 
   const hasKey = (key: string) => [object.data, object.stringData, object.binaryData].some((map) => map && key in map);
   for (const key of keys.filter((each) => !hasKey(each))) {
     (object[kind === "Secret" ? "stringData" : "data"] ??= {})[key] = standInValue;
-    if (!draft.isStandIn(object)) draft.assume(object, `data.${key}`, `A stand-in is added for ${nameOf(user)}.`);
+    if (!draft.isStandIn(object)) {
+      draft.assume("stand-in", object, `data.${key}`, `A stand-in is added for ${nameOf(user)}.`);
+    }
   }
 }
 

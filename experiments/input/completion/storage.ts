@@ -48,7 +48,7 @@ export function completeStorage(draft: Draft): void {
     if (provisioner === localProvisioner || provisioner === noProvisioner && classesWithVolumes.has(name)) continue;
     const disks = disksOf({ isShared: sharedClasses.has(name) || sharedProvisioners.test(provisioner) });
     Object.assign(each, disks.fields);
-    draft.assume(each, "provisioner", `A stand-in provisions for ${provisioner}. ${disks.text}`);
+    draft.assume("stand-in", each, "provisioner", `A stand-in provisions for ${provisioner}. ${disks.text}`);
   }
 }
 
@@ -58,7 +58,7 @@ function renameDefaultClass(draft: Draft): void {
   const own = draft.own<StorageClass>("StorageClass", taken);
   if (own === undefined || own.provisioner === localProvisioner) return;
   const name = `${taken}-stand-in`;
-  draft.assume(own, "metadata.name", `It is called ${name}, because the cluster has a class of its name.`);
+  draft.assume("stand-in", own, "metadata.name", `It is called ${name}, because the cluster has a class of its name.`);
   draft.rename(own, name);
   const users = [...draft.objects.flatMap(claimsOf), ...draft.ownOfKind<PersistentVolume>("PersistentVolume")];
   for (const { spec } of users) if (spec?.storageClassName === taken) spec.storageClassName = name;
@@ -116,7 +116,12 @@ function provisionInstead(draft: Draft, object: KubeObject, { spec = {} }: Claim
   delete spec.volumeName;
   delete spec.selector;
   if (spec.storageClassName === "") delete spec.storageClassName;
-  draft.assume(object, "volumeName", "The claim gets a new volume, because the input lacks the one that it asks for.");
+  draft.assume(
+    "stand-in",
+    object,
+    "volumeName",
+    "The claim gets a new volume, because the input lacks the one that it asks for.",
+  );
 }
 
 function omitClaimFields(draft: Draft, object: KubeObject, { spec = {} }: Claim): void {
@@ -124,6 +129,11 @@ function omitClaimFields(draft: Draft, object: KubeObject, { spec = {} }: Claim)
   const fields = (["dataSource", "dataSourceRef", "volumeAttributesClassName"] as const).filter((name) => spec[name]);
   for (const field of [...fields, ...isBlock ? ["volumeMode"] as const : []]) {
     delete spec[field];
-    draft.assume(object, field, "The claim gets an ordinary empty volume, because simulated pods read nothing.");
+    draft.assume(
+      "stand-in",
+      object,
+      field,
+      "The claim gets an ordinary empty volume, because simulated pods read nothing.",
+    );
   }
 }

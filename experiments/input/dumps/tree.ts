@@ -211,7 +211,12 @@ class TreeReading {
       ],
       assumptions: [
         ...skippedFiles(name, this.withoutObjects.toSorted()),
-        ...notes.filter((note) => note !== false).map((assumed) => ({ object: name, field: "", assumed })),
+        ...notes.filter((note) => note !== false).map((assumed): Assumption => ({
+          code: "dump-adapted",
+          object: name,
+          field: "",
+          assumed,
+        })),
       ],
     };
   }

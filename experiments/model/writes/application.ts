@@ -149,7 +149,12 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const wanted = injected === undefined ? fresh.pods : fresh.pods.map((each) => withInjected(each, injected));
     if (injected !== undefined) {
       assumptions.push(
-        assumption(object, "", "Its new pods get the containers that were injected into the present ones."),
+        assumption(
+          "dump-adapted",
+          object,
+          "",
+          "Its new pods get the containers that were injected into the present ones.",
+        ),
       );
     }
     const stated = manifests?.statedReplicas.get(nameOf(object)) ?? wanted.length;
@@ -282,9 +287,11 @@ export function withPodsOfTemplates(contents: ClusterContents, features: Feature
   const wasSeen = (workload: KubeObject) => hasPods && Object.keys(getPath(workload, "status") ?? {}).length > 0;
   const workloads = podless.filter((each) => !wasSeen(each));
   const assumptions = [
-    ...workloads.map((each) => assumption(each, "", "The input has none of its pods, so they are made and scheduled.")),
+    ...workloads.map((each) =>
+      assumption("dump-adapted", each, "", "The input has none of its pods, so they are made and scheduled.")
+    ),
     ...podless.filter((each) => wasSeen(each) && each.kind !== "DaemonSet" && each.kind !== "Job")
-      .map((each) => assumption(each, "", "The input has none of its pods, so it takes no room.")),
+      .map((each) => assumption("dump-adapted", each, "", "The input has none of its pods, so it takes no room.")),
   ];
   const listed = { ...contents, assumptions: [...contents.assumptions, ...assumptions] };
   return workloads.length === 0 ? listed : withObjects(listed, workloads, features).contents;
@@ -358,5 +365,10 @@ function assumptionsOn(workload: PodOwner, existing: number, kept: number): Assu
     `The cluster has it already. Pods that keep their places: ${kept} of ${existing}.`,
     workload.kind === "CronJob" && "One of its Jobs is taken to run.",
   ];
-  return texts.filter((text) => text !== false).map((assumed) => ({ object: ownerText(workload), field: "", assumed }));
+  return texts.filter((text) => text !== false).map((assumed): Assumption => ({
+    code: "dump-adapted",
+    object: ownerText(workload),
+    field: "",
+    assumed,
+  }));
 }

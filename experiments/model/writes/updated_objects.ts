@@ -196,8 +196,12 @@ export function withKeptFields(input: Input, cluster: readonly KubeObject[]): In
     const lost = outermostPathsOf(compareKeys(before, object).removed)
       .filter((path) => /^spec\.(?!replicas|ipFamil)/.test(path));
     assumptions.push(
-      ...kept.map((path) => assumption(object, path, "The update keeps it, because no manifest has set it.")),
-      ...lost.map((path) => assumption(object, path, "The update removes it, as if the earlier manifest had set it.")),
+      ...kept.map((path) =>
+        assumption("dump-adapted", object, path, "The update keeps it, because no manifest has set it.")
+      ),
+      ...lost.map((path) =>
+        assumption("dump-adapted", object, path, "The update removes it, as if the earlier manifest had set it.")
+      ),
     );
     return { ...each, object };
   });

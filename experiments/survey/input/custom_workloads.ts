@@ -40,7 +40,7 @@ export function standInWorkloadsOf(objects: readonly ManifestObject[]): Input {
   const assumed = "It is judged like a Deployment with its pod template, its replicas and a default rolling update.";
   return {
     objects: pairs.map(({ original, object }) => ({ ...original, object })),
-    assumptions: pairs.map(({ original }) => assumption(original.object, "", assumed)),
+    assumptions: pairs.map(({ original }) => assumption("stand-in", original.object, "", assumed)),
   };
 }
 

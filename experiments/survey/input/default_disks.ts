@@ -30,6 +30,6 @@ export function withDefaultDisks({ objects, assumptions }: Input): Input {
     "one node at a time.";
   return {
     objects: [{ object: defaultDisks, file: defaultClassFile }, ...objects],
-    assumptions: [...assumptions, assumption(defaultDisks, "", assumed)],
+    assumptions: [...assumptions, assumption("stand-in", defaultDisks, "", assumed)],
   };
 }

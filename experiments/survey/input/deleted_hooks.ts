@@ -16,6 +16,6 @@ export function withoutDeletedHooks({ objects, assumptions }: Input): Input {
   const assumed = "It is left out, because Helm deletes this hook once it has succeeded.";
   return {
     objects: lasting,
-    assumptions: [...assumptions, ...gone.map(({ object }) => assumption(object, "", assumed))],
+    assumptions: [...assumptions, ...gone.map(({ object }) => assumption("input-as-read", object, "", assumed))],
   };
 }

@@ -137,7 +137,12 @@ function installedSubjectOf(
   const headless = letClientsChoose(asWritten.objects);
   const application = installedApplicationOf(cluster, given, deleted);
   const unrolled = application.workloads.filter((each) => !hasRollout(each)).map(({ object }) =>
-    assumption(object, "", "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.")
+    assumption(
+      "input-as-read",
+      object,
+      "",
+      "No rollout of it is tried, because it is paused, has a partition or is updated OnDelete.",
+    )
   );
   return {
     cluster: {
@@ -214,7 +219,14 @@ function scaleToMinimum({ workloads }: Application): Assumption[] {
     const scaler = own ?? scaledObject;
     if (scaler === undefined || !replicas || replicas === scaler.minimum) return [];
     Object.assign(object.spec ?? {}, { replicas: scaler.minimum });
-    return [assumption(object, "spec.replicas", `It is judged with ${scaler.minimum}, the minimum of ${scaler.name}.`)];
+    return [
+      assumption(
+        "input-as-read",
+        object,
+        "spec.replicas",
+        `It is judged with ${scaler.minimum}, the minimum of ${scaler.name}.`,
+      ),
+    ];
   });
 }
 
@@ -237,6 +249,6 @@ function letClientsChoose(objects: readonly ManifestObject[]): Assumption[] {
   return ofKind<Service>(objects.map(({ object }) => object), "Service").flatMap((service) => {
     if (!service.spec?.publishNotReadyAddresses || service.spec.clusterIP !== "None") return [];
     service.spec.publishNotReadyAddresses = false;
-    return [assumption(service, "spec.publishNotReadyAddresses", assumed)];
+    return [assumption("stand-in", service, "spec.publishNotReadyAddresses", assumed)];
   });
 }

@@ -8,7 +8,7 @@ import { must } from "../../../base/assert.ts";
 import type { ManifestObject } from "../../../cluster/model/mod.ts";
 import { ignoredFieldsOf } from "../../input/completion/field_classes.ts";
 import { containerAssumptionsOf } from "../../input/completion/simulated_containers.ts";
-import type { Input } from "../../input/mod.ts";
+import type { Assumption, Input } from "../../input/mod.ts";
 import { belongsToNode, type ClusterContents, type ClusterPod, contentsOf, isEnding } from "../../model/contents.ts";
 import { withPodsOfTemplates } from "../../model/writes/application.ts";
 import { isBuiltIn, nameOf, ownerNameOf } from "../../objects/objects.ts";
@@ -21,8 +21,10 @@ export function runningContentsOf(dump: Input): ClusterContents {
   // The pods of a dump repeat what their workloads say.
   const described = dump.objects.map(({ object }) => object)
     .filter((each) => isBuiltIn(each) && /^(Deployment|StatefulSet|DaemonSet|Service)$/.test(each.kind ?? ""));
-  const assumptions = contents.assumptions.map((each) =>
-    each.field === "spec.schedulerName" ? { ...each, assumed: "The default scheduler stands in for its own." } : each
+  const assumptions = contents.assumptions.map((each): Assumption =>
+    each.field === "spec.schedulerName"
+      ? { ...each, code: "scheduler-replaced", assumed: "The default scheduler stands in for its own." }
+      : each
   );
   return {
     ...contents,

@@ -113,6 +113,6 @@ export function recountedBudgetsOf({ objects }: Input): Assumption[] {
     .filter(({ status }) => status?.observedGeneration || status?.conditions?.length)
     .map((budget) => {
       const now = budget.status?.disruptionsAllowed ? "" : " In the dump it allows no eviction.";
-      return assumption(budget, "status", `It is counted anew once the manifests are installed.${now}`);
+      return assumption("dump-adapted", budget, "status", `It is counted anew once the manifests are installed.${now}`);
     });
 }

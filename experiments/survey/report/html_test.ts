@@ -26,7 +26,10 @@ Deno.test("the page folds a table's rows after 12, and renders no table without 
 Deno.test("the page counts the assumptions beyond 100", () => {
   const textWith = (length: number) =>
     pageText({
-      assumptions: Array.from({ length }, (_, i) => ({ object: `pod/p${i}`, field: "", assumed: "It runs." })),
+      assumptions: Array.from(
+        { length },
+        (_, i) => ({ code: "stand-in", object: `pod/p${i}`, field: "", assumed: "It runs." }),
+      ),
     });
   assert.doesNotMatch(textWith(100), /more, which -o json/);
   assert.match(textWith(102), /and 2 more, which -o json/);
