@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { logCharsMax, logLinesMax } from "../limits.ts";
 import { conditionalUpdateBody, threeWayMerge, withoutServerFields } from "./edit.ts";
 import { rejectionReason } from "./guard.ts";
+import { mergeSchemaOf } from "./list_keys.ts";
 import { appendToLogTail, stripAnsi } from "./log_tail.ts";
 import { rolloutHistory } from "./rollout.ts";
 
@@ -10,7 +11,7 @@ Deno.test("threeWayMerge() keeps both sides' changes and removals, and reports c
     base: { spec: { a: 1, b: 1, c: 1, d: 1, list: [1] } },
     mine: { spec: { a: 2, b: 1, d: 1, list: [2] }, labels: { mine: "" } },
     theirs: { spec: { a: 1, b: 3, c: 1, list: [3] }, labels: { constructor: "" } },
-  });
+  }, mergeSchemaOf(null, "v1", "Unknown"));
   assert.deepEqual(value, { spec: { a: 2, b: 3, list: [2] }, labels: { mine: "", constructor: "" } });
   assert.deepEqual(clashes, ["spec.list"]);
 });

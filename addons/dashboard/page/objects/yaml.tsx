@@ -1,10 +1,11 @@
-import { useEffect, useState } from "preact/hooks";
+import { useEffect, useRef, useState } from "preact/hooks";
 import { encodeYaml } from "../../../../api/codec/yaml.ts";
 import { equalJson, getPath, type Json } from "../../../../api/json_value.ts";
 import { conditionalUpdateBody, threeWayMerge, withoutServerFields } from "../../core/edit.ts";
+import { type MergeSchema, mergeSchemaOf } from "../../core/list_keys.ts";
 import { api, codeOf, pause, withQuery } from "../data/api.ts";
 import { useAction, useAsyncValue, useScope } from "../data/hooks.ts";
-import { pathOf } from "../data/kinds.ts";
+import { pathOf, rootOf } from "../data/kinds.ts";
 import { Button, Problem } from "../ui/parts.tsx";
 import { t } from "../ui/words.ts";
 import { type ObjectViewProps, useMayDo } from "./actions.tsx";
@@ -65,6 +66,13 @@ export function Yaml(shown: ObjectViewProps) {
   );
 }
 
+/** An extension apiserver may have no OpenAPI document. Then each list is one field, and a conflict in it is named. */
+async function fetchSchema({ apiVersion, kind }: Json): Promise<MergeSchema> {
+  const document = await api(`/openapi/v3${rootOf(String(apiVersion))}`)
+    .catch((error) => codeOf(error) === 404 || codeOf(error) === 403 ? null : Promise.reject(error));
+  return mergeSchemaOf(document, String(apiVersion), String(kind));
+}
+
 function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): void }) {
   const { say } = useScope();
   const [base, setBase] = useState(from.base);
@@ -73,6 +81,7 @@ function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): 
   const [tried, setTried] = useState("");
   const { run, isBusy, error } = useAction();
   const original = encodeYaml(base);
+  const schema = useRef<MergeSchema | undefined>(undefined);
   useEffect(() => void (text === original ? drafts.delete(path) : drafts.set(path, { base, text })), [base, text]);
 
   /** Saves or dry-runs the edit. If the object has changed meanwhile, a save only rebases the edit for review. */
@@ -81,8 +90,11 @@ function Editing({ path, from, onDone }: { path: string; from: Draft; onDone(): 
     if (more.length > 0) throw new Error(t("Only one document can be saved here"));
     const current = await api<Json>(path);
     const theirs = { apiVersion: base.apiVersion, kind: base.kind, ...withoutServerFields(current) };
-    const { value, clashes } = threeWayMerge({ base, mine, theirs });
-    if (!isDry && !equalJson(theirs, base)) {
+    const hasChanged = !equalJson(theirs, base);
+    const { value, clashes } = hasChanged
+      ? threeWayMerge({ base, mine, theirs }, schema.current ??= await fetchSchema(base))
+      : { value: mine, clashes: [] };
+    if (!isDry && hasChanged) {
       setBase(theirs);
       setText(encodeYaml(value));
       setConflict(
