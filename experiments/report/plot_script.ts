@@ -26,8 +26,9 @@ export function drawPlots(uPlot: typeof UPlot): void {
     return () => getComputedStyle(document.documentElement).getPropertyValue(variable).trim() + opacity;
   }
 
-  function format(axis: Axis, value: number | null): string {
-    if (value === null) return "";
+  function format(axis: Axis, value: number | null | undefined): string {
+    // uPlot passes undefined for a series without a dot, although its types say null.
+    if (value === null || value === undefined) return "";
     if (axis.scale === "tail") return `p${Number((100 - 100 / 10 ** value).toFixed(Math.ceil(value)))}`;
     const round = Number(value.toPrecision(6));
     // The axis has room for six digits and a unit.

@@ -1,6 +1,7 @@
 import assert from "node:assert/strict";
 import { htmlPage } from "./page.ts";
 import { alignPlot, htmlPlot, type Plot } from "./plot.ts";
+import { drawPlots } from "./plot_script.ts";
 
 const plot: Plot = {
   title: "Pods",
@@ -31,4 +32,26 @@ Deno.test("a plot without points says so, and its page has no script", () => {
   const page = htmlPage("", htmlPlot({ ...plot, series: [{ name: "a", points: [] }] }));
   assert.match(page, /Nothing was recorded/);
   assert.doesNotMatch(page, /<script/);
+});
+
+Deno.test("the legend shows a dash for a series without a dot, for which uPlot passes undefined", () => {
+  const series = [{ name: "ok", points: [[0, 1]] }, { name: "failed", points: [] }] satisfies Plot["series"];
+  const figure = { dataset: { plot: JSON.stringify(alignPlot({ ...plot, shape: "dots", series })) }, after() {} };
+  const legend: string[] = [];
+  class FakePlot {
+    static join = () => [];
+    readonly ctx = { canvas: {} };
+    constructor(options: { series: { value(chart: null, value?: number | null): string }[] }) {
+      for (const { value } of options.series) legend.push([2, null, undefined].map((each) => value(null, each)).join());
+    }
+  }
+  const page = {
+    document: { querySelectorAll: () => [figure], createElement: () => ({}) },
+    matchMedia: () => new EventTarget(),
+    ResizeObserver: class {
+      observe(): void {}
+    },
+  };
+  new Function(...Object.keys(page), `return ${drawPlots}`)(...Object.values(page))(FakePlot);
+  assert.deepEqual(legend, ["2 s,-,-", "2,-,-", "2,-,-"]);
 });
