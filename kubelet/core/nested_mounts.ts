@@ -1,16 +1,14 @@
-import type { Pod, VolumeMount } from "../../api/gen/types.ts";
+import type { Pod } from "../../api/gen/types.ts";
 import { allContainers } from "../../api/pods.ts";
 import { pathInVolume } from "./volume_files.ts";
 
 /**
  * Returns the directories that a read-only volume needs, because a container mounts other volumes below it. The paths are
- * relative to the volume. @see MakeNestedMountpoints of kubernetes/pkg/volume/util
- * @param files the volume's own files, over which a container may mount a file
+ * relative to the volume. A directory also takes the place of one of the volume's own files, so that no file can be
+ * mounted there: the volume's next update would detach that mount.
+ * @see MakeNestedMountpoints of kubernetes/pkg/volume/util
  */
-export function nestedMountPoints(pod: Readonly<Pod>, volume: string, files: ReadonlyMap<string, unknown>): string[] {
-  const hostPaths = new Set(pod.spec?.volumes?.filter(({ hostPath }) => hostPath).map(({ name }) => name));
-  const mayBeFile = ({ name, subPath, subPathExpr }: VolumeMount) =>
-    Boolean(subPath || subPathExpr) || hostPaths.has(name);
+export function nestedMountPoints(pod: Readonly<Pod>, volume: string): string[] {
   const points = new Set<string>();
   for (const { volumeMounts = [] } of allContainers(pod.spec)) {
     const byPath = new Map(volumeMounts.map((mount) => [partsOf(mount.mountPath).join("/"), mount]));
@@ -20,7 +18,7 @@ export function nestedMountPoints(pod: Readonly<Pod>, volume: string, files: Rea
       const depth = parts.findLastIndex((_, length) => byPath.has(parts.slice(0, length).join("/")));
       if (depth < 0 || byPath.get(parts.slice(0, depth).join("/"))?.name !== volume) continue;
       const point = pathInVolume(parts.slice(depth).join("/"));
-      if (point !== null && !(files.has(point) && mayBeFile(mount))) points.add(point);
+      if (point !== null) points.add(point);
     }
   }
   return [...points];

@@ -112,7 +112,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     if (read.status === "rejected") throw read.reason;
     const files = read.value;
     const owned = hasOwners ? files : new Map([...files].map(([path, { bytes, mode }]) => [path, { bytes, mode }]));
-    const mountPoints = nestedMountPoints(pod, volume.name, files);
+    const mountPoints = nestedMountPoints(pod, volume.name);
     await writeAtomically(disk, directory, { files: owned, mountPoints }, nextStamp(), async (path) => {
       if (group !== undefined) await applyFsGroup(disk, path, group, { readOnly: true });
     });

@@ -327,12 +327,7 @@ Deno.test("a ConfigMap's volume keeps the mount points of the volumes below it, 
     await setUp(pod);
     const names = (await disk.list(`${root}/outer`)).filter((name) => !name.startsWith("..")).sort();
     const kinds = await Promise.all(names.map(async (name) => (await disk.inspect(`${root}/outer/${name}`))?.kind));
-    assert.deepEqual([names, kinds], [["a", "covered", "file", "sub"], [
-      "directory",
-      "directory",
-      "link",
-      "directory",
-    ]]);
+    assert.deepEqual([names, kinds], [["a", "covered", "file", "sub"], Array(4).fill("directory")]);
     assert.deepEqual([await mode(`${root}/outer/a/b`), await disk.list(`${root}/outer/a/b`)], ["2755", []]);
   });
 });
