@@ -26,3 +26,4 @@ export {
   writeUserFile,
 } from "./user_file.ts";
 export * from "./portable.ts";
+export { parentPidVariable } from "./launcher.ts";

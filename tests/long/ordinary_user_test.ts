@@ -167,6 +167,16 @@ asRootInOwnNetwork(import.meta.url, () => {
           assert.equal(code, 130, await Deno.readTextFile(`${home}/build.log`));
         });
 
+        await withRanges("SIGKILL to the command's own process ends its build too, and nothing is tagged", async () => {
+          await Deno.writeTextFile(`${home}/app/Dockerfile`, "FROM localhost:5000/web:1\nRUN echo be''gun; sleep 5\n");
+          // The pipe ends only when the child that builds has closed it too.
+          const script = `{ "$@" & echo $! >build.pid; wait; } 2>&1 |
+            while read -r line; do case $line in *begun*) kill -9 "$(cat build.pid)" && echo killed;; esac; done`;
+          const { stdout } = await as("sh", ["-c", script, "sh", ...user.cli, "image", "build", "app", "-t", "gone:1"]);
+          assert.match(stdout, /killed/);
+          assert.doesNotMatch((await user.cluster(["image", "ls"])).stdout, /gone/);
+        });
+
         await t.step(
           "an upgrade leaves containers running; a worker comes and goes in the same namespaces",
           async () => {

@@ -1,4 +1,4 @@
-import { type Command, failedError, onSignals, signalProcess } from "../../system/mod.ts";
+import { type Command, failedError, onSignals, parentPidVariable, signalProcess } from "../../system/mod.ts";
 import { findNamespaceObstacle } from "../runtime/mod.ts";
 import { denoRunCommand, ownProgram } from "../../directory/mod.ts";
 import { cliEngineFlags } from "../../model/mod.ts";
@@ -20,7 +20,8 @@ export async function runInUserNamespace(command: Command, stdout: Output = "inh
   const { program, args } = inUserNamespace(command, ids, { mounts: true });
   // The terminal signals both processes, and the child decides how to handle it.
   using _interrupts = onSignals(() => {}, ["SIGINT"]);
-  const child = new Deno.Command(program, { args: [...args], stdin: "inherit", stdout }).spawn();
+  const env = { [parentPidVariable]: String(Deno.pid) };
+  const child = new Deno.Command(program, { args: [...args], env, stdin: "inherit", stdout }).spawn();
   // `kill` and `timeout` may signal only this process.
   using _terminations = onSignals(() => void signalProcess(child.pid, "SIGTERM"), ["SIGTERM"]);
   return (await child.status).code;
