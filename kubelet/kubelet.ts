@@ -30,6 +30,7 @@ import { openRuntime, type RuntimeConfig, type RuntimeDeps } from "./runtime/ope
 import type { ContainerRuntime } from "./runtime/types.ts";
 import { createKubeletHandler } from "./server/server.ts";
 import type { CopyImage } from "./image_puller.ts";
+import { UnreadLogs } from "./server/unread_logs.ts";
 import { componentLogSource } from "./static_pods/component_log.ts";
 import type { ComponentSource } from "./static_pods/component_pods.ts";
 import { ManifestWatcher } from "./static_pods/manifests.ts";
@@ -129,6 +130,8 @@ export interface KubeletDeps extends RuntimeDeps {
   /** Copies images between hosts. Absent in a single-host cluster. */
   readonly copyImage?: CopyImage | undefined;
   readonly shutdownRequests?: ShutdownRequests;
+  /** Returns whether the cluster now has a log collector, for which the logs of removed pods are kept. */
+  readonly hasCollector?: () => boolean;
 }
 
 export const defaultAllowedPeers: readonly string[] = ["kube-apiserver"];
@@ -228,6 +231,8 @@ class Kubelet {
       : this.#simulatedVolumes(runtime, simulatedDisks);
     const serviceInformer = this.#informer<Service & KubeObject>(services, {});
     const config = this.#config;
+    const { hasCollector } = this.#deps;
+    const unreadLogs = hasCollector && new UnreadLogs({ ...this.#deps, runtime, hasCollector });
     const server = await network.http.serve({
       address: `tcp:${this.#config.nodeAddress}:${this.#config.port}`,
       tls: { ...this.#config.tls, clientCertificates: true },
@@ -239,6 +244,7 @@ class Kubelet {
         auth: createDelegatedAuth({ anonymous: false }, this.#deps),
         streams: network.streams,
         machineHandler: this.#deps.machineHandler,
+        unreadLogs,
         usage: runtime.stats === undefined ? null : createUsageReporter({
           nodeName: this.#config.nodeName,
           clock,
@@ -290,6 +296,7 @@ class Kubelet {
       metrics: kubeletMetrics(metrics, () => agents[0]?.observed() ?? []),
       runtime,
       handlers: this.#handlers(runtime),
+      unreadLogs,
       beforeContainerStart: this.#deps.beforeContainerStart,
       volumes,
       observe: async () => sizedNodeSignals(await readSignals(disk, dataDirectory), size, await nodeStats()),

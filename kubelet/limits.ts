@@ -17,6 +17,11 @@ export const logPollWatchedMs = 10_000;
 export const logFollowMs = 100;
 /** How long a container's removal waits for log followers to reach the end. */
 export const logDrainTimeoutMs = 5_000;
+/** How long a node keeps the logs of removed pods that the log collector has not opened, and how much of them. */
+export const unreadLogsKeptMs = 300_000;
+export const maxUnreadLogBytes = maxLogFiles * (maxLogFileBytes + logChunkBytes);
+/** The number of containers of which a node remembers that the collector has opened their logs. */
+export const maxFollowedLogs = 4_096;
 /** The polling interval for an attached terminal, which is short so that typing echoes promptly. */
 export const terminalFollowMs = 15;
 

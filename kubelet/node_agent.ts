@@ -69,6 +69,7 @@ export interface NodeAgentDeps extends Pick<Platform, "clock" | "timers" | "rand
   readonly beforeContainerStart?: NodeContext["beforeContainerStart"];
   readonly volumes: Volumes;
   readonly files: PodFiles | null;
+  readonly unreadLogs?: NodeContext["unreadLogs"];
   readonly copyImage?: CopyImage | undefined;
   readonly components?: ComponentSource | undefined;
   /** Measures the node's free resources. */
@@ -135,6 +136,7 @@ export class NodeAgent {
       copyImage: deps.copyImage,
       volumes: deps.volumes,
       files: deps.files,
+      unreadLogs: deps.unreadLogs,
       facts: {
         seccompDirectory: config.seccompDirectory,
         seccompDefault: config.seccompDefault,

@@ -10,6 +10,7 @@ import type { KubeletMetrics } from "./metrics.ts";
 import type { PodFiles } from "./pod_files.ts";
 import type { ProberDeps } from "./prober.ts";
 import type { ContainerRuntime } from "./runtime/types.ts";
+import type { UnreadLogs } from "./server/unread_logs.ts";
 import type { Volumes } from "./volumes/types.ts";
 import type { ClockSteps } from "../platform/clock_steps.ts";
 
@@ -28,6 +29,7 @@ export interface NodeContext extends Pick<Platform, "clock" | "timers" | "random
   readonly volumes: Volumes;
   /** Null on hollow nodes, which have no containers to read the files. */
   readonly files: PodFiles | null;
+  readonly unreadLogs?: UnreadLogs | undefined;
   readonly facts: NodeFacts;
   /** The per-pod PID limit, if any. */
   readonly podPidsLimit?: number;

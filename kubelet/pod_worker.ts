@@ -603,10 +603,10 @@ export class PodWorker {
   }
 
   async #finish(deleteObject: boolean): Promise<void> {
-    const { client } = this.#node;
+    const { client, unreadLogs } = this.#node;
     const { name = "", namespace } = this.#pod.metadata ?? {};
     this.#prober.stop();
-    await this.retry(() => removePod(this.uid, this.#node));
+    await this.retry(() => removePod(this.uid, this.#node, unreadLogs && (() => unreadLogs.keep(this.#pod))));
     await this.#release();
     // The release has waited for any refresh of the volumes that was under way, which may have written files again.
     await this.retry(() => this.#node.volumes.tearDown(this.uid));

@@ -56,6 +56,8 @@ export const sendBytesMax = 2 * mebibyte;
 export const drainMs = 3_000;
 export const sendTimeoutMs = 30_000;
 export const sendBackoff = { initialMs: 200, maxMs: 5_000 };
+/** How often the collector asks for the unread log of a deleted pod, which its kubelet may still be copying. */
+export const deletedPodAttemptsMax = 5;
 export const savePositionsMs = 2_000;
 /** The maximum size of a forward protocol message, also after decompression. Fluentd's memory chunks are 8 MiB. */
 export const forwardBytesMax = 16 * mebibyte;

@@ -9,7 +9,14 @@ import type { LongRunningDeps } from "../long_running.ts";
 import { reserveLongRunningSlot } from "../long_running.ts";
 import { integerParameter, parseBooleanParameter } from "../query.ts";
 import type { ResourceRequest } from "../request_info.ts";
-import { findContainer, kubeletClient, kubeletDeadline, kubeletFailure } from "./kubelet.ts";
+import {
+  type ContainerLocation,
+  findContainer,
+  findKubelet,
+  kubeletClient,
+  kubeletDeadline,
+  kubeletFailure,
+} from "./kubelet.ts";
 
 export async function handleLog(
   registry: ObjectDeps & LongRunningDeps,
@@ -17,7 +24,7 @@ export async function handleLog(
   request: ResourceRequest,
 ): Promise<Response> {
   const query = logQuery(request);
-  const location = await findContainer(registry, request.namespace, request.name, request.query.get("container") ?? "");
+  const location = await locate(registry, request);
   // An unscheduled pod has no log, which is not an error.
   if (location.kubelet === null) return new Response(null, { status: 204 });
   const path = ["containerLogs", request.namespace, request.name, location.container].map(encodeURIComponent).join("/");
@@ -36,6 +43,20 @@ export async function handleLog(
     slot.release();
     throw error instanceof ApiError ? error : internalServerError(error);
   }
+}
+
+/**
+ * With `deletedUid` and `node`, the log collector asks for a log that a kubelet has kept of a deleted pod. The request is
+ * authorized by the pod's namespace and name as any other, and the kubelet checks that the UID belongs to them.
+ */
+async function locate(
+  registry: ObjectDeps,
+  { namespace, name, query }: ResourceRequest,
+): Promise<Omit<ContainerLocation, "pod">> {
+  const container = query.get("container") ?? "";
+  if (!query.get("deletedUid")) return await findContainer(registry, namespace, name, container);
+  if (!/^[a-z0-9-]+$/.test(container)) throw badRequest(`container ${container} is not valid for pod ${name}`);
+  return { container, kubelet: await findKubelet(registry, query.get("node") ?? "") };
 }
 
 /** `rotated` is Sauropod's own, for the log collector. */
@@ -66,6 +87,8 @@ function logQuery({ query: given, name: pod }: ResourceRequest): URLSearchParams
     query.set("sinceTime", since);
   }
   if (problems.length > 0) throw invalid({ group: "", kind: "PodLogOptions" }, pod, problems);
+  const deletedUid = given.get("deletedUid");
+  if (deletedUid) query.set("deletedUid", deletedUid);
   const stream = given.get("stream");
   if (stream !== null && stream !== "" && stream !== "All") query.set("stream", stream);
   return query;

@@ -124,6 +124,17 @@ Deno.test("pods/log returns the kubelet's output, and forwards the log options",
   assert.equal(asked[0]?.url, "https://127.0.1.7:10250/containerLogs/default/p/c?timestamps=true&tailLines=5");
 });
 
+Deno.test("pods/log asks the given node for the log of a deleted pod, and for no other path of the kubelet", async () => {
+  const asked: Asked[] = [];
+  await using server = await start({ kubelets: kubeletAnswering(() => new Response("done\n"), asked) });
+  await makeNode(server, "n1");
+  const path = `${pods}/gone/log?deletedUid=u&node=n1&container=`;
+  assert.equal((await server.get(`${path}c`)).body, "done\n");
+  assert.equal((await server.get(`${path}..`)).code, 400);
+  assert.equal((await server.get(`${path}c`, { as: { commonName: "jane", organizations: [] } })).code, 403);
+  assert.deepEqual(asked.map(({ url }) => url), ["https://127.0.1.7:10250/containerLogs/default/gone/c?deletedUid=u"]);
+});
+
 Deno.test("pods/log requires a container name if ambiguous, rejects unknown ones, and is empty for an unscheduled pod", async () => {
   const asked: Asked[] = [];
   await using server = await start({

@@ -83,6 +83,7 @@ export async function kubelet(entry: EntryContext, networkSetUp = setUpWorkerNet
       createCrashTestServers({ clusterDirectory: dataDirectory, node: nodeName }, platform),
     components: mirrorPodSource(entry),
     probes: podAccess,
+    hasCollector: () => entry.currentSpec().addOns?.includes("logging") === true,
     beforeContainerStart: (pod) => admitPod(pod, entry.faults, platform),
     ...hasOtherMachines(spec) && await machineDeps(entry, { client, tls, images: containers?.images }),
   });

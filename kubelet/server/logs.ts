@@ -121,7 +121,7 @@ export async function readToLogEnd(
 }
 
 /** Returns the start of the oldest file that can have lines from `sinceMs` on. */
-async function startOfRotated(log: LogSource, sinceMs: number): Promise<LogCursor> {
+export async function startOfRotated(log: LogSource, sinceMs: number): Promise<LogCursor> {
   let chunk = await log.read(null);
   let { generation } = chunk.cursor;
   const oldest = Math.max(0, generation - (limits.maxLogFiles - 1));

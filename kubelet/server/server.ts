@@ -18,6 +18,7 @@ import type { UsageReporter } from "../usage.ts";
 import { serveAttach, serveExec, type StreamOptions } from "./exec.ts";
 import { containerLog, isTrue, logBody, type LogOptions, type LogSource, parseLogOptions } from "./logs.ts";
 import { openPortForward, openSession } from "./sessions.ts";
+import type { UnreadLogs } from "./unread_logs.ts";
 
 /** The pod lookup of the request handler. One server may serve many hollow nodes. */
 export interface PodLookup {
@@ -50,6 +51,7 @@ export interface KubeletServerDeps extends Pick<Platform, "clock" | "timers" | "
   /** The common names of the client certificates that have full access. */
   readonly allowedPeers: readonly string[];
   readonly machineHandler?: HttpHandler | undefined;
+  readonly unreadLogs?: UnreadLogs | undefined;
 }
 
 /** The node subresource on which each path requires the `get` permission. */
@@ -199,8 +201,17 @@ async function containerLogs(
   const options = parseLogOptions(url.searchParams, deps.clock.now());
   if (options === null) return textResponse(400, "invalid log options");
   const previous = isTrue(url.searchParams.get("previous"));
+  const uid = url.searchParams.get("deletedUid");
+  if (uid !== null) {
+    const [namespace = "", pod = "", container = ""] = path;
+    const kept = deps.unreadLogs?.find({ namespace, pod, uid, container, previous });
+    if (kept !== undefined) return serveLog(kept, options, deps, sessions);
+    // The pod may still be waiting for its removal, or its name may belong to another pod by now.
+    if (deps.view.find(namespace, pod)?.pod.metadata?.uid !== uid) return textResponse(404, `pod "${pod}" not found`);
+  }
   const onFound = (target: Target, instance: RuntimeContainer) => {
     if (!options.follow) claimFirstOutput(target, instance, sessions, deps.clock.now());
+    else if (options.rotated) deps.unreadLogs?.noteFollowed(instance.id);
   };
   const component = deps.view.findComponent?.(path[0] ?? "", path[1] ?? "");
   const log = component

@@ -9,6 +9,7 @@ import { containerConfig, sandboxConfig } from "../runtime/contract.ts";
 import type { LocalRuntime } from "../runtime/local/runtime.ts";
 import { createProcessRuntime } from "../runtime/process/driver.ts";
 import { createKubeletHandler } from "./server.ts";
+import { UnreadLogs } from "./unread_logs.ts";
 
 const platform = createDenoPlatform({ component: "test", logLevel: "error" });
 const apiserver: PeerIdentity = { commonName: "kube-apiserver", organizations: [] };
@@ -59,6 +60,7 @@ interface Setup {
   readonly open: (path: string) => Promise<FakeClient>;
   readonly runtime: LocalRuntime;
   readonly id: string;
+  readonly remove: () => Promise<void>;
   readonly setStatus: (status: Pod["status"]) => void;
 }
 
@@ -86,7 +88,10 @@ async function withPod(
     spec: { containers: [{ name: "main", stdinOnce }, { name: "absent" }] },
   };
   const asked: string[] = [];
+  const unreadLogs = new UnreadLogs({ ...platform, runtime, hasCollector: () => true });
+  let isRemoved = false;
   const handler = createKubeletHandler({
+    unreadLogs,
     ...platform,
     streams: platform.network.streams,
     allowedPeers: ["kube-apiserver"],
@@ -106,7 +111,7 @@ async function withPod(
       },
     },
     view: {
-      find: (namespace, name) => namespace === "default" && name === "web" ? { pod, runtime } : undefined,
+      find: (namespace, name) => namespace === "default" && name === "web" && !isRemoved ? { pod, runtime } : undefined,
       list: () => [pod],
     },
   });
@@ -123,6 +128,12 @@ async function withPod(
       runtime,
       id,
       setStatus: (status) => void (pod = { ...pod, ...(status === undefined ? {} : { status }) }),
+      async remove() {
+        await runtime.stopPodSandbox(sandbox.id);
+        await unreadLogs.keep(pod);
+        await runtime.removePodSandbox(sandbox.id);
+        isRemoved = true;
+      },
       asked,
       ask: async (path, peer = apiserver, headers = {}) =>
         await handler(new Request(`https://node${path}`, { headers }), context(peer)),
@@ -323,4 +334,19 @@ for (const readsLogFirst of [false, true]) {
       true,
       true,
     ));
+}
+
+for (const isFollowed of [false, true]) {
+  Deno.test(`a removed pod's log is ${isFollowed ? "not kept if" : "served by its UID unless"} the collector has followed it`, () =>
+    withPod(["echo", "done"], async ({ ask, remove }) => {
+      const path = "/containerLogs/default/web/main";
+      await until(async () => await (await ask(path)).text() === "done\n");
+      if (isFollowed) await (await ask(`${path}?follow=true&rotated=true`)).text();
+      const deleted = `?follow=true&rotated=true&deletedUid=${sandboxConfig().podUid}`;
+      await remove();
+      assert.equal(await (await ask(path + deleted)).text(), isFollowed ? 'pod "web" not found' : "done\n");
+      for (const other of [path, `${path}?deletedUid=other`, `/containerLogs/other/web/main${deleted}`]) {
+        assert.equal((await ask(other)).status, 404, other);
+      }
+    }));
 }

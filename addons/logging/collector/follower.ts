@@ -19,6 +19,7 @@ export type FollowerDeps = Pick<Platform, "timers" | "log"> & {
 interface Container {
   readonly pod: Readonly<Pod>;
   readonly status: ContainerStatus;
+  readonly isDeleted?: true;
 }
 
 /** Follows one container's log through the API, across restarts. */
@@ -31,6 +32,8 @@ export class ContainerLogFollower {
   #readPosition: Position;
   /** The container state at the time its log was last read to the end. */
   #finishedState = "";
+  /** The number of restarts that the container had when its log was last read to the end. */
+  #finishedRun = -1;
   #isWorking = false;
   #loopPromise = Promise.resolve();
 
@@ -47,8 +50,34 @@ export class ContainerLogFollower {
 
   /** Stops following, and waits for the current response because it holds the container's last lines. */
   async end(): Promise<void> {
+    const last = this.#container;
     this.#container = null;
     await this.#loopPromise;
+    if (last !== null && this.#finishedRun < (last.status.restartCount ?? 0)) await this.#readDeleted(last);
+  }
+
+  /** A short Job's pod may be gone before the first request arrives. Its kubelet then keeps the log for a while. */
+  async #readDeleted(container: Container): Promise<void> {
+    const { stopped, timers } = this.#deps;
+    for (let attempt = 0; attempt < limits.deletedPodAttemptsMax && !stopped.aborted; attempt++) {
+      if (await this.#readRuns({ ...container, isDeleted: true }).catch(() => false)) return;
+      await timers.sleep(backoffMs(limits.sendBackoff, attempt), stopped).catch(() => {});
+    }
+  }
+
+  /** @returns false if the node has no log of the container's present run */
+  async #readRuns(container: Container): Promise<boolean> {
+    const { restartCount: run = 0 } = container.status;
+    const before = this.#readPosition.run;
+    if (run > before) await this.#readLog(container, "previous");
+    this.#readPosition = { ...this.#readPosition, run };
+    if (await this.#readLog(container, "follow")) {
+      this.#finishedRun = run;
+      return true;
+    }
+    // The pod is gone, so the previous run's log may have been missed too.
+    this.#readPosition = { ...this.#readPosition, run: before };
+    return false;
   }
 
   async #work(): Promise<void> {
@@ -61,9 +90,7 @@ export class ContainerLogFollower {
       const now = JSON.stringify([run, ended]);
       if (ended === undefined || (ended !== null && now === this.#finishedState)) break;
       try {
-        if (run > this.#readPosition.run) await this.#readLog(container, "previous");
-        this.#readPosition = { ...this.#readPosition, run };
-        await this.#readLog(container, "follow");
+        await this.#readRuns(container);
         this.#finishedState = now;
         failures = 0;
       } catch (error) {
@@ -77,10 +104,15 @@ export class ContainerLogFollower {
     this.#isWorking = false;
   }
 
-  async #readLog({ pod, status }: Container, which: "previous" | "follow"): Promise<void> {
+  /** @returns whether the node has the log */
+  async #readLog({ pod, status, isDeleted }: Container, which: "previous" | "follow"): Promise<boolean> {
     const query = new URLSearchParams({ container: status.name, timestamps: "true", [which]: "true" });
     // The log may have been rotated since the last read. Other Kubernetes clusters ignore this parameter.
     query.set("rotated", "true");
+    if (isDeleted) {
+      query.set("deletedUid", pod.metadata?.uid ?? "");
+      query.set("node", pod.spec?.nodeName ?? "");
+    }
     // sinceTime has one-second resolution, so some lines are read twice.
     if (this.#readPosition.timeMs > 0) query.set("sinceTime", formatTime(this.#readPosition.timeMs));
     const path = `/api/v1/namespaces/${pod.metadata?.namespace}/pods/${pod.metadata?.name}/log?${query}`;
@@ -93,13 +125,14 @@ export class ContainerLogFollower {
     if (!response.ok) {
       const text = await response.text();
       // The node has already removed the log of this terminated container.
-      if ([400, 404].includes(response.status) && (which === "previous" || !status.state?.running)) return;
+      if ([400, 404].includes(response.status) && (which === "previous" || !status.state?.running)) return false;
       throw new Error(`status ${response.status}: ${text.slice(0, 200)}`);
     }
     const log = new ContainerLog(this.#key, containerLogMetadata(pod, status));
     const decoder = new TextDecoder();
     for await (const bytes of response.body ?? []) await this.#ship(log.push(decoder.decode(bytes, { stream: true })));
     await this.#ship(log.end());
+    return true;
   }
 
   async #ship(entries: readonly Entry[]): Promise<void> {

@@ -139,3 +139,32 @@ Deno.test("a coloured log line is found by its level, its words and its phrases"
     assert.equal((await test.ask(`GET /_count?q=${query}`)).count, 1, query);
   }
 });
+
+Deno.test("the collector asks the node for the log of a pod that was deleted before it could be read, and for no other", async () => {
+  const status = {
+    name: "c",
+    image: "",
+    imageID: "",
+    ready: false,
+    restartCount: 0,
+    state: { terminated: { exitCode: 0 } },
+  };
+  const cases = [[0, 1, 1], [1, 2, 1], [3, 4, 1], [Infinity, 1 + limits.deletedPodAttemptsMax, 0]] as const;
+  for (const [refusals, requests, lines] of cases) {
+    const asked: string[] = [];
+    let stored = 0;
+    const deps = world(async () => (stored++, Response.json({ items: [{ create: { status: 201 } }] })));
+    const transport: Transport = async (path) =>
+      asked.push(path) > refusals ? new Response("2026-03-28T00:00:00Z done\n") : new Response("", { status: 404 });
+    const follower = new ContainerLogFollower("k", { ...deps, transport, positions: new Map() });
+    follower.update({ pod: { ...pod, metadata: { ...pod.metadata, uid: "u" } }, status });
+    const ended = follower.end();
+    for (let turn = 0; turn < 20; turn++) {
+      await settle();
+      await deps.time.advance(1_000);
+    }
+    await Promise.all([ended, deps.shipper.idle()]);
+    assert.deepEqual([asked.length, stored], [requests, lines]);
+    assert.ok(asked.slice(1).every((path) => path.includes("deletedUid=u&node=n")));
+  }
+});
