@@ -9,6 +9,8 @@ export const csiMetadataKeys = {
   managedNode: "volumes.kubernetes.io/controller-managed-attach-detach",
   /** Set on a Node: a JSON map from driver name to that driver's node ID. */
   nodeIds: "csi.volume.kubernetes.io/nodeid",
+  /** Set on a shared claim whose last expansion needs no call on its nodes. */
+  needsNoNodeExpansion: "volume.kubernetes.io/node-expansion-not-required",
 } as const;
 
 export const uniqueVolumePrefix = "kubernetes.io/csi/";

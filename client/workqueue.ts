@@ -207,18 +207,28 @@ export async function runWorkers<K>(
     for (;;) {
       const key = await queue.get();
       if (key === undefined) return;
-      try {
-        await process(key);
-        queue.forget(key);
-      } catch (error) {
-        const fields = { key: String(key), requeues: queue.requeues(key) };
-        if (isUnexpected(error)) log.error("cannot process a key", { ...fields, error: stackOf(error) });
-        else log.debug("will try again", { ...fields, error: String(error) });
-        queue.addRateLimited(key);
-      } finally {
-        queue.done(key);
-      }
+      await processKey(queue, key, process, log);
     }
   }
   await Promise.all(Array.from({ length: workers }, work));
+}
+
+/** Processes a key that `get` has returned, and queues it again with back-off if that fails. */
+export async function processKey<K>(
+  queue: WorkQueue<K>,
+  key: K,
+  process: (key: K) => Promise<void>,
+  log: Log,
+): Promise<void> {
+  try {
+    await process(key);
+    queue.forget(key);
+  } catch (error) {
+    const fields = { key: String(key), requeues: queue.requeues(key) };
+    if (isUnexpected(error)) log.error("cannot process a key", { ...fields, error: stackOf(error) });
+    else log.debug("will try again", { ...fields, error: String(error) });
+    queue.addRateLimited(key);
+  } finally {
+    queue.done(key);
+  }
 }

@@ -60,6 +60,8 @@ export const forceDetachMs = 6 * 60_000;
 export const diskRecheckMs = 1_000;
 /** The maximum back-off before a failed storage driver call is retried. */
 export const driverRetryMaxMs = 30_000;
+/** A driver call that takes longer than this no longer counts against the workers of its controller. */
+export const slowDriverCallMs = 100;
 export const snapshotPollMs = 5_000;
 export const capacityPollMs = 60_000;
 export const maxTarErrorChars = 500;

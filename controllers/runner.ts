@@ -19,6 +19,7 @@ import type { Informers } from "./informers.ts";
 import * as limits from "./limits.ts";
 import { waitForInformers } from "./look_up.ts";
 import { PendingWrites } from "./own_writes.ts";
+import { runSpareWorkers } from "./spare_workers.ts";
 import { type ClockJumpCorrection } from "../api/time.ts";
 import type { Features } from "../api/versions/mod.ts";
 import { servedResource } from "../api/versions/apis.ts";
@@ -37,6 +38,8 @@ export interface ReconcileContext {
   readonly rebase: ClockJumpCorrection;
   /** Executes the actions and schedules the requeue. After an `ActionError`, the key is retried with back-off. */
   execute(decision: Decision): Promise<void>;
+  /** Waits for a call of a storage driver. In a controller with `callsDrivers`, other keys go on if that is slow. */
+  awaitDriver<T>(call: Promise<T>): Promise<T>;
 }
 
 /** A control loop. `sync` builds a view from the informers, calls the pure reconciler and executes its decision. */
@@ -47,6 +50,7 @@ export interface Controller {
   readonly workers?: number;
   /** Syncs one key at a time, after the informers have seen all earlier writes. Allocators of a shared pool need it. */
   readonly serial?: boolean;
+  readonly callsDrivers?: boolean;
   /** The objects that the keys refer to. If `sync` throws, an Event is recorded on the object. */
   readonly objects?: Pick<Informer<KubeObject>, "get">;
   /** All keys, which are enqueued when this manager becomes the leader. */
@@ -99,7 +103,8 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
       // After a clock step, sync all keys, because their requeue delays are no longer valid.
       deps.steps.subscribe(enqueueAll, leadership);
       const { serial = false, workers = limits.workersPerController } = controller;
-      await runWorkers(workQueue, serial ? 1 : workers, async (key) => {
+      const run = controller.callsDrivers ? runSpareWorkers : runWorkers<string>;
+      await run(workQueue, serial ? 1 : workers, async (key: string, leave?: () => void) => {
         if (leadership.aborted) return;
         const writer = serial ? "" : key;
         while (serial && !writes.isSeen(writer, deps.clock.monotonic())) {
@@ -123,6 +128,10 @@ export function createRunner(controller: Controller, deps: ControllerDeps): Cont
           steppedMs: deps.steps.totalMs(),
           now: deps.clock.now(),
           rebase: (timeMs) => deps.steps.rebase(key, timeMs),
+          awaitDriver(call) {
+            const timer = leave && deps.timers.schedule(limits.slowDriverCallMs, leave);
+            return call.finally(() => timer?.cancel());
+          },
           async execute(decision) {
             const { requeueAfterMs } = decision;
             if (requeueAfterMs !== undefined) workQueue.addAfter(key, wakeDelay(requeueAfterMs));

@@ -11,7 +11,7 @@ import { fromPairs, toPairs } from "../../platform/csi/mod.ts";
 import { type Action, makeDecision, setFinalizer } from "../core/action.ts";
 import { storageIndexNames } from "../core/storage/indexes.ts";
 import { patchStatus } from "../core/storage/objects.ts";
-import type { Controller } from "../runner.ts";
+import type { Controller, ReconcileContext } from "../runner.ts";
 import { createChangeEnqueuer, runDriverOperation, type StorageContext } from "./context.ts";
 
 /** The node ID is stored on the attachment, because the node may be deleted before the detach. */
@@ -22,43 +22,65 @@ function finalizerOf(driver: string): string {
   return `external-attacher/${driver.replace(/[^a-zA-Z0-9-]/g, "-")}`;
 }
 
-/** Calls drivers to attach and detach volumes. Keys are PersistentVolumes, so calls for one volume are serialized. */
+/** No PersistentVolume's name has a slash, so the two kinds of keys cannot collide. */
+const attachmentPrefix = "attachment/";
+
+/**
+ * Calls drivers to attach and detach volumes. Each attachment is a key of its own, as in external-attacher, so that a
+ * node that does not respond delays no other. A PersistentVolume's key only maintains its finalizer.
+ */
 export function attacher(storage: StorageContext): Controller {
   const { persistentVolumes: volumes, volumeAttachments: attachments, csiDrivers, csiNodes } = storage.informers;
-  const keysOfVolume = (volume: Readonly<PersistentVolume>) => volume.spec?.csi === undefined ? [] : [keyOf(volume)];
+  const attachmentsOf = (volume: Readonly<PersistentVolume>) =>
+    attachments.byIndex(storageIndexNames.volume, keyOf(volume))
+      .filter(({ spec }) => spec.attacher === volume.spec?.csi?.driver);
+  const keysOfVolume = (volume: Readonly<PersistentVolume>) =>
+    volume.spec?.csi === undefined
+      ? []
+      : [keyOf(volume), ...attachmentsOf(volume).map((each) => attachmentPrefix + keyOf(each))];
   const keys = () => volumes.list().flatMap(keysOfVolume);
+
+  async function syncVolume(key: string, context: ReconcileContext): Promise<void> {
+    const volume = volumes.get(key);
+    const driver = volume?.spec?.csi?.driver ?? "";
+    if (volume === undefined || !storage.drivers.serves(driver)) return;
+    const isAttached = attachmentsOf(volume).length > 0;
+    if (isAttached && isBeingDeleted(volume)) return;
+    await context.execute(makeDecision(setFinalizer(persistentVolumes, volume, finalizerOf(driver), isAttached)));
+  }
+
+  async function syncAttachment(name: string, context: ReconcileContext): Promise<void> {
+    const attachment = attachments.get(name);
+    const volume = volumes.get(attachment?.spec.source.persistentVolumeName ?? "");
+    const driver = volume?.spec?.csi?.driver;
+    if (attachment === undefined || volume === undefined || attachment.spec.attacher !== driver) return;
+    // The volume must outlive the attachment, because the detach needs its handle. The finalizer's arrival wakes this key.
+    if (!storage.drivers.serves(driver) || !(hasFinalizer(volume, finalizerOf(driver)) || isBeingDeleted(volume))) {
+      return;
+    }
+    const [work, field] = isBeingDeleted(attachment) ? [detach, "detachError"] : [attach, "attachError"];
+    await runDriverOperation(context, () => work(storage, volume, attachment), (message) => [
+      patchStatus(volumeAttachments, attachment, {
+        attached: attachment.status?.attached ?? false,
+        [field]: { message: truncateUtf8(message, volumeErrorBytesMax), time: formatTime(context.now) },
+      }),
+    ]);
+  }
+
   return {
     name: "volume-attacher",
     keys,
     subscribe(enqueue) {
       const enqueueOn = createChangeEnqueuer(enqueue);
-      enqueueOn(attachments, ({ spec }) => [spec.source.persistentVolumeName ?? ""]);
+      enqueueOn(attachments, (each) => [each.spec.source.persistentVolumeName ?? "", attachmentPrefix + keyOf(each)]);
       enqueueOn(volumes, keysOfVolume);
       enqueueOn(csiDrivers, keys);
       enqueueOn(csiNodes, ({ spec }) => spec.drivers?.length ? keys() : []);
     },
-    async sync(key, context) {
-      const volume = volumes.get(key);
-      const driver = volume?.spec?.csi?.driver ?? "";
-      if (volume === undefined || !storage.drivers.serves(driver)) return;
-      const all = attachments.byIndex(storageIndexNames.volume, key).filter(({ spec }) => spec.attacher === driver);
-      if (all.length === 0 || !isBeingDeleted(volume)) {
-        const actions = setFinalizer(persistentVolumes, volume, finalizerOf(driver), all.length > 0);
-        if (actions.length > 0) return await context.execute(makeDecision(actions));
-      }
-      // A failure on one node must not block the other attachments.
-      const failures: unknown[] = [];
-      for (const attachment of all) {
-        const [work, field] = isBeingDeleted(attachment) ? [detach, "detachError"] : [attach, "attachError"];
-        await runDriverOperation(context, () => work(storage, volume, attachment), (message) => [
-          patchStatus(volumeAttachments, attachment, {
-            attached: attachment.status?.attached ?? false,
-            [field]: { message: truncateUtf8(message, volumeErrorBytesMax), time: formatTime(context.now) },
-          }),
-        ]).catch((error) => failures.push(error));
-      }
-      if (failures.length > 0) throw failures[0];
-    },
+    sync: (key, context) =>
+      key.startsWith(attachmentPrefix)
+        ? syncAttachment(key.slice(attachmentPrefix.length), context)
+        : syncVolume(key, context),
   };
 }
 

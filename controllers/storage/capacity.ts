@@ -38,11 +38,17 @@ export function capacityPublisher(storage: StorageContext): Controller {
       const isWanted = storage.drivers.serves(provisioner) && waitsForConsumer(storageClass) &&
         csiDrivers.get(provisioner)?.spec.storageCapacity === true;
       if (!isWanted) return await context.execute(makeDecision(changes(present, [])));
-      await runDriverOperation(
-        context,
-        async () => changes(present, await measure(storage, storageClass)),
-        (message) => [eventAction(classesInfo, storageClass, "Warning", "GetCapacityFailed", message)],
-      );
+      let measured: CSIStorageCapacity[] = [];
+      await runDriverOperation(context, async () => {
+        const outcomes = await measure(storage, storageClass);
+        measured = outcomes.flatMap((each) => each.status === "fulfilled" ? [each.value] : []);
+        for (const each of outcomes) if (each.status === "rejected") throw each.reason;
+        return changes(present, measured);
+      }, (message) => [
+        // A place whose call has failed keeps its last capacity.
+        ...changes(present, measured).filter(({ kind }) => kind !== "delete"),
+        eventAction(classesInfo, storageClass, "Warning", "GetCapacityFailed", message),
+      ]);
       await context.execute(makeDecision([], limits.capacityPollMs));
     },
   };
@@ -51,17 +57,17 @@ export function capacityPublisher(storage: StorageContext): Controller {
 async function measure(
   { informers, drivers }: StorageContext,
   storageClass: Readonly<StorageClass>,
-): Promise<CSIStorageCapacity[]> {
+): Promise<PromiseSettledResult<CSIStorageCapacity>[]> {
   const { provisioner, parameters, metadata: { name = "", uid = "" } = {} } = storageClass;
   const driver = await drivers.open(provisioner);
   const topologies = topologiesByNode(provisioner, informers.csiNodes.list(), (node) => informers.nodes.get(node));
-  const found: CSIStorageCapacity[] = [];
-  for (const place of driver.hasTopology ? distinctTopologies(topologies.values()) : [{}]) {
+  const places = driver.hasTopology ? distinctTopologies(topologies.values()) : [{}];
+  return await Promise.allSettled(places.map(async (place): Promise<CSIStorageCapacity> => {
     const { available_capacity, maximum_volume_size } = await driver.call("GetCapacity", {
       parameters: toPairs(driverParameters(parameters)),
       accessible_topology: driver.hasTopology ? { segments: toPairs(place) } : undefined,
     });
-    found.push({
+    return {
       metadata: {
         name: `csisc-${sha256Hex(uid + JSON.stringify(place)).slice(0, 16)}`,
         namespace: "kube-system",
@@ -72,9 +78,8 @@ async function measure(
       nodeTopology: { matchLabels: place },
       capacity: formatSize(available_capacity),
       ...(maximum_volume_size === undefined ? {} : { maximumVolumeSize: formatSize(maximum_volume_size.value) }),
-    });
-  }
-  return found;
+    };
+  }));
 }
 
 function changes(present: readonly Readonly<CSIStorageCapacity>[], wanted: readonly CSIStorageCapacity[]): Action[] {

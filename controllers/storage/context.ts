@@ -50,7 +50,7 @@ export async function runDriverOperation(
   failed: (message: string, error: unknown) => readonly Action[],
 ): Promise<void> {
   if (context.signal.aborted) return;
-  const actions = await work().catch(async (error) => {
+  const actions = await context.awaitDriver(work()).catch(async (error) => {
     await context.execute(makeDecision(failed(describeFailure(error), error), limits.driverRetryMaxMs));
     throw error;
   });

@@ -49,5 +49,6 @@ export function storageControllers(
     sourceClaimProtection,
     capacityPublisher,
   ];
-  return { controllers: all.map((make) => make(storage)), attachDetach: attachDetachController(storage), drivers };
+  const controllers = all.map((make) => ({ ...make(storage), callsDrivers: true }));
+  return { controllers, attachDetach: attachDetachController(storage), drivers };
 }

@@ -255,7 +255,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
     const found = new Map<string, ReadyVolume>();
     // Try every volume, because the token comes last and must be renewed even if a driver or signer is down.
     let failure: VolumeError | undefined;
-    for (const volume of pod.spec?.volumes ?? []) {
+    async function setUpOne(volume: Volume): Promise<void> {
       const startedAt = clock.monotonic();
       try {
         const made = await setUpVolume(pod, volume, context);
@@ -276,6 +276,7 @@ export function createVolumes(dataDirectory: string, deps: VolumesDeps): Volumes
         seconds,
       });
     }
+    for (const group of concurrentGroupsOf(pod)) await Promise.all(group.map(setUpOne));
     if (failure !== undefined) throw failure;
     known.set(pod.metadata?.uid ?? "", {
       at: clock.monotonic(),
@@ -389,4 +390,15 @@ function memorySize(pod: Readonly<Pod>, sizeLimit: string | undefined, context: 
   const podLimit = podLimits(pod).get("memory");
   if (podLimit !== undefined && allHaveLimits) bounds.push(integerValue(podLimit));
   return Math.min(...bounds.filter((each) => each > 0));
+}
+
+/**
+ * Groups the volumes that wait for a driver, so that none waits for another's call. Inline volumes are kept apart from
+ * claims, because the path of one depends on whether a PersistentVolume of its name is published already.
+ */
+function concurrentGroupsOf({ spec }: Readonly<Pod>): Iterable<Volume[]> {
+  return Map.groupBy(
+    spec?.volumes ?? [],
+    (each) => each.csi ? "inline" : each.persistentVolumeClaim || each.ephemeral ? "claims" : each,
+  ).values();
 }

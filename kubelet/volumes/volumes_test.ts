@@ -6,6 +6,7 @@ import { createWorld } from "../../platform/sim/mod.ts";
 import { volumeRefreshMs, volumeReuseMs } from "../limits.ts";
 import { storageEvictionMessage } from "../core/eviction/storage_limits.ts";
 import { measureStorage } from "../eviction/pod_storage.ts";
+import type { NodeCsi } from "./csi/mod.ts";
 import { fakeMounts, readingClient } from "./testing.ts";
 import type { VolumeContext, Volumes } from "./types.ts";
 import { createVolumes } from "./volumes.ts";
@@ -399,4 +400,32 @@ Deno.test("a provisioned local volume is mounted from this cluster's directory w
     await disk.remove(own.path, { recursive: true });
     await assert.rejects(setUp(pod), /outside this cluster: copy or move them to \/copy\/volumes\/pv/);
   });
+});
+
+Deno.test("a pod's claim is set up while the driver has not answered for another of its claims", async () => {
+  const names = ["slow", "fast"];
+  const objects = Object.fromEntries(names.flatMap((name) => [
+    [`persistentvolumeclaims/${name}`, {
+      metadata: { uid: name },
+      spec: { volumeName: name },
+      status: { phase: "Bound" },
+    }],
+    [`persistentvolumes/${name}`, {
+      metadata: { name },
+      spec: { csi: { driver: "d" }, claimRef: { namespace: "ns", name, uid: name } },
+    }],
+  ]));
+  const world = createWorld({ seed: 1 });
+  const { disk, clock, timers } = world.host("node").platform;
+  const published: string[] = [];
+  async function setUp({ name }: { readonly name: string }): Promise<string> {
+    await timers.sleep(name === "slow" ? 60_000 : 1);
+    published.push(name);
+    return `/csi/${name}`;
+  }
+  const csi = { root: "/csi", volumes: { setUp } } as unknown as NodeCsi;
+  const volumes = createVolumes("/k", { client: readingClient(objects), disk, clock, hasOwners: false, csi });
+  const pod = podOf(names.map((name) => ({ name, persistentVolumeClaim: { claimName: name } })));
+  await world.complete(volumes.setUp(pod, context), 600_000);
+  assert.deepEqual(published, ["fast", "slow"]);
 });

@@ -82,7 +82,11 @@ export function buildVolumeRequest(view: ProvisionView): VolumeRequest | string 
   if (typeof topologies === "string") return `error generating accessibility requirements: ${topologies}`;
   const { accessModes = [], volumeMode = "Filesystem", volumeAttributesClassName } = claim.spec ?? {};
   const driver = provisionerOf(claim);
-  const fsType = volumeMode === "Block" ? undefined : parameters[`${reservedPrefix}fstype`];
+  // external-provisioner also obeys the deprecated spelling, in any letter case.
+  const fsTypes = Object.keys(parameters)
+    .filter((key) => key === `${reservedPrefix}fstype` || key.toLowerCase() === "fstype").map((key) => parameters[key]);
+  if (fsTypes.length > 1) return `fstype specified in parameters with both "fstype" and "${reservedPrefix}fstype" keys`;
+  const fsType = volumeMode === "Block" ? undefined : fsTypes[0];
   return {
     name: volumeNameFor(claim),
     driver,

@@ -127,6 +127,11 @@ Deno.test("a provisioned volume has its class's mount options, file system and r
   };
   assert.deepEqual(provisioned({}, 0), [undefined, undefined, "1Ki", [finalizers.reclaim]]);
   assert.deepEqual(provisioned({ storageClass }, 2048), [["noatime"], "xfs", "2Ki", undefined]);
+  for (const key of ["fsType", "fstype"]) {
+    assert.equal(provisioned({ storageClass: { provisioner: "d", parameters: { [key]: "xfs" } } }, 0)[1], "xfs");
+  }
+  const both = { ...storageClass, parameters: { ...storageClass.parameters, fsType: "ext4" } };
+  assert.match(String(volumeRequest({ storageClass: both })), /fstype specified in parameters with both/);
   const block = { ...claim, spec: { ...claim.spec, volumeMode: "Block" } };
   assert.deepEqual(provisioned({ storageClass, claim: block }, 0), [["noatime"], undefined, "1Ki", undefined]);
 });

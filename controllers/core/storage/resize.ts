@@ -1,5 +1,5 @@
 /** Expands a volume (KEP-1790) or changes its attributes (KEP-3751), recording each call in the status beforehand. */
-import { replaceClaimConditions } from "../../../api/csi.ts";
+import { csiMetadataKeys, replaceClaimConditions } from "../../../api/csi.ts";
 import type { PersistentVolume, PersistentVolumeClaim, VolumeAttributesClass } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import { parseInteger } from "../../../api/quantity.ts";
@@ -55,16 +55,26 @@ export function resizeSucceededActions(
     needsNode ? { FileSystemResizePending: message } : {},
     now,
   );
+  // The nodes of a shared claim expand when they see its new capacity, so the mark must come in the same write.
+  const mark = claim.spec?.accessModes?.includes("ReadWriteMany") &&
+    { metadata: { annotations: { [csiMetadataKeys.needsNoNodeExpansion]: needsNode ? null : "true" } } };
+  const report = (status: object): Action => ({
+    kind: "patch",
+    info: claims,
+    object: claim,
+    subresource: "status",
+    patch: { ...mark, status },
+  });
   if (needsNode) {
     return [
       volumePatch,
-      patchStatus(claims, claim, { allocatedResourceStatuses: { storage: "NodeResizePending" }, conditions }),
+      report({ allocatedResourceStatuses: { storage: "NodeResizePending" }, conditions }),
       eventAction(claims, claim, "Normal", "FileSystemResizeRequired", "Require file system resize of volume on node"),
     ];
   }
   return [
     volumePatch,
-    patchStatus(claims, claim, { capacity, allocatedResourceStatuses: null, conditions }),
+    report({ capacity, allocatedResourceStatuses: null, conditions }),
     eventAction(claims, claim, "Normal", "VolumeResizeSuccessful", "Resize volume succeeded"),
   ];
 }

@@ -2,7 +2,7 @@ import { uniqueVolumeName } from "../../../api/csi.ts";
 import type { CSIDriver, Node, Pod, VolumeAttachment } from "../../../api/gen/types.ts";
 import { csiDrivers, nodes, volumeAttachments } from "../../../api/resources.ts";
 import { parentOf } from "../../../base/paths.ts";
-import type { RestClient } from "../../../client/mod.ts";
+import { isConflict, type RestClient } from "../../../client/mod.ts";
 import { KeyedMutex } from "../../../platform/async/mod.ts";
 import { attachmentName, describeFailure } from "../../../platform/csi/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
@@ -48,6 +48,8 @@ export class CsiVolumes {
   readonly #staged = new Set<string>();
   /** The published volumes, by the ID of their record. */
   readonly #published = new Map<string, VolumeUse>();
+  /** The bytes that each published volume has on this node, by its unique name. */
+  readonly #sizes = new Map<string, number>();
   /** The record IDs that are being refreshed or released in the background. */
   readonly #refreshing = new Set<string>();
 
@@ -180,7 +182,8 @@ export class CsiVolumes {
   async #expand(use: VolumeUse): Promise<void> {
     const { client, plugins, clock, recordEvent, nodeName } = this.#deps;
     try {
-      if (!await expandVolume(client, plugins.named(use.publication.driver), use, clock.now())) return;
+      const plugin = plugins.named(use.publication.driver);
+      if (!await expandVolume(client, plugin, use, { now: clock.now(), sizes: this.#sizes })) return;
       recordEvent(
         use.pod,
         "Normal",
@@ -188,6 +191,8 @@ export class CsiVolumes {
         `MountVolume.NodeExpandVolume succeeded for volume "${use.name}" ${nodeName}`,
       );
     } catch (error) {
+      // The nodes of a shared volume write to one claim, and the next refresh sees what the others have written.
+      if (isConflict(error)) return;
       recordEvent(
         use.pod,
         "Warning",
@@ -211,6 +216,7 @@ export class CsiVolumes {
       await plugin.call("NodeUnstageVolume", { volume_id, staging_target_path: plugin.root + staging });
       await this.#removeEmpty(staging, parentOf(staging));
     }
+    if (this.#otherPublications(publication).length === 0) this.#sizes.delete(uniqueVolumeName(publication));
     await records.remove(publication);
     if (publication.isAttached) await this.reportInUse();
   }

@@ -202,6 +202,26 @@ test("a writable CSI volume is expanded when its claim waits for the node", {}, 
   ]);
 });
 
+test("a shared CSI volume is expanded once on a node, also if another node has completed its claim", {}, async (it) => {
+  async function expansionsAt(storage: string, accessMode: string, annotations = {}): Promise<number> {
+    it.objects["persistentvolumeclaims/claim"] = {
+      metadata: { annotations },
+      spec: { accessModes: [accessMode] },
+      status: { capacity: { storage } },
+    };
+    for (const pod of ["a", "b"]) await it.mount(pod);
+    for (let turn = 0; turn < 2; turn++) await it.maintain("a", "b");
+    return it.calls.splice(0).filter((call) => call === "Expand").length;
+  }
+  assert.equal(await expansionsAt("1Ki", "ReadWriteMany"), 0);
+  assert.equal(await expansionsAt("2Ki", "ReadWriteMany"), 1);
+  assert.equal(getPath(it.requests["Expand"], "capacity_range", "required_bytes"), 2048);
+  const notRequired = { "volume.kubernetes.io/node-expansion-not-required": "true" };
+  assert.equal(await expansionsAt("3Ki", "ReadWriteMany", notRequired), 0);
+  assert.equal(await expansionsAt("4Ki", "ReadWriteOnce"), 0);
+  assert.deepEqual([it.patches, it.events], [[], ["FileSystemResizeSuccessful"]]);
+});
+
 test(
   "a node announces its drivers' IDs and limits, unless their topologies collide",
   {},

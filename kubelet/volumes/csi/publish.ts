@@ -1,5 +1,5 @@
 /** The idempotent CSI calls that stage, publish and expand a volume. */
-import { replaceClaimConditions, volumeCapability } from "../../../api/csi.ts";
+import { csiMetadataKeys, replaceClaimConditions, uniqueVolumeName, volumeCapability } from "../../../api/csi.ts";
 import type {
   CSIDriverSpec,
   CSIPersistentVolumeSource,
@@ -106,17 +106,45 @@ export function appliesFsGroup(plugin: Plugin, { spec, terms, readOnly }: Volume
   return (spec.csi.fsType ?? "") !== "" && (spec.accessModes ?? []).some((mode) => mode.startsWith("ReadWriteOnce"));
 }
 
-/** Performs the node side of a pending volume expansion. @return whether the volume was expanded */
-export async function expandVolume(client: RestClient, plugin: Plugin, use: VolumeUse, now: number): Promise<boolean> {
+/**
+ * Performs the node side of a volume's expansion.
+ * @param sizes the bytes that each volume has on this node, by its unique name. It is updated
+ * @return whether the volume was expanded
+ * @see kubernetes pkg/volume/util/operationexecutor/node_expander.go
+ */
+export async function expandVolume(
+  client: RestClient,
+  plugin: Plugin,
+  use: VolumeUse,
+  { now, sizes }: { readonly now: number; readonly sizes: Map<string, number> },
+): Promise<boolean> {
   const { name = "", namespace = "" } = use.spec.claimRef ?? {};
-  if (use.publication.isInline || use.readOnly) return false;
+  const volume = uniqueVolumeName(use.publication);
+  if (use.publication.isInline || use.readOnly && sizes.has(volume)) return false;
   let claim = await client.get<PersistentVolumeClaim>(persistentVolumeClaims, name, namespace);
+  const claimBytes = parseInteger(claim.status?.capacity?.["storage"] ?? "0");
+  const hasGrown = claimBytes > sizes.getOrInsert(volume, claimBytes);
+  if (use.readOnly) return false;
+  async function expandTo(bytes: number): Promise<void> {
+    await plugin.call("NodeExpandVolume", {
+      ...commonRequestFields(plugin, use),
+      volume_path: plugin.root + pathsOf(use.publication).target,
+      capacity_range: { required_bytes: bytes },
+      secrets: await readSecret(client, use.spec.csi.nodeExpandSecretRef),
+    });
+    sizes.set(volume, bytes);
+  }
   const state = claim.status?.allocatedResourceStatuses?.["storage"];
   // Older external resizers set only the condition.
   const isPending = state === undefined
     ? claim.status?.conditions?.some(({ type }) => type === "FileSystemResizePending")
     : state === "NodeResizePending" || state === "NodeResizeInProgress";
-  if (isPending !== true) return false;
+  if (isPending !== true) {
+    // The first node of a shared volume completes the claim, and each of the others still has to expand its own mount.
+    const isBehind = hasGrown && state === undefined && plugin.can("expand") && needsEveryNode(claim);
+    if (isBehind) await expandTo(claimBytes);
+    return isBehind;
+  }
   async function report(storage: string | null, more: object = {}): Promise<void> {
     const status = { allocatedResourceStatuses: storage === null ? null : { storage }, ...more };
     const patch = { metadata: { resourceVersion: claim.metadata?.resourceVersion }, status };
@@ -125,12 +153,7 @@ export async function expandVolume(client: RestClient, plugin: Plugin, use: Volu
   const { capacity } = (await client.get<PersistentVolume>(persistentVolumes, use.name)).spec ?? {};
   await report("NodeResizeInProgress");
   try {
-    await plugin.call("NodeExpandVolume", {
-      ...commonRequestFields(plugin, use),
-      volume_path: plugin.root + pathsOf(use.publication).target,
-      capacity_range: { required_bytes: parseInteger(capacity?.["storage"] ?? "0") },
-      secrets: await readSecret(client, use.spec.csi.nodeExpandSecretRef),
-    });
+    await expandTo(parseInteger(capacity?.["storage"] ?? "0"));
   } catch (error) {
     const conditions = replaceClaimConditions(claim, "resize", { NodeResizeError: describeFailure(error) }, now);
     const isInfeasible = hasGrpcCode(error, "invalidArgument", "outOfRange", "notFound", "unimplemented");
@@ -141,4 +164,9 @@ export async function expandVolume(client: RestClient, plugin: Plugin, use: Volu
   }
   await report(null, { capacity, conditions: replaceClaimConditions(claim, "resize", {}, now) });
   return true;
+}
+
+function needsEveryNode({ metadata, spec }: PersistentVolumeClaim): boolean {
+  return spec?.accessModes?.includes("ReadWriteMany") === true &&
+    metadata?.annotations?.[csiMetadataKeys.needsNoNodeExpansion] === undefined;
 }
