@@ -10,10 +10,10 @@ import {
   timersOf,
 } from "../../cluster/model/mod.ts";
 import { usageError } from "../../cluster/system/mod.ts";
-import { experimentFormat } from "../engine/experiment_file/fields.ts";
 import { readExperiment } from "../engine/experiment_file/read.ts";
 import type { Experiment, FailureCase } from "../engine/experiment_file/types.ts";
 import { caseName, type failureCases } from "./failure_cases.ts";
+import { type ScenarioFields, scenarioText } from "./scenario_text.ts";
 
 export interface ControlPlaneSettings {
   readonly cases: readonly typeof failureCases[number][];
@@ -52,34 +52,31 @@ function controlPlaneFile(
     existing === null ? timersOf(timers, timerOverrides) : timersOf(existing.timers, existing.timerOverrides),
   );
   const planes = existing === null ? [0, 1, 2] : controlPlaneNumbers(existing);
-  const steps = cases.map((each) => `{ ${each.fault}: ${targetOf(each, planes)}, for: ${forMs / 1_000}s }`);
-  const rateLimits = timers === "upstream" ? ", clientRateLimits: upstream" : "";
-  const timersText = timersField(timers, timerOverrides);
-  return [
-    "# Each failure of the control plane, against the five probes.",
-    `apiVersion: ${experimentFormat.apiVersion}`,
-    `kind: ${experimentFormat.kind}`,
-    ...existing === null
-      ? [`cluster: { controlPlanes: 3, workers: 3, runtime: hollow, timers: ${timersText}${rateLimits}, wait: 90s }`]
-      : [],
-    "traffic:",
-    `  - { controlPlane: true, rate: ${rate}rps, timeout: 5s }`,
-    "steps:",
-    `  - ${steps[0]}`,
-    "  - { settle: 1s }",
-    "vary:",
-    ...cases.map((each, i) => `  - steps.0: ${steps[i]} # ${caseName(each)}`),
-    `repeat: ${settings.repeat}`,
-    `seed: ${settings.seed}`,
-    "",
-  ].join("\n");
+  const vary = cases.map((each) => ({
+    name: caseName(each),
+    step: { [each.fault]: targetOf(each, planes), ...each.fault === "slow-disk" && { stall: true }, for: `${forMs / 1_000}s` },
+  }));
+  const cluster = {
+    controlPlanes: 3,
+    workers: 3,
+    runtime: "hollow",
+    timers: timersField(timers, timerOverrides),
+    ...timers === "upstream" && { clientRateLimits: "upstream" },
+    wait: "90s",
+  };
+  return scenarioText("Each failure of the control plane, against the five probes.", {
+    ...existing === null && { cluster },
+    traffic: [{ controlPlane: true, rate: `${rate}rps`, timeout: "5s" }],
+    steps: [must(vary[0], "there is a case").step, { settle: "1s" }],
+    vary,
+    repeat: settings.repeat,
+    seed: settings.seed,
+  });
 }
 
-function timersField(profile: TimerProfile, overrides: readonly string[]): string {
-  if (overrides.length === 0) return profile;
-  // The flag may name a timer twice, and then its last value counts. A file may have each key only once.
-  const lastByName = new Map(overrides.map((each) => [each.split("=")[0], each.replace("=", ": ")]));
-  return `{ profile: ${profile}, ${[...lastByName.values()].join(", ")} }`;
+function timersField(profile: TimerProfile, overrides: readonly string[]): string | ScenarioFields {
+  // The flag may name a timer twice, and then its last value counts.
+  return overrides.length === 0 ? profile : { profile, ...Object.fromEntries(overrides.map((each) => each.split("="))) };
 }
 
 /** A fault must outlast every timer that can end an outage, and a node's grace period, so that harm can show. */
@@ -93,7 +90,7 @@ export function faultMsOf(timers: ClusterTimers): number {
   return Math.max(takeoverMs, electionMs, disconnectionMs, node.monitorGraceMs + 2 * node.monitorPeriodMs);
 }
 
-function targetOf({ target, fault }: typeof failureCases[number], planes: readonly number[]): string {
+function targetOf({ target, fault }: typeof failureCases[number], planes: readonly number[]): string | string[] {
   switch (target) {
     case "store-leader":
       return "leader";
@@ -109,7 +106,7 @@ function targetOf({ target, fault }: typeof failureCases[number], planes: readon
     case "quorum": {
       // Each item of a partition is a side. Two control planes that were cut off together would keep their quorum.
       const hit = fault === "partition" ? planes : planes.slice(0, Math.ceil(planes.length / 2));
-      return `[${hit.map((number) => `control-plane-${number}`).join(", ")}]`;
+      return hit.map((number) => `control-plane-${number}`);
     }
   }
 }

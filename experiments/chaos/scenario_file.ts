@@ -1,6 +1,6 @@
 /** Writes the experiment file for which the name and the flags of a built-in scenario stand. */
 import { type ClusterSpec, type InjectedStoreBug, instancesOf, type TimerProfile } from "../../cluster/model/mod.ts";
-import { experimentFormat } from "../engine/experiment_file/fields.ts";
+import { type ScenarioDocument, type ScenarioFields, scenarioText } from "./scenario_text.ts";
 import type { Scenario } from "./scenarios.ts";
 
 export interface ScenarioSettings {
@@ -34,73 +34,74 @@ const summaries: Readonly<Record<Scenario, string>> = {
 
 export function scenarioFile(settings: ScenarioSettings, place: ScenarioPlace): string {
   const { scenario, repeat, seed } = settings;
-  return [
-    `# ${summaries[scenario]}`,
-    `apiVersion: ${experimentFormat.apiVersion}`,
-    `kind: ${experimentFormat.kind}`,
-    ...clusterLines(settings, place),
-    "traffic:",
-    `  - ${trafficOf(settings)}`,
-    "steps:",
-    `  - ${faultOf(settings, place)}`,
-    "  - { settle: 1.5s }",
-    ...scenario === "nemesis" ? [] : [`rounds: ${repeat}`],
-    `seed: ${seed}`,
-    "expect: { gap: 1m }",
-    "",
-  ].join("\n");
+  return scenarioText(summaries[scenario], {
+    ...clusterOf(settings, place),
+    traffic: [trafficOf(settings)],
+    steps: [faultOf(settings, place), { settle: "1.5s" }],
+    ...scenario !== "nemesis" && { rounds: repeat },
+    seed,
+    expect: { gap: "1m" },
+  });
 }
 
-function clusterLines({ scenario, on, timers, bug }: ScenarioSettings, place: ScenarioPlace): string[] {
-  if (typeof place === "object") return [];
+function clusterOf(
+  { scenario, on, timers, bug }: ScenarioSettings,
+  place: ScenarioPlace,
+): Pick<ScenarioDocument, "subject" | "cluster"> {
+  if (typeof place === "object") return {};
   if (place === "virtual") {
     // Real machines never have the profile `fast`, which does not tolerate a silent loss.
     const profile = scenario === "machine-loss" && timers === "fast" ? "network" : timers;
-    return [`cluster: { controlPlanes: 3, workers: 1, runtime: hollow, timers: ${profile} }`];
+    return { cluster: { controlPlanes: 3, workers: 1, runtime: "hollow", timers: profile } };
   }
-  if (scenario === "machine-loss") return ["subject: { kind: machines }", `cluster: { timers: ${timers} }`];
-  const subject = [
-    `kind: ${place === "etcd" ? "etcd" : on === "store" ? "store" : "cluster"}`,
-    ...scenario === "power-loss" ? ["losesPageCache: true"] : [],
-    ...bug === undefined ? [] : [`bug: ${bug}`],
-  ];
-  const nodes = on === "store" ? "" : "workers: 0, hollowNodes: 1, runtime: hollow, ";
-  const wait = place === "etcd" ? "" : ", wait: 90s";
-  return [`subject: { ${subject.join(", ")} }`, `cluster: { controlPlanes: 3, ${nodes}timers: ${timers}${wait} }`];
-}
-
-function trafficOf({ scenario, on, rate }: ScenarioSettings): string {
-  const more: Partial<Record<Scenario, string>> = {
-    "scheduler-kill": ", probe: bind",
-    "controller-kill": ", probe: reconcile",
-    nemesis: ", window: 10s",
+  if (scenario === "machine-loss") return { subject: { kind: "machines" }, cluster: { timers } };
+  return {
+    subject: {
+      kind: place === "etcd" ? "etcd" : on === "store" ? "store" : "cluster",
+      ...scenario === "power-loss" && { losesPageCache: true },
+      ...bug !== undefined && { bug },
+    },
+    cluster: {
+      controlPlanes: 3,
+      ...on !== "store" && { workers: 0, hollowNodes: 1, runtime: "hollow" },
+      timers,
+      ...place !== "etcd" && { wait: "90s" },
+    },
   };
-  return `{ ${on}: ${rate}rps, timeout: 5s${more[scenario] ?? ""} }`;
 }
 
-function faultOf({ scenario, forMs }: ScenarioSettings, place: ScenarioPlace): string {
+function trafficOf({ scenario, on, rate }: ScenarioSettings): ScenarioFields {
+  const more: Partial<Record<Scenario, ScenarioFields>> = {
+    "scheduler-kill": { probe: "bind" },
+    "controller-kill": { probe: "reconcile" },
+    nemesis: { window: "10s" },
+  };
+  return { [on]: `${rate}rps`, timeout: "5s", ...more[scenario] };
+}
+
+function faultOf({ scenario, forMs }: ScenarioSettings, place: ScenarioPlace): ScenarioFields {
   switch (scenario) {
     case "leader-kill":
-      return "{ kill: leader }";
+      return { kill: "leader" };
     case "pause-leader":
-      return "{ pause: leader, for: 2s }";
+      return { pause: "leader", for: "2s" };
     case "partition-leader":
-      return "{ partition: [leader, store], for: 2s }";
+      return { partition: ["leader", "store"], for: "2s" };
     case "power-loss":
       // A simulated disk loses what was not synced when its machine goes off, and not when a process dies.
-      if (place === "virtual") return "{ kill: [control-plane-0, control-plane-1, control-plane-2], for: 1s }";
-      return `{ kill: [${membersOf(place).join(", ")}] }`;
+      if (place === "virtual") return { kill: ["control-plane-0", "control-plane-1", "control-plane-2"], for: "1s" };
+      return { kill: membersOf(place) };
     case "apiserver-kill":
-      return "{ kill: one-of/apiserver }";
+      return { kill: "one-of/apiserver" };
     case "scheduler-kill":
-      return "{ kill: scheduler, leader: true }";
+      return { kill: "scheduler", leader: true };
     case "controller-kill":
-      return "{ kill: controller-manager, leader: true }";
+      return { kill: "controller-manager", leader: true };
     case "machine-loss":
       // The time exceeds the timeouts of clients, of Leases and of the machine's Node.
-      return "{ kill: machine-of/leader, for: 13s }";
+      return { kill: "machine-of/leader", for: "13s" };
     case "nemesis":
-      return `{ nemesis: ${forMs / 1_000}s }`;
+      return { nemesis: `${forMs / 1_000}s` };
   }
 }
 
