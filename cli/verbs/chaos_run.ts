@@ -1,7 +1,7 @@
 import { kebabCase, parseChoice, ValueError } from "../../base/values/mod.ts";
 import { clusterOptions } from "../../cluster/options/mod.ts";
 import { rateMax } from "../../experiments/engine/clients/limits.ts";
-import { parseCases } from "../../experiments/chaos/failure_cases.ts";
+import { failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
 import { scenarios } from "../../experiments/chaos/scenarios.ts";
 import { controlPlaneLoad, maxRounds } from "../../experiments/engine/limits.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
@@ -95,7 +95,7 @@ export const chaosRun = defineVerb({
       value: "<list>",
       help: "run only these cases of control-plane, e.g. apiserver,quorum/kill or pause",
       parse: parseCases,
-      defaultText: "all 19",
+      defaultText: `all ${failureCases.length}`,
     },
     accept: acceptFlag,
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },

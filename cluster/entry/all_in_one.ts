@@ -82,8 +82,10 @@ export function allInOne(host: EntryContext): Component {
   }
   // A signal would stop the whole process, so a paused node's components are stopped too, and later started again.
   const holdMutex = new Mutex();
-  entry.faults.follow((table) => holdMutex.run(() => pool.hold(namesIn(table, "component", "off", "paused"))));
-  void pool.hold(namesIn(entry.faults.table, "component", "off", "paused"));
+  entry.faults.follow((table) =>
+    holdMutex.run(() => pool.hold({ down: namesIn(table, "component", "off", "paused") }))
+  );
+  void pool.hold({ down: namesIn(entry.faults.table, "component", "off", "paused") });
   pool.start(instances);
   entry.reportRole("", `${instances.length} components`);
   return { ready: ready.promise, stop: () => pool.stopAll() };

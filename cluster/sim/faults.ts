@@ -2,7 +2,7 @@
 import type { Platform, Timer } from "../../platform/mod.ts";
 import type { SimHost, World } from "../../platform/sim/mod.ts";
 import type { FaultEnforcer, FaultTable } from "../host/faults/mod.ts";
-import { clockConditionOf, namesIn, outagesOf, starvationPeriodMs } from "../host/faults/mod.ts";
+import { clockConditionOf, holdsOf, namesIn, outagesOf, starvationPeriodMs } from "../host/faults/mod.ts";
 import type { SimSupervisor } from "./supervisor.ts";
 
 export class SimFaultEnforcer implements FaultEnforcer {
@@ -27,6 +27,10 @@ export class SimFaultEnforcer implements FaultEnforcer {
 
   shutDownNodes(): Iterable<string> {
     return this.#supervisor.shutDownNodes();
+  }
+
+  exitedComponents(): Iterable<string> {
+    return this.#supervisor.pool.exitedNames();
   }
 
   async enforce(table: FaultTable): Promise<void> {
@@ -55,7 +59,7 @@ export class SimFaultEnforcer implements FaultEnforcer {
     abridged?.follow(table);
     await this.#supervisor.publishFaults(table);
     for (const name of namesIn(table, "component", "killed")) processes.get(name)?.exit(137);
-    await this.#supervisor.pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
+    await this.#supervisor.pool.hold(holdsOf(table));
     this.#stallTimer?.cancel();
     for (const process of processes.values()) process.stall(0);
     this.#keepStalling(table);

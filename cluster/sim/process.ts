@@ -116,9 +116,11 @@ export class SimProcess implements SimMachine {
   }
 
   /** Simulates SIGTERM, followed by SIGKILL after the grace period. */
-  async stop(timers: Timers): Promise<void> {
-    await Promise.race([this.current?.component.stop().catch(() => {}), timers.sleep(stopGraceMs)]);
-    this.exit(0);
+  async stop(timers: Timers, graceMs = stopGraceMs): Promise<void> {
+    const pid = this.#pid;
+    await Promise.race([this.current?.component.stop().catch(() => {}), timers.sleep(graceMs)]);
+    // The process may have been killed and replaced meanwhile.
+    if (this.#pid === pid) this.exit(0);
   }
 
   stall(durationMs: number): void {

@@ -218,8 +218,8 @@ export class SimSupervisor {
     const { platform } = this.#site;
     return new InstancePool({
       spawn: (instance) => this.#processOf(instance).spawn(),
-      end: async (instances) =>
-        void await Promise.all(instances.map((each) => this.#processOf(each).stop(platform.timers))),
+      end: async (instances, graceMs) =>
+        void await Promise.all(instances.map((each) => this.#processOf(each).stop(platform.timers, graceMs))),
       kill: async (instances, withoutPower) => {
         for (const instance of instances) {
           if (withoutPower.has(instance.name)) this.#processOf(instance).powerOff({ silent: true });

@@ -54,7 +54,11 @@ function controlPlaneFile(
   const planes = existing === null ? [0, 1, 2] : controlPlaneNumbers(existing);
   const vary = cases.map((each) => ({
     name: caseName(each),
-    step: { [each.fault]: targetOf(each, planes), ...each.fault === "slow-disk" && { stall: true }, for: `${forMs / 1_000}s` },
+    step: {
+      [each.fault]: targetOf(each, planes),
+      ...each.fault === "slow-disk" && { stall: true },
+      for: `${forMs / 1_000}s`,
+    },
   }));
   const cluster = {
     controlPlanes: 3,
@@ -76,7 +80,9 @@ function controlPlaneFile(
 
 function timersField(profile: TimerProfile, overrides: readonly string[]): string | ScenarioFields {
   // The flag may name a timer twice, and then its last value counts.
-  return overrides.length === 0 ? profile : { profile, ...Object.fromEntries(overrides.map((each) => each.split("="))) };
+  return overrides.length === 0
+    ? profile
+    : { profile, ...Object.fromEntries(overrides.map((each) => each.split("="))) };
 }
 
 /** A fault must outlast every timer that can end an outage, and a node's grace period, so that harm can show. */

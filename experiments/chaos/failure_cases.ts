@@ -2,14 +2,25 @@
 import { parseChoice, ValueError } from "../../base/values/mod.ts";
 import type { FailureCase } from "../engine/experiment_file/types.ts";
 
-const faults = ["kill", "pause", "partition"] as const;
-const components = ["store-leader", "store-follower", "apiserver", "scheduler", "controller-manager"] as const;
-const machines = ["control-plane", "quorum"] as const;
+const failures = ["kill", "pause", "partition"] as const;
+const faultsByTarget = {
+  "store-leader": [...failures, "shutdown", "slow-disk"],
+  "store-follower": [...failures, "slow-disk"],
+  apiserver: [...failures, "shutdown"],
+  scheduler: [...failures, "shutdown"],
+  "controller-manager": [...failures, "shutdown"],
+  "control-plane": ["kill", "partition", "shutdown"],
+  quorum: ["kill", "partition"],
+} as const;
 
-export const failureCases = [
-  ...components.flatMap((target) => faults.map((fault) => ({ target, fault }))),
-  ...machines.flatMap((target) => (["kill", "partition"] as const).map((fault) => ({ target, fault }))),
-];
+type CaseTarget = keyof typeof faultsByTarget;
+
+/** The cast only restores the names that `Object.keys` forgets. */
+const targets = Object.keys(faultsByTarget) as CaseTarget[];
+
+export const failureCases = targets.flatMap((target) => faultsByTarget[target].map((fault) => ({ target, fault })));
+
+const caseWords = [...targets, ...new Set(failureCases.map(({ fault }) => fault))];
 
 export function caseName({ target, fault }: FailureCase): string {
   return `${target} ${fault}`;
@@ -18,7 +29,7 @@ export function caseName({ target, fault }: FailureCase): string {
 /** Parses a list such as `apiserver,pause,quorum/kill`, and returns the cases that any item names. @throws ValueError */
 export function parseCases(text: string): typeof failureCases {
   const named = text.split(",").flatMap((item) => {
-    const words = item.trim().split(/[/\s]+/).map((word) => parseChoice([...components, ...machines, ...faults], word));
+    const words = item.trim().split(/[/\s]+/).map((word) => parseChoice(caseWords, word));
     const own = failureCases.filter(({ target, fault }) => words.every((word) => word === target || word === fault));
     if (own.length === 0) throw new ValueError(`There is no case ${words.join(" ")}.`);
     return own;

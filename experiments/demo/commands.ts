@@ -25,7 +25,7 @@ export function commandOf(step: Step): string | null {
   const named = (target: string) => target.replace(/^node\//, "");
   switch (step.kind) {
     case "fault": {
-      if (step.terminates) return null;
+      if (step.terminates || step.isRolling) return null;
       const { verb, targets, options } = step.request;
       const flags = Object.entries(options).flatMap(([name, value]) => {
         const shown = typeof value === "number" && faultKinds[verb].options[name]?.value === "<duration>"

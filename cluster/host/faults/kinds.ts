@@ -17,7 +17,13 @@ import {
 } from "./effects.ts";
 import { withControlPlaneNotes } from "./control_plane_nodes.ts";
 import { type DiskFaultContext, diskFaultOf } from "./disks.ts";
-import { parseGracePeriod, shutdownOf, shutdownPeriodsOf } from "./shutdown.ts";
+import {
+  defaultGracePeriodMs,
+  parseGracePeriod,
+  shutdownOf,
+  shutdownPeriodsOf,
+  type ShutdownStage,
+} from "./shutdown.ts";
 import type { Fault, FaultIntent } from "./table.ts";
 import {
   type FaultableCluster,
@@ -108,7 +114,7 @@ function onTargets<const F extends Flags>(
       target: Target,
       values: Values<F & typeof commonOptions>,
       cluster: FaultableCluster,
-      context: DiskFaultContext & { readonly isShutDown: boolean },
+      context: DiskFaultContext & { readonly stage: ShutdownStage },
     ): Omit<FaultDraft, "targets">;
   },
 ): FaultKind {
@@ -118,7 +124,7 @@ function onTargets<const F extends Flags>(
     needsFaultyDisks,
     takes: "targets",
     options: { ...options, ...commonOptions },
-    async plan({ targets, options: given, healed = [], shutDown = [] }, cluster, isStanding) {
+    async plan({ targets, options: given, healed = [], withoutPods = [], shutDown = [] }, cluster, isStanding) {
       const kindMeans = isStanding || !("leader" in options) ? "all" : given.leader === true ? "leader" : "one";
       const namespace = namespaceOf(given);
       const found = await resolveTargets(targets.join(","), cluster, { namespace, kindMeans, isStanding });
@@ -131,7 +137,7 @@ function onTargets<const F extends Flags>(
         const all = effects(target, values, cluster, {
           volumes,
           isStanding,
-          isShutDown: shutDown.includes(target.name),
+          stage: shutDown.includes(target.name) ? "over" : withoutPods.includes(target.name) ? "components" : "pods",
         });
         return { ...all, lines: withControlPlaneNotes(all.lines, [target], cluster) };
       }
@@ -148,6 +154,7 @@ function onTargets<const F extends Flags>(
           targets: [standingWordsOf([target])],
           options: given,
           ...healed.length > 0 && { healed },
+          ...withoutPods.length > 0 && { withoutPods },
           ...shutDown.length > 0 && { shutDown },
         },
       }));
@@ -227,13 +234,14 @@ export const faultKinds = {
     },
   }),
   shutdown: onTargets({
-    summary: "shut a node or a zone down gracefully: its pods get their hooks and grace periods, then it is off",
+    summary: "stop a component, a control plane, a node or a zone gracefully: pods end, and components get SIGTERM",
     options: {
+      leader,
       gracePeriod: {
         value: "<duration>",
-        help: "time in which all pods must end, as the kubelet's shutdownGracePeriod",
+        help: "time in which components must exit, and all pods must end, as the kubelet's shutdownGracePeriod",
         parse: parseGracePeriod,
-        default: 30_000,
+        default: defaultGracePeriodMs,
         defaultText: "30s",
       },
       criticalGracePeriod: {
@@ -243,10 +251,14 @@ export const faultKinds = {
         defaultText: "a third of it",
       },
     },
-    examples: ["shutdown worker-2 --for 30s", "shutdown zone=zone-b --grace-period 2m"],
-    effects(target, { gracePeriod, criticalGracePeriod }, cluster, { isShutDown }) {
+    examples: [
+      "shutdown apiserver-0 --for 10s",
+      "shutdown worker-2 --for 30s",
+      "shutdown zone=zone-b --grace-period 2m",
+    ],
+    effects(target, { gracePeriod, criticalGracePeriod }, cluster, { stage }) {
       const periods = shutdownPeriodsOf(gracePeriod, criticalGracePeriod);
-      return shutdownOf(target, { periods, isOver: isShutDown }, cluster);
+      return shutdownOf(target, { periods, stage }, cluster);
     },
   }),
   pause: onTargets({

@@ -17,7 +17,7 @@ export * from "./publisher.ts";
 export * from "./queries.ts";
 export * from "./reachability.ts";
 export type { TargetObjects, TargetSource } from "./reconciler.ts";
-export { parseGracePeriod, shutdownMarginMs, shutdownPeriodsOf } from "./shutdown.ts";
+export { defaultGracePeriodMs, parseGracePeriod, shutdownMarginMs, shutdownPeriodsOf } from "./shutdown.ts";
 export {
   addition,
   applyFaultChange,

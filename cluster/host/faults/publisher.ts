@@ -4,7 +4,7 @@ import type { FrameConnection, Platform, Timer } from "../../../platform/mod.ts"
 import { parseObjectOrEmpty } from "../../system/portable.ts";
 import { selectsPods } from "./queries.ts";
 import { FaultReconciler, type TargetSource } from "./reconciler.ts";
-import { shutdownMarginMs, withShutdownsOver } from "./shutdown.ts";
+import { shutdownMarginMs, withStagesOver } from "./shutdown.ts";
 import { ShutdownWatch } from "./shutdown_watch.ts";
 import {
   applyFaultChange,
@@ -69,6 +69,8 @@ export interface FaultEnforcer {
   enforce(table: FaultTable): Promise<void>;
   /** Returns the nodes that have ended their pods for a shutdown, if their kubelets do not subscribe. */
   shutDownNodes?(): Iterable<string>;
+  /** Returns the components that have no process. */
+  exitedComponents?(): Iterable<string>;
   /** Says how the machine has failed to carry out a fault for a time, if it has. */
   lapseOf?(fault: Fault): Promise<string | undefined>;
 }
@@ -102,6 +104,7 @@ export function createFaultPublisher(
         ...config.enforcer.shutDownNodes?.() ?? [],
         ...listeners.values().flatMap((each) => each.shutDownNodes),
       ]),
+    exitedComponents: () => new Set(config.enforcer.exitedComponents?.()),
     onOver: reconcileSoon,
   });
 
@@ -190,7 +193,7 @@ export function createFaultPublisher(
     return queued ??= changeMutex.run(async () => {
       queued = null;
       if (reconciler === undefined || isEmpty(table)) return;
-      const intended = withShutdownsOver(table.faults, shutdowns.overIn(table), deps.clock.now());
+      const intended = withStagesOver(table.faults, shutdowns.overIn(table), deps.clock.now());
       const next = applyReplanned(table, await reconciler.replan(intended), deps.clock.now());
       if (next !== table) await replaceTable(next);
     });

@@ -24,6 +24,27 @@ export function shutdownsOf({ faults }: FaultTable): Map<string, Shutdown> {
   return new Map(faults.flatMap(({ shutdown }) => shutdown?.nodes.map((node) => [node, shutdown] as const) ?? []));
 }
 
+/** The components that faults keep from running. */
+export interface Holds {
+  /** They are killed. */
+  readonly down: ReadonlySet<string>;
+  /** The components of `down` whose exit nobody may react to, because their machine has lost power. */
+  readonly withoutPower?: ReadonlySet<string>;
+  /** They get SIGTERM, and have this many milliseconds to exit. */
+  readonly stopping?: ReadonlyMap<string, number>;
+}
+
+export function holdsOf(table: FaultTable): Holds {
+  const stopping = table.faults.flatMap(({ shutdown }) =>
+    shutdown?.components?.map((name) => [name, shutdown.regularMs + shutdown.criticalMs] as const) ?? []
+  );
+  return {
+    down: namesIn(table, "component", "down", "off"),
+    withoutPower: namesIn(table, "component", "off"),
+    stopping: new Map(stopping),
+  };
+}
+
 /** Returns the nodes that a shutdown has switched off. */
 export function nodesOffAfterShutdown(table: FaultTable): string[] {
   return outagesOf(table, "node", "off").filter(({ hasSynced }) => hasSynced).map(({ name }) => name);

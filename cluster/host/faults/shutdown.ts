@@ -1,13 +1,16 @@
-/** The two stages of a planned shutdown: the kubelets end their pods, and then the machines are switched off. */
+/** The stages of a planned shutdown: the kubelets end their pods, the components exit, and then the machines are off. */
 import { duration } from "../../options/portable.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { usageError } from "../../system/portable.ts";
-import { type FaultDraft, powerLossOf } from "./effects.ts";
-import { type Fault, intentKeyOf, type Shutdown } from "./table.ts";
+import { type FaultDraft, outagesOfTarget, powerLossOf } from "./effects.ts";
+import { type Fault, type FaultEffects, intentKeyOf, type Shutdown } from "./table.ts";
 import type { FaultableCluster, Target } from "./targets.ts";
 
 /** A kubelet has this long beyond its periods for SIGKILL and the last statuses. One that hangs is switched off then. */
 export const shutdownMarginMs = 8_000;
+
+/** The default `terminationGracePeriodSeconds`, which the static pods of a control plane have too. */
+export const defaultGracePeriodMs = 30_000;
 
 export function parseGracePeriod(text: string): number {
   const ms = duration(text);
@@ -26,42 +29,61 @@ export function shutdownPeriodsOf(
   return { regularMs: graceMs - criticalMs, criticalMs };
 }
 
+/** A target without nodes has no stage `pods`, and one without components of the control plane no stage `components`. */
+export type ShutdownStage = "pods" | "components" | "over";
+
 export function shutdownOf(
   target: Target,
-  { periods, isOver }: { readonly periods: ReturnType<typeof shutdownPeriodsOf>; readonly isOver: boolean },
+  { periods, stage }: { readonly periods: ReturnType<typeof shutdownPeriodsOf>; readonly stage: ShutdownStage },
   cluster: FaultableCluster,
 ): Omit<FaultDraft, "targets"> {
-  if (target.kind !== "machines") {
-    throw usageError(`${target.name} is not a machine, and cannot be shut down`, {
-      hint: "name a node or a zone; kubectl delete ends one pod gracefully",
+  const { name, kind } = target;
+  if (kind === "pod") {
+    throw usageError(`${name} is a pod, and cannot be shut down`, {
+      hint: "name a component, a node or a zone; kubectl delete ends one pod gracefully",
     });
   }
-  // A machine that cannot be switched off is refused before its pods end.
-  const { outages = [], ...effects } = powerLossOf(target, cluster);
-  if (isOver || target.nodes.length === 0) {
-    return {
-      lines: [`${target.name} is off`],
-      ...effects,
-      outages: outages.map((each) => ({ ...each, hasSynced: true })),
-    };
-  }
+  // A target that cannot be switched off is refused before anything of it ends.
+  const atEnd = kind === "component"
+    ? { lines: [`${name} is down`], outages: outagesOfTarget(target, { state: "down" }, cluster) }
+    : { lines: [`${name} is off`], ...switchedOff(target, cluster) };
   const nodes = target.nodes.map(({ name }) => name);
+  const components = target.instances.map(({ name }) => name);
+  const lines = [`${name} is shutting down`];
+  const hasControlPlane = components.length > 0;
+  if (stage === "pods" && nodes.length > 0) return { lines, shutdown: { nodes, hasControlPlane, ...periods } };
+  if (stage === "over" || !hasControlPlane) return atEnd;
   return {
-    lines: [`${target.name} is shutting down`],
-    shutdown: { nodes, hasControlPlane: target.instances.length > 0, ...periods },
+    lines,
+    ...nodes.length > 0 && switchedOff({ ...target, instances: [] }, cluster),
+    shutdown: { nodes: [], components, hasControlPlane, ...periods },
   };
 }
 
-/** Returns the faults with intents that are planned as switched off for these ones. Their `--for` counts from now. */
-export function withShutdownsOver(faults: readonly Fault[], over: readonly Fault[], nowMs: number): Fault[] {
+function switchedOff(target: Target, cluster: FaultableCluster): Partial<FaultEffects> {
+  const { outages = [], ...effects } = powerLossOf(target, cluster);
+  return { ...effects, outages: outages.map((each) => ({ ...each, hasSynced: true })) };
+}
+
+/** Returns the faults with intents that are planned in the next stage for these ones. Their `--for` counts from now. */
+export function withStagesOver(faults: readonly Fault[], over: readonly Fault[], nowMs: number): Fault[] {
   const overByIntent = Map.groupBy(over, intentKeyOf);
   return faults.map((fault) => {
     const { intent, forMs } = fault;
-    const names = overByIntent.get(intentKeyOf(fault))?.flatMap(({ targets }) => targets);
-    if (names === undefined || intent === undefined) return fault;
+    const own = overByIntent.get(intentKeyOf(fault));
+    if (own === undefined || intent === undefined) return fault;
+    const { withoutPods = [], shutDown = [] } = Object.groupBy(
+      own,
+      ({ shutdown }) => shutdown?.hasControlPlane && shutdown.nodes.length > 0 ? "withoutPods" : "shutDown",
+    );
+    const namesOf = (some: readonly Fault[]) => some.flatMap(({ targets }) => targets);
     return {
       ...fault,
-      intent: { ...intent, shutDown: [...intent.shutDown ?? [], ...names] },
+      intent: {
+        ...intent,
+        withoutPods: [...intent.withoutPods ?? [], ...namesOf(withoutPods)],
+        shutDown: [...intent.shutDown ?? [], ...namesOf(shutDown)],
+      },
       ...forMs !== undefined && { endsAtMs: nowMs + forMs },
     };
   });

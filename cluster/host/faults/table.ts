@@ -29,9 +29,14 @@ export interface PodStop {
   readonly periodMs: number;
 }
 
-/** The first stage of a planned shutdown, in which the kubelets end their regular pods and then their critical ones. */
+/**
+ * A planned shutdown that is under way. First the kubelets of its nodes end their regular pods and then their critical
+ * ones. In a second stage, its components get SIGTERM, and have the sum of both periods to exit.
+ */
 export interface Shutdown {
+  /** A stage has either nodes or components. */
   readonly nodes: readonly string[];
+  readonly components?: readonly string[];
   readonly regularMs: number;
   readonly criticalMs: number;
   /** Whether a control plane will be switched off with the nodes. */
@@ -71,7 +76,9 @@ export interface FaultIntent {
   readonly options: Readonly<Record<string, unknown>>;
   /** The targets that the words select, but that were healed or given another fault by name. */
   readonly healed?: readonly string[];
-  /** The targets whose shutdown has reached its second stage, in which they are off. */
+  /** The targets whose shutdown has ended the pods of their nodes, and has components left to stop. */
+  readonly withoutPods?: readonly string[];
+  /** The targets whose shutdown is over, so that they are off. */
   readonly shutDown?: readonly string[];
 }
 
@@ -188,6 +195,7 @@ export function applyFaultChange(table: FaultTable, change: FaultChange, nowMs: 
 /** A machine that has shut down does not boot for a second shutdown, which only sets how long it stays off. */
 function stayingOff(fault: Fault, { faults }: FaultTable): Fault {
   const before = faults.find((each) => targetKeyOf(each) === targetKeyOf(fault) && each.outages !== undefined);
+  if (before?.shutdown !== undefined) return before;
   if (before === undefined || fault.intent === undefined) return fault;
   const { shutdown: _, ...rest } = fault;
   const { lines, outages = [], links = [], packets = [] } = before;
@@ -344,8 +352,8 @@ function isFault(value: unknown): value is Fault {
 }
 
 function isShutdown(value: unknown): boolean {
-  const { nodes, regularMs, criticalMs } = asRecord(value);
-  return isListOf(nodes, isText) && isAmount(regularMs) && isAmount(criticalMs);
+  const { nodes, components = [], regularMs, criticalMs } = asRecord(value);
+  return isListOf(nodes, isText) && isListOf(components, isText) && isAmount(regularMs) && isAmount(criticalMs);
 }
 
 function isPodStop(value: unknown): value is PodStop {
@@ -354,9 +362,9 @@ function isPodStop(value: unknown): value is PodStop {
 }
 
 function isIntent(value: unknown): boolean {
-  const { targets, options, healed = [], shutDown = [] } = asRecord(value);
+  const { targets, options, healed = [], withoutPods = [], shutDown = [] } = asRecord(value);
   return isListOf(targets, isText) && typeof options === "object" && options !== null && isListOf(healed, isText) &&
-    isListOf(shutDown, isText);
+    isListOf(withoutPods, isText) && isListOf(shutDown, isText);
 }
 
 function isLinkCondition(value: unknown): boolean {

@@ -6,6 +6,7 @@ import {
   type FaultEnforcer,
   faultKeyOf,
   type FaultTable,
+  holdsOf,
   namesIn,
   noFaults,
   type Outage,
@@ -35,7 +36,7 @@ export interface NodeControl {
 /** Each write of the rules starts a process, so only every fifth refresh writes them again. */
 const refreshesPerRewrite = 5;
 
-type ComponentPool = Pick<InstancePool, "statuses" | "hold">;
+type ComponentPool = Pick<InstancePool, "statuses" | "hold" | "exitedNames">;
 
 export interface FaultEnforcerConfig {
   readonly pool: ComponentPool;
@@ -119,7 +120,7 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
     await this.#freezeNodesWithoutPower();
     // Packets vanish first, so that nobody sees a killed container's connections close.
     await this.#breakPackets(table);
-    await this.#pool.hold(namesIn(table, "component", "down", "off"), namesIn(table, "component", "off"));
+    await this.#pool.hold(holdsOf(table));
     await this.#suspend(() => true);
     // The end of a hold has started processes, which another fault may pause.
     await this.#suspendNewProcesses();
@@ -140,6 +141,10 @@ export class ProcessFaultEnforcer implements FaultEnforcer {
       const packets = packetFaultsOf(this.#withPackets);
       if (packets.length > 0 && !this.#isClosed) await (await this.#loadNodeControl()).breakPackets(packets);
     });
+  }
+
+  exitedComponents(): string[] {
+    return this.#pool.exitedNames();
   }
 
   async lapseOf(fault: Fault): Promise<string | undefined> {

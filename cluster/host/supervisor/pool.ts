@@ -20,6 +20,7 @@ import {
   standbyTimeoutMs,
   startupPhases,
 } from "../../model/mod.ts";
+import type { Holds } from "../faults/mod.ts";
 import type { ComponentStatus } from "./control.ts";
 
 /** The maximum delay between waves. The next wave starts after it even if the previous one is not ready. */
@@ -29,8 +30,8 @@ const waveMs = 5_000;
 export interface InstanceHost {
   /** Starts an instance and returns its pid. The host passes its reports and its exit on to the pool. */
   spawn(instance: Instance): number;
-  /** Stops instances gracefully and resolves when they have exited. */
-  end(instances: readonly Instance[]): Promise<void>;
+  /** Stops instances gracefully and resolves when they have exited. @param graceMs replaces the usual time until SIGKILL */
+  end(instances: readonly Instance[], graceMs?: number): Promise<void>;
   /** Ends instances at once, and resolves when the pool knows that they have exited. */
   kill(instances: readonly Instance[], withoutPower: ReadonlySet<string>): Promise<void>;
   /** Called when the set of running processes has changed. */
@@ -57,6 +58,8 @@ export class InstancePool {
   /** The held instances whose exit nobody may react to, because their machine has lost power. */
   #withoutPower: ReadonlySet<string> = new Set();
   #held: ReadonlySet<string> = new Set();
+  /** The instances that a hold has asked to exit, and that have not done so yet. */
+  readonly #ending = new Set<string>();
   #startedAt = 0;
   #areStandbysScheduled = false;
   /** The deadline for waiting on deferred standbys. Null until the cluster first becomes ready without them. */
@@ -106,14 +109,28 @@ export class InstancePool {
     this.#launch(state);
   }
 
-  /** Kills these instances and keeps them down, and starts those that were held until now. */
-  async hold(names: ReadonlySet<string>, withoutPower: ReadonlySet<string> = new Set()): Promise<void> {
-    const released = this.#held.difference(names);
-    this.#held = names;
+  /** Ends these instances and keeps them down, and starts those that were held until now. It waits only for the kills. */
+  async hold({ down, withoutPower = new Set(), stopping = new Map() }: Holds): Promise<void> {
+    const held = down.union(stopping);
+    const released = this.#held.difference(held);
+    this.#held = held;
     this.#withoutPower = withoutPower;
     for (const state of this.#all()) if (released.has(state.instance.name) && needsRestart(state)) this.#launch(state);
-    const running = this.#all().filter(({ instance, pid }) => names.has(instance.name) && pid !== null);
-    if (running.length > 0) await this.#host.kill(running.map(({ instance }) => instance), withoutPower);
+    const running = this.#all().flatMap(({ instance, pid }) => pid === null ? [] : [instance]);
+    for (const instance of running.filter(({ name }) => stopping.has(name) && !this.#ending.has(name))) {
+      // A second SIGTERM would make many programs exit at once.
+      this.#ending.add(instance.name);
+      this.#host.end([instance], stopping.get(instance.name)).catch((error) =>
+        this.#deps.log.error("cannot stop a component", { component: instance.name, error: String(error) })
+      );
+    }
+    const killed = running.filter(({ name }) => down.has(name));
+    if (killed.length > 0) await this.#host.kill(killed, withoutPower);
+  }
+
+  /** Returns the instances that have no process. */
+  exitedNames(): string[] {
+    return this.#all().filter(({ pid }) => pid === null).map(({ instance }) => instance.name);
   }
 
   async stopAll(): Promise<void> {
@@ -148,6 +165,7 @@ export class InstancePool {
     if (state === undefined) return;
     const decision = recordExit(state, { pid, code }, this.#all(), clock.monotonic());
     if (decision.action === "stale") return;
+    this.#ending.delete(name);
     this.#host.onChange?.();
     if (decision.action === "removed") {
       log.info("a member was removed from the store", { component: name });

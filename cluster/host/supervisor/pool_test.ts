@@ -109,10 +109,10 @@ Deno.test("the process supervisor keeps a component that was switched off down, 
   const { pool, settle, fire } = deferringPool();
   settle();
   const kubelet = () => pool.statuses().find(({ kind }) => kind === "kubelet");
-  await pool.hold(new Set(["kubelet-worker-1"]));
+  await pool.hold({ down: new Set(["kubelet-worker-1"]) });
   fire(() => true);
   await pool.replace("kubelet-worker-1");
   assert.deepEqual([kubelet()?.pid, kubelet()?.state], [null, "off"]);
-  await pool.hold(new Set());
+  await pool.hold({ down: new Set() });
   assert.equal(kubelet()?.state, "starting");
 });

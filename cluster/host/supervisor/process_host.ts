@@ -59,7 +59,7 @@ export class ProcessHost {
     this.#deps = deps;
     this.pool = new InstancePool({
       spawn: (instance) => this.#spawn(instance),
-      end: (instances) => this.#end(instances),
+      end: (instances, graceMs) => this.#end(instances, graceMs),
       kill: (instances) => this.#kill(instances),
       onChange: () => this.#saveState(),
       onMemberRemoved: config.onMemberRemoved,
@@ -194,9 +194,9 @@ export class ProcessHost {
     void shared.run(name).then((exit) => this.pool.exited(name, { ...exit, pid: shared.process.pid }));
   }
 
-  async #end(instances: readonly Instance[]): Promise<void> {
+  async #end(instances: readonly Instance[], graceMs = stopGraceMs): Promise<void> {
     await Promise.all([
-      terminateProcesses(this.#ownProcessesOf(instances).map(({ process }) => process), stopGraceMs),
+      terminateProcesses(this.#ownProcessesOf(instances).map(({ process }) => process), graceMs),
       this.#endShared(instances, "SIGTERM"),
     ]);
   }

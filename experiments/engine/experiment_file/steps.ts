@@ -8,6 +8,7 @@ import {
   taintOfText,
 } from "../../../cluster/compat/config/portable.ts";
 import {
+  defaultGracePeriodMs,
   faultKinds,
   type FaultRequest,
   type FaultVerb,
@@ -91,7 +92,10 @@ export const stepFields = {
     replicas: { value: "<n>", help: "new number of replicas", parse: parseWholeNumber, required: true },
     namespace: namespaceField,
   },
-  restart: { restart: text("begin a rolling restart of a workload"), namespace: namespaceField },
+  restart: {
+    restart: text("begin a rolling restart of a workload, or shut down and start components one by one"),
+    namespace: namespaceField,
+  },
   rollback: { rollback: text("return a Deployment to its previous revision"), namespace: namespaceField },
   delete: {
     delete: text("delete pod/NAME, pod-of/OBJECT, all pods of pod/SELECTOR, or one-of/pod/SELECTOR"),
@@ -275,7 +279,12 @@ function readAction(
       return deleted && { kind, ...deleted, ...graceMs !== undefined && { gracePeriodSeconds: graceMs / 1_000 } };
     }
     case "restart": {
-      const object = objectOf(readFields(reader, item, stepFields.restart), ...workloadResources);
+      const given = readFields(reader, item, stepFields.restart);
+      if (given !== undefined && !/^(?!(one|leader|follower|machine)-of\/).*\//.test(given.restart)) {
+        const options = { gracePeriod: defaultGracePeriodMs };
+        return { kind: "fault", request: { verb: "shutdown", targets: [given.restart], options }, isRolling: true };
+      }
+      const object = objectOf(given, ...workloadResources);
       return object && { kind, object };
     }
   }

@@ -39,7 +39,7 @@ export interface Variant {
 
 export interface FailureCase {
   readonly target: string;
-  readonly fault: "kill" | "pause" | "partition";
+  readonly fault: "kill" | "pause" | "partition" | "shutdown" | "slow-disk";
 }
 
 export interface ClusterDescription {
@@ -200,8 +200,8 @@ export interface NemesisAim {
 
 export type Action =
   | UserCommand
-  /** The step `terminate` is a `kill` of machines with `terminates`. */
-  | { readonly kind: "fault"; readonly request: FaultRequest; readonly terminates?: true }
+  /** The step `terminate` is a `kill` of machines with `terminates`, and `restart` of components a `shutdown` with `isRolling`. */
+  | { readonly kind: "fault"; readonly request: FaultRequest; readonly terminates?: true; readonly isRolling?: true }
   | { readonly kind: "heal" | "resume"; readonly target: string | undefined }
   | { readonly kind: "sleep" | "settle"; readonly ms: number }
   /** Without `aim`, it strikes the members of the store. */

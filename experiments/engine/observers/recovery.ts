@@ -19,19 +19,23 @@ function ofStore({ instances }: FaultableCluster, states: readonly ComponentStat
 
 /**
  * Waits until every component is ready and the store has a leader.
+ * @param excused the components that need not be ready
  * @returns that leader, unless the cluster has no members of a store @throws CliError if that takes too long
  */
 export async function awaitRecovery(
   cluster: FaultableCluster,
   platform: Pick<Platform, "clock" | "timers">,
   signal?: AbortSignal,
+  excused: ReadonlySet<string> = new Set(),
 ): Promise<ComponentState | undefined> {
   let missing = "";
   const recovered = await poll(platform, { timeoutMs: recoveryMaxMs, intervalMs: 50, signal }, async () => {
     const states = await cluster.states({ withLeases: false });
     const members = ofStore(cluster, states);
     const leader = members.find(({ role }) => role === "leader");
-    missing = states.filter(({ state }) => state !== "ready").map(({ name }) => name).join(", ");
+    missing = states.filter(({ name, state }) => state !== "ready" && !excused.has(name)).map(({ name }) => name).join(
+      ", ",
+    );
     return missing === "" && (leader !== undefined || members.length === 0) && { leader };
   });
   if (recovered !== undefined) return recovered.leader;

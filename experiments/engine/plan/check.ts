@@ -28,6 +28,7 @@ import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../experiment_fi
 import { probesControlPlane } from "../experiment_file/traffic.ts";
 import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
+import { restartedNames } from "../steps/rolling_restart.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes.ts";
 import { withSimulatedPods } from "../subjects/virtual.ts";
 import { checkCommand, checkFoundTargets, checkSender, wordsOf } from "./check_commands.ts";
@@ -178,6 +179,11 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
 async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
   const step = await withExampleTargets(given, variant, cluster);
   requireSubjectCan(step, variant, cluster, system);
+  if (step.kind === "fault" && step.isRolling) {
+    const names = await restartedNames(step.request.targets.join(","), cluster);
+    const { isRolling: _, ...shutdown } = step;
+    return await checkStep({ ...shutdown, request: { ...step.request, targets: names } }, variant, cluster, system);
+  }
   if (step.kind === "nemesis" && step.aim !== undefined) checkAim(step.aim, variant, cluster.spec);
   if (step.kind === "run" || step.kind === "exec") checkCommand(step, cluster.spec, system);
   if (checkFoundTargets(wordsOf(step), variant, cluster.spec, system)) return;

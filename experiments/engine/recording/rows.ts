@@ -135,6 +135,7 @@ export type EventName =
   | "excluded"
   | "disconnected"
   | "admitted"
+  | "restarted"
   | "recovered";
 
 export interface TimelineEvent {

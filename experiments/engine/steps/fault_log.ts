@@ -5,6 +5,8 @@ import {
   type Fault,
   faultKinds,
   type FaultRequest,
+  namesIn,
+  noFaults,
   wordsKeyOf,
 } from "../../../cluster/host/faults/mod.ts";
 import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
@@ -30,6 +32,7 @@ const pastTenses: Readonly<Record<string, string>> = {
   partition: "partitioned",
   delay: "delayed",
   starve: "starved",
+  shutdown: "shut down",
 };
 
 type OpenRecord = { -readonly [Field in keyof FaultRecord]: FaultRecord[Field] };
@@ -82,12 +85,18 @@ export class FaultLog {
   async expect({ verb }: FaultRequest, faults: readonly Fault[], targets: readonly StepTarget[]): Promise<ComingFault> {
     const { cluster, platform: { clock } } = this.#subject;
     await this.#readNotes();
-    const reached = new Set(faults.flatMap((fault) => [...componentsOf(fault)]));
+    const named = aimedAt(verb, faults, targets);
+    const instances = named.flatMap((each) => each.instances);
+    // A shutdown names its components only in its second stage.
+    const reached = new Set([
+      ...faults.flatMap((fault) => [...componentsOf(fault)]),
+      ...verb === "shutdown" ? instances.map(({ name }) => name) : [],
+    ]);
     const members = cluster.instances.filter(({ kind }) => kind === "store");
     const hitsStore = members.some(({ name }) => reached.has(name));
     const storeLeader = hitsStore ? (await storeStates(cluster)).find(({ role }) => role === "leader") : undefined;
-    const named = aimedAt(verb, faults, targets);
-    const instances = named.flatMap((each) => each.instances);
+    const killed = namesIn({ ...noFaults, faults }, "component", "killed");
+    const restarting = killed.size === 0 ? [] : await cluster.states({ withLeases: false });
     const hitsLeader = instances.some(({ name }) => name === storeLeader?.name);
     const holder = instances.find((each) => this.#holderOf(each) === each.name);
     // A paused leader is doubted only with a planted bug, so that a comparison with etcd has equal load.
@@ -103,6 +112,7 @@ export class FaultLog {
         this.records.push(record);
         for (const fault of faults) this.#openSpan(fault, named, at);
         this.onInjected();
+        for (const state of restarting) if (killed.has(state.name)) this.#watchRestart(state).catch(() => {});
         if (hitsStore) this.#unread = { record, wallMs };
         const closesConnections = verb === "kill" && named.some(({ kind }) => kind === "component");
         const watch = hitsStore
@@ -124,6 +134,7 @@ export class FaultLog {
       ...(fault.outages ?? []).filter(({ scope, state }) => scope === "component" && state !== "starved").map((
         { name },
       ) => name),
+      ...fault.shutdown === undefined ? [] : components,
       ...(fault.disks ?? []).filter(({ full, stalled }) => full || stalled).map(({ component }) => component),
     ];
     const cuts = (fault.links ?? []).filter(({ cut, lossRate }) => cut || lossRate >= 1);
@@ -212,6 +223,17 @@ export class FaultLog {
     const evidence = { waitedMs: at - record.at, closesConnections, sinceHealMs: at - this.#healedAtMs };
     const timers = timersOf(cluster.spec.timers, cluster.spec.timerOverrides);
     this.#timeline.add("leader elected", leader.name, ofStoreElection(timers, evidence));
+  }
+
+  /** A component that is killed without a duration is started again, which a reader of the report may not expect. */
+  async #watchRestart({ name, pid }: ComponentState): Promise<void> {
+    const { platform, cluster } = this.#subject;
+    const intervalMs = this.#subject.rolePeriodMs ?? rolePeriodMs;
+    const isBack = await poll(platform, { ...this.#polling(), intervalMs }, async () => {
+      const states = await cluster.states({ withLeases: false });
+      return states.some((each) => each.name === name && each.pid !== pid && each.state === "ready");
+    });
+    if (isBack) this.#timeline.add("restarted", name, "by itself, because the kill has no for");
   }
 
   /** The timeline sees this election in the Lease by itself. The successor may be the restarted target. */

@@ -1,4 +1,4 @@
-/** Follows a planned shutdown until its machines are off. */
+/** Follows a planned shutdown until its components have exited and its machines are off. */
 import { type Fault, faultKeyOf } from "../../../cluster/host/faults/mod.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import type { Timeline } from "../observers/timeline.ts";
@@ -21,7 +21,9 @@ export async function awaitShutdowns(
       const fault = present.get(key);
       if (fault?.shutdown !== undefined) continue;
       pending.delete(key);
-      if (fault !== undefined) timeline.add("affected", fault.targets[0] ?? "", "switched off after its shutdown");
+      if (fault === undefined) continue;
+      const isOff = fault.outages?.some(({ state }) => state === "off");
+      timeline.add("affected", fault.targets[0] ?? "", `${isOff ? "switched off" : "exited"} after its shutdown`);
     }
   }
 }

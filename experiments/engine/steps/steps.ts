@@ -49,6 +49,7 @@ import { type NemesisContext, runNemesis } from "./nemesis.ts";
 import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { preparePowerLoss } from "./power_loss.ts";
+import { restartedNames } from "./rolling_restart.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
 import {
   controlPlanesOf,
@@ -126,6 +127,7 @@ export class StepRunner {
 
   /** @throws CliError or ApiError if the step cannot be carried out */
   async run(given: Step): Promise<void> {
+    if (given.kind === "fault" && given.isRolling) return await this.#restartInTurn(given);
     const step = given.kind === "delete" ? this.resolved(given) : given;
     const { subject: { client, platform }, timeline, signal } = this.#context;
     const isCheckInFault = (step.kind === "run" || step.kind === "exec") &&
@@ -483,6 +485,17 @@ export class StepRunner {
     if (typeof forMs !== "number") return;
     await subject.platform.timers.sleep(forMs, signal);
     await this.#end(faults, `for ${timerText(forMs)}`);
+  }
+
+  /** Each shutdown is a row of its own. The next begins when every component that no other fault holds is ready again. */
+  async #restartInTurn({ request, line }: Step & { kind: "fault" }): Promise<void> {
+    const { subject: { cluster, platform }, view, signal } = this.#context;
+    const { targets } = await this.#withChosenComponents(request);
+    for (const name of await restartedNames(targets.join(","), cluster)) {
+      await this.run({ kind: "fault", request: { ...request, targets: [name] }, line, text: `restart ${name}` });
+      await this.#heal("shutdown", name, "for its restart");
+      await awaitRecovery(cluster, platform, signal, namesIn(view.faults, "component"));
+    }
   }
 
   /** A busy component acknowledges late. A change that heals nothing asks all of them again. */

@@ -151,11 +151,12 @@ export function inProcessFaults(
 }
 
 /** Returns the components that a fault reaches. */
-export function componentsOf({ links = [], disks = [], clocks = [], outages = [] }: Fault): Set<string> {
+export function componentsOf({ links = [], disks = [], clocks = [], outages = [], shutdown }: Fault): Set<string> {
   return new Set([
     ...links.flatMap(({ from, to }) => [from, to]),
     ...[...disks, ...clocks].map(({ component }) => component),
     ...outages.filter(({ scope }) => scope === "component").map(({ name }) => name),
+    ...shutdown?.components ?? [],
   ]);
 }
 
