@@ -127,7 +127,7 @@ export async function startLiveCluster(options: LiveClusterOptions): Promise<Liv
       platform,
       client: adminClient(spec, platform),
       directTransport: failoverTransport,
-      direct: createRestClient(failoverTransport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" }),
+      direct: createRestClient(failoverTransport, { encoding: "json", userAgent: "sauropod-bench" }),
       tls,
       transports,
       balanced: balancerTransport,

@@ -7,6 +7,7 @@ import { usageError } from "../cluster/system/mod.ts";
 import { controlPlaneExperiment, type ControlPlaneSettings } from "../experiments/chaos/control_plane.ts";
 import { failureCases } from "../experiments/chaos/failure_cases.ts";
 import { maxRuns } from "../experiments/engine/limits.ts";
+import type { SubjectChoice } from "../experiments/engine/subjects/choice.ts";
 import { type OutputOptions, runAndReport, wholeReport } from "./chaos_experiment.ts";
 
 export interface ControlPlaneOptions extends Omit<ControlPlaneSettings, "seed" | "cases">, OutputOptions {
@@ -14,6 +15,7 @@ export interface ControlPlaneOptions extends Omit<ControlPlaneSettings, "seed" |
   readonly seed: number | undefined;
   /** The cluster to use if it exists, and otherwise the name of the temporary ones. */
   readonly name: string | undefined;
+  readonly subject: SubjectChoice;
   readonly virtual: boolean;
   readonly against: "etcd" | "kubernetes" | undefined;
   /** Whether `--timers` was given. */
@@ -25,7 +27,7 @@ export interface ControlPlaneOptions extends Omit<ControlPlaneSettings, "seed" |
 
 /** @return the exit code */
 export async function chaosControlPlane(options: ControlPlaneOptions): Promise<number> {
-  const { virtual, out, name, against, cases = failureCases, repeat } = options;
+  const { subject, virtual, out, name, against, cases = failureCases, repeat } = options;
   if (options.on === "store" || options.bug !== undefined || against === "etcd") {
     throw usageError("control-plane is judged through the API: leave out --on store, --bug and --against etcd");
   }
@@ -34,7 +36,7 @@ export async function chaosControlPlane(options: ControlPlaneOptions): Promise<n
     throw usageError(`Too many runs: ${cases.length} cases, ${repeat} times each, exceed ${maxRuns}`);
   }
   if (options.forMs === 0) throw usageError("--for must be longer than 0");
-  const existing = name === undefined ? null : await readSpec(checkClusterName(name));
+  const existing = name === undefined || subject !== "sauropod" ? null : await readSpec(checkClusterName(name));
   const flag = existing === null ? null : flagForNewClusters(options, existing);
   if (flag !== null) {
     throw usageError(`${flag} needs clusters that are made for the runs, but "${name}" exists`, {
@@ -44,7 +46,7 @@ export async function chaosControlPlane(options: ControlPlaneOptions): Promise<n
   checkTimersAndZones({ timers: options.timers, timerOverrides: [...options.timerOverrides ?? []] });
   const seed = options.seed ?? cliPlatform().random.int(2 ** 31 - maxRuns);
   const experiment = await controlPlaneExperiment({ ...options, cases, seed }, existing);
-  return await runAndReport(experiment, { virtual, out, against, name }, options, wholeReport);
+  return await runAndReport(experiment, { subject, virtual, out, against, name }, options, wholeReport);
 }
 
 /** Returns a flag that was given and cannot be applied to a cluster that exists, or null. */

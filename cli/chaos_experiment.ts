@@ -35,7 +35,10 @@ export interface OutputOptions extends Pick<PipelineOptions, "accept"> {
 }
 
 export interface ChaosExperimentOptions
-  extends Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name">, ManifestOptions, OutputOptions {
+  extends
+    Pick<PipelineOptions, "subject" | "virtual" | "fullSimulation" | "against" | "name">,
+    ManifestOptions,
+    OutputOptions {
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -54,13 +57,13 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
     ? decodeUserText(await readBounded(Deno.stdin.readable, file), file)
     : await readUserFile(path);
   const read = await readExperiment(source, file, options);
-  const { seed = read.seed, repeat = read.repeat, virtual, fullSimulation, against, name, out } = options;
+  const { seed = read.seed, repeat = read.repeat, subject, virtual, fullSimulation, against, name, out } = options;
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   // The process that runs on machines takes the end of its input for the end of its parent.
   if (path === "-" && needsMachines(read)) throw usageError("An experiment on machines must be in a file");
   return await runAndReport(
     { ...read, seed, repeat },
-    { virtual, fullSimulation, against, name, out },
+    { subject, virtual, fullSimulation, against, name, out },
     options,
     wholeReport,
   );
@@ -77,7 +80,7 @@ export function wholeReport(report: ExperimentReport): Outcome {
 /** Runs an experiment, and prints and writes its report. @return the exit code */
 export async function runAndReport(
   experiment: Experiment,
-  pipeline: Pick<PipelineOptions, "virtual" | "fullSimulation" | "against" | "name" | "out">,
+  pipeline: Pick<PipelineOptions, "subject" | "virtual" | "fullSimulation" | "against" | "name" | "out">,
   options: OutputOptions,
   outcomeOf: (report: ExperimentReport) => Outcome,
 ): Promise<number> {

@@ -8,6 +8,8 @@ export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/a
 
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {
+  /** The system on which the experiment runs. Defaults to `sauropod`. */
+  readonly subject?: "sauropod" | "kubernetes";
   /** Runs in virtual time, on a simulated cluster. By default the run is live. */
   readonly virtual?: boolean;
   /** With `virtual`, runs the full simulation. By default the abridged one runs where it can. */
@@ -29,6 +31,7 @@ export interface ExperimentOptions {
 }
 
 const optionsShape = shape.objectOf<ExperimentOptions>({}, {
+  subject: shape.oneOf(["sauropod", "kubernetes"]),
   virtual: shape.boolean,
   fullSimulation: shape.boolean,
   against: shape.oneOf(["kubernetes"]),

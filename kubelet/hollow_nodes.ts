@@ -31,6 +31,8 @@ export interface HollowNodesConfig {
   readonly count: number;
   /** Nodes are named PREFIX-1, PREFIX-2 and so on. */
   readonly prefix: string;
+  /** The number in the first name. The default is 1. */
+  readonly firstNumber?: number;
   /** The address of the server that all nodes share, which is also each node's InternalIP. */
   readonly address: string;
   readonly port: number;
@@ -125,7 +127,7 @@ export function startHollowNodes(config: HollowNodesConfig, deps: KubeletDeps): 
     }
     const volumes = createSimulatedVolumes(client);
     const simulated = new Map(Array.from({ length: config.count }, (_, index) => {
-      const name = `${config.prefix}-${index + 1}`;
+      const name = `${config.prefix}-${index + (config.firstNumber ?? 1)}`;
       const runtime = new HollowRuntime({
         podCidr: config.podCidrOf(index),
         nodeAddress: config.address,

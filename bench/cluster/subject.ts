@@ -126,7 +126,7 @@ async function connect(kubeconfig: string, stack: AsyncDisposableStack, server?:
     const options = { ...readKubeconfig(text), ...server === undefined ? {} : { endpoints: [server] } };
     const transport = createTransport({ ...options, remote: false, http2: "only", requestTimeoutMs }, cliPlatform());
     stack.defer(transport.close);
-    const client = createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: "sauropod-bench" });
+    const client = createRestClient(transport, { encoding: "json", userAgent: "sauropod-bench" });
     await client.raw("/version");
     return { transport, client, openWatch: rawHttp2WatchOpener(options, stack) };
   } catch (cause) {

@@ -9,7 +9,7 @@ import { CliError, exitCode } from "../../cluster/system/errors.ts";
 import { readUserFile } from "../../cluster/system/user_file.ts";
 import { kubernetesPrograms } from "../../experiments/bench/live/kubernetes.ts";
 import type { MeasuredCluster } from "../../experiments/bench/live/measure.ts";
-import { requirePrograms } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { requirePrograms } from "../../experiments/engine/kubernetes/programs.ts";
 import type { LiveCluster } from "../live_cluster.ts";
 import { cpuSeconds } from "../machine.ts";
 

@@ -1,6 +1,6 @@
 import { utf8 } from "../../base/bytes.ts";
 import { percentile } from "../../experiments/report/statistics.ts";
-import { etcdVersion } from "../../store/etcd/test_etcd.ts";
+import { etcdVersion } from "../../platform/deno/peer_etcd.ts";
 import { describeMachine, type Machine } from "../machine.ts";
 import type { StoreStep } from "../step_names.ts";
 import { eventually } from "../workers.ts";

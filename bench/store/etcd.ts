@@ -1,6 +1,6 @@
 import { eventually } from "../workers.ts";
 import { concatBytes } from "../../base/bytes.ts";
-import { etcdMembers } from "../../store/etcd/test_etcd.ts";
+import { etcdMembers } from "../../platform/deno/peer_etcd.ts";
 import { Http2Client } from "./http2_client.ts";
 import { type Client, memberCount, MemberProcess, type RunningStore, type Target } from "./target.ts";
 
@@ -12,7 +12,7 @@ const paths = {
   status: "/etcdserverpb.Maintenance/Status",
 } as const;
 
-/** Three members of Debian's etcd-server on loopback. */
+/** Three members of etcd on loopback. */
 export function etcdTarget(name: string, version: string, flags: readonly string[]): Target {
   const flagsText = flags.length === 0 ? "default flags" : flags.join(" ");
   return {

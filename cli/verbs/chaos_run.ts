@@ -9,6 +9,7 @@ import { mayExist, requireWritableFile, usageError } from "../../cluster/system/
 import { acceptFlag } from "../accept_flag.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
 import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
+import { subjectFlag } from "../subject_flag.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Parses `200` or `200rps` as operations per second. */
@@ -34,6 +35,7 @@ export const chaosRun = defineVerb({
   summary: "run an experiment: inject faults under load, and report what the clients observed",
   takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
+    subject: subjectFlag,
     virtual: { help: "simulate the cluster on a virtual clock, which is much faster; no container runs" },
     fullSimulation: { help: "with --virtual: simulate every apiserver, message and disk, which is slower" },
     out: { value: "<directory>", help: "write the report as HTML, JSON, JUnit and CSV", parse: path },
@@ -63,7 +65,10 @@ export const chaosRun = defineVerb({
         "seed of the first run's random choices (default: the file's seed, or 1; for a scenario, random and printed)",
       parse: parseWholeNumber,
     },
-    timers: { ...clusterOptions.timers, help: "timer profile of the temporary cluster" },
+    timers: {
+      ...clusterOptions.timers,
+      help: "timer profile of the temporary cluster; upstream for --subject kubernetes",
+    },
     timerOverrides: {
       ...clusterOptions.timerOverrides,
       help: "for control-plane, timers that differ from the profile's, e.g. leaseDuration=3s,renewDeadline=2s",
@@ -106,6 +111,7 @@ export const chaosRun = defineVerb({
   reports: { files: ["json", "report"] },
   flagGroups: {
     "Common": [
+      "subject",
       "virtual",
       "fullSimulation",
       "out",
@@ -163,14 +169,16 @@ export const chaosRun = defineVerb({
         rate: ifGiven("load", load) ?? controlPlaneLoad,
         forMs: ifGiven("for", forMs),
         hasTimers: sources.get("timers") === "flag",
+        ...given.subject === "kubernetes" && !sources.has("timers") && { timers: "upstream" },
       });
     }
     if (given.cases !== undefined) throw usageError("--cases is for the scenario control-plane");
     if (sources.get("timerOverrides") === "flag") {
       throw usageError("--timer-overrides is for the scenario control-plane");
     }
-    if (against === "kubernetes") {
-      throw usageError("--against kubernetes needs the scenario control-plane, or an experiment file", {
+    if (against === "kubernetes" || given.subject !== "sauropod") {
+      const flag = against === "kubernetes" ? "--against kubernetes" : `--subject ${given.subject}`;
+      throw usageError(`${flag} needs the scenario control-plane, or an experiment file`, {
         hint: "deno task cluster examples writes the scenarios as files, into examples/experiments/scenarios",
       });
     }

@@ -73,6 +73,12 @@ export async function syncTree(path: string): Promise<void> {
   await hostPlatform.disk.syncDirectory(path);
 }
 
+/** Waits until the file system of this path has written back all its dirty pages. Only Linux's `sync` can name one. */
+export async function syncFileSystem(path: string): Promise<void> {
+  if (Deno.build.os !== "linux") return;
+  await new Deno.Command("sync", { args: ["-f", path], stdin: "null", stdout: "null", stderr: "null" }).output();
+}
+
 /**
  * Replaces a file that only describes running processes. It is not synced, which saves milliseconds, so after a loss of
  * power it may be empty or old.

@@ -29,7 +29,11 @@ export class PacketFaults {
   #queues = new Map<string, QueueDelay>();
   #statements: readonly QueueStatement[] = queueStatements;
 
-  constructor(config: ClusterNetworkConfig, exemptions: Omit<PacketExemptions, "relay">, deps: PacketFaultDeps) {
+  constructor(
+    config: Pick<ClusterNetworkConfig, "clusterCidr" | "relay">,
+    exemptions: Omit<PacketExemptions, "relay">,
+    deps: PacketFaultDeps,
+  ) {
     const range = parseRange(config.clusterCidr);
     this.#table = nftTableNames(range).faults;
     this.#firstQueue = (range.address[1] ?? 0) * 2 * delayQueuesMax;

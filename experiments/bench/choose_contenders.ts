@@ -106,7 +106,7 @@ export async function contendersOf(
   if (contenders.length === 0) contenders.push({ name: "default", policy: "default" });
   if (options.against !== undefined) {
     const { kubernetesPrograms } = await import("./live/kubernetes.ts");
-    await (await import("../engine/subjects/kubernetes_programs.ts")).requirePrograms(kubernetesPrograms);
+    await (await import("../engine/kubernetes/programs.ts")).requirePrograms(kubernetesPrograms);
     contenders.push({ name: "kubernetes", isKubernetes: true });
   }
   const names = numberRepeats(contenders.map(({ name }) => name));

@@ -15,10 +15,11 @@ import { resultOf, type RunResult } from "./analysis/run_result.ts";
 import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
 import { defaultCluster, experimentError } from "./experiment_file/read.ts";
+import { allStepsOf } from "./experiment_file/steps.ts";
 import type { Experiment } from "./experiment_file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
 import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
-import { canRun, groupsOf, type PlannedRun, planRuns, type RunGroup } from "./plan/runs.ts";
+import { groupsOf, type PlannedRun, planRuns, type RunGroup, systemsOf, withTimersOf } from "./plan/runs.ts";
 import { sizeProblems } from "./plan/sizes.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
 import { appendEvidence, appendRun, beginDirectory, finishDirectory, requestLines } from "./report/directory.ts";
@@ -26,13 +27,17 @@ import { nemesisFileOf } from "./report/nemesis_file.ts";
 import { driveRun } from "./run/run.ts";
 import { runAllVirtually } from "./run/virtual_runs.ts";
 import { etcdSubject } from "./subjects/etcd.ts";
-import { kubernetesProblems, kubernetesSubject, requireKubernetesPrograms } from "./subjects/kubernetes.ts";
+import type { SubjectChoice } from "./subjects/choice.ts";
+import { kubernetesSubject } from "./subjects/kubernetes.ts";
+import { kubernetesProblems, requireKubernetesHost } from "./subjects/kubernetes_limits.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
 import type { Subject } from "./subjects/subject.ts";
 import { machinesSubject } from "./subjects/three_machines.ts";
 import { virtualProblems } from "./subjects/virtual.ts";
 
 export interface PipelineOptions {
+  /** The default is `sauropod`. */
+  readonly subject?: SubjectChoice | undefined;
   /** Runs in the simulator. */
   readonly virtual?: boolean | undefined;
   /** Runs the full simulation even where the abridged one would do. */
@@ -82,25 +87,21 @@ export async function runPipeline(
   };
   const tooLarge = sizeProblems(given);
   if (tooLarge.length > 0) throw experimentError(given.file, tooLarge);
+  const systems = systemsOf(options);
   const existing = await chooseExisting(given, options);
   const variants = await Promise.all(
     given.variants.map(async (each) =>
       existing === null
-        ? prepareVariant({ ...each, cluster: each.cluster ?? await defaultCluster() }, { isVirtual: !!options.virtual })
+        ? prepareVariant({ ...each, cluster: withTimersOf(options.subject, each.cluster ?? await defaultCluster()) }, {
+          isVirtual: !!options.virtual,
+        })
         : each
     ),
   );
   const experiment = { ...given, variants };
-  const wanted = groupsOf(experiment, [
-    options.virtual ? "virtual" : "live",
-    ...options.against ? [options.against] : [],
-  ]);
-  const groups = wanted.filter(canRun);
-  const notMeasured = wanted.flatMap((each) =>
-    canRun(each) || !each.variant.case ? [] : { variant: each.name, case: each.variant.case }
-  );
-  if (options.against !== undefined) await requireKubernetesPrograms();
+  const groups = groupsOf(experiment, systems);
   await requireSound(experiment, groups.filter(({ variant }) => variant.cluster !== null));
+  if (systems.includes("kubernetes")) await requireKubernetesHost(variants.flatMap(allStepsOf));
   const planned = planRuns(groups, experiment);
   const loadAverage = Math.round((loadavg()[0] ?? 0) * 10) / 10;
   const hasClients = variants.some(({ traffic }) => traffic.some(({ kind }) => kind === "pod"));
@@ -184,7 +185,6 @@ export async function runPipeline(
       interrupted,
       ...accepted.length > 0 && { accepted },
       assumptions: assumptionsOf(variants),
-      ...notMeasured.length > 0 && { notMeasured },
     };
     const report = reportOf(provenance, groups, finished);
     await save((out) => finishDirectory(out, report));
@@ -210,12 +210,12 @@ export async function runPipeline(
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */
 async function chooseExisting(
   { file, variants }: Experiment,
-  { virtual, against, name }: PipelineOptions,
+  { subject, virtual, against, name }: PipelineOptions,
 ): Promise<ClusterSpec | null> {
   const isDescribed = variants.every(({ cluster }) => cluster !== null);
   if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");
   if (against !== undefined && !isDescribed) throw usageError(`--against ${against} needs a cluster in ${file}`);
-  if (virtual) return null;
+  if (virtual || subject === "kubernetes") return null;
   requireUnix("A live experiment");
   if (isDescribed && name === undefined) return null;
   const spec = await readSpec(checkClusterName(name ?? "default"));
@@ -249,7 +249,7 @@ function liveSubjectOf(
   const platform = cliPlatform();
   if (cluster === null) return existingSubject(must(existing, "a variant has a cluster, or one exists"), platform);
   const expected = expectedCluster(cluster.request, system);
-  if (system === "kubernetes") return kubernetesSubject(expected, cluster, platform);
+  if (system === "kubernetes") return kubernetesSubject(expected, cluster, signal, platform);
   if (cluster.subject === "etcd") return etcdSubject(expected, platform);
   if (cluster.subject === "machines") return machinesSubject(expected, signal, platform);
   const own = cluster.given.includes("name") ? cluster.request.name : `chaos-${platform.random.uuid().slice(0, 8)}`;

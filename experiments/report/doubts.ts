@@ -6,11 +6,13 @@ import { closestSpelling, ValueError } from "../../base/values/mod.ts";
 import { ofInput } from "./doubt_rows/input.ts";
 import type { DoubtRow } from "./doubt_rows/row.ts";
 import { ofRuns } from "./doubt_rows/runs.ts";
+import { ofSubjects } from "./doubt_rows/subjects.ts";
 
 /** The table, under the headings of the manual's list. No two groups share a code. */
 export const doubtGroups = {
   "Manifests and dumps": ofInput,
   "Runs of an experiment": ofRuns,
+  "Kubernetes and your own cluster": ofSubjects,
 } as const;
 
 type KeysOfEach<Rows> = Rows extends unknown ? keyof Rows : never;

@@ -1,53 +1,14 @@
-/** A real etcd cluster on loopback, for tests, experiments and benchmarks. It needs `etcd` on the PATH. */
+/** A real etcd cluster on loopback, for tests. It needs `etcd` on the PATH. */
+import { etcdMembers, etcdVersion, spawnEtcd } from "../../platform/deno/peer_etcd.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
-import { findTool } from "../../platform/deno/test_tools.ts";
+
+export { etcdVersion };
 
 export interface RealEtcd {
   /** Each member's client address, as `tcp:127.0.0.1:port`. */
   readonly endpoints: readonly string[];
   readonly pids: readonly number[];
   stop(): Promise<void>;
-}
-
-export async function etcdVersion(): Promise<string | null> {
-  if (findTool("etcd") === null) return null;
-  const { stdout } = await new Deno.Command("etcd", { args: ["--version"], stderr: "null" }).output();
-  return /etcd Version: (\S+)/.exec(new TextDecoder().decode(stdout))?.[1] ?? "unknown";
-}
-
-export interface EtcdMember {
-  readonly name: string;
-  /** The member's client URL, `http://127.0.0.1:port`. */
-  readonly url: string;
-  readonly args: readonly string[];
-  /** Starts the member's process. After it exits, calling this again restarts it with the same data. */
-  spawn(): Deno.ChildProcess;
-}
-
-/** Configures a loopback cluster with its data under `directory`, and returns the members without starting them. */
-export function etcdMembers(count: number, directory: string, flags: readonly string[] = []): readonly EtcdMember[] {
-  const urls = freePorts(count * 2).map((port) => `http://127.0.0.1:${port}`);
-  const peers = urls.slice(count);
-  const cluster = peers.map((peer, i) => `etcd-${i}=${peer}`).join(",");
-  return urls.slice(0, count).map((url, i) => {
-    const args = [
-      `--name=etcd-${i}`,
-      `--data-dir=${directory}/etcd-${i}`,
-      `--listen-client-urls=${url}`,
-      `--advertise-client-urls=${url}`,
-      `--listen-peer-urls=${peers[i]}`,
-      `--initial-advertise-peer-urls=${peers[i]}`,
-      `--initial-cluster=${cluster}`,
-      "--initial-cluster-state=new",
-      ...flags,
-    ];
-    return { name: `etcd-${i}`, url, args, spawn: () => spawnEtcd(args) };
-  });
-}
-
-function spawnEtcd(args: readonly string[]): Deno.ChildProcess {
-  const silent = { stdin: "null", stdout: "null", stderr: "null" } as const;
-  return new Deno.Command("etcd", { args: ["--log-level=fatal", ...args], ...silent }).spawn();
 }
 
 export async function startEtcd(count: number): Promise<RealEtcd> {

@@ -5,7 +5,7 @@ import { callHttps, certificates, createDenoPlatform, postHttps, upgradeHttps } 
 import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { requestHeadMs } from "../../platform/limits.ts";
 import { createLocalStore } from "../../store/mod.ts";
-import { writeIdentities } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { writeIdentities } from "../../experiments/engine/kubernetes/identities.ts";
 import { startUpstream, type Upstream } from "../long/upstream.ts";
 import type { Target } from "./target.ts";
 import { featuresOf } from "../../api/versions/mod.ts";

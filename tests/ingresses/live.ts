@@ -3,7 +3,7 @@ import { podPorts } from "../../addons/ingress/limits.ts";
 import { startIngress } from "../../addons/ingress/mod.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import * as kinds from "../../api/resources.ts";
-import { KubernetesProgram } from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { KubernetesProgram } from "../../experiments/engine/kubernetes/programs.ts";
 import { createDenoPlatform, loadTlsStreams, selfSigned } from "../../platform/deno/mod.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import type { Upstream } from "../long/upstream.ts";

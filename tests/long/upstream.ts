@@ -3,12 +3,10 @@ import { resolve } from "node:path";
 import { createRestClient, createTransport, type RestClient } from "../../client/mod.ts";
 import { readKubeconfig } from "../../client/read_kubeconfig.ts";
 import { cliPlatform } from "../../cluster/mod.ts";
-import {
-  apiServerFlags,
-  isApiServerReady,
-  KubernetesProgram,
-  writeIdentities,
-} from "../../experiments/engine/subjects/kubernetes_programs.ts";
+import { apiServerFlags } from "../../experiments/engine/kubernetes/flags.ts";
+import { writeIdentities } from "../../experiments/engine/kubernetes/identities.ts";
+import { isApiServerReady } from "../../experiments/engine/kubernetes/launcher.ts";
+import { KubernetesProgram } from "../../experiments/engine/kubernetes/programs.ts";
 import { freePorts } from "../../platform/deno/peer_ports.ts";
 import { until } from "../../platform/deno/test_wait.ts";
 import { startEtcd } from "../../store/etcd/test_etcd.ts";

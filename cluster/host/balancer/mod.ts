@@ -6,4 +6,4 @@ export {
   type BackendPoolConfig,
   createBackendPool,
 } from "./backends.ts";
-export { bufferBytes } from "./balancer.ts";
+export { bufferBytes, startBalancer } from "./balancer.ts";

@@ -28,6 +28,8 @@ export interface ComponentState {
   readonly state: string;
   /** The component's own status, such as a member's term. */
   readonly detail?: string;
+  /** A member's term, if it has no such status. */
+  readonly term?: number | undefined;
 }
 
 /** A cluster as the faults see it. Only pods and label selectors need its API. */

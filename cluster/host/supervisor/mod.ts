@@ -1,7 +1,7 @@
 /** The supervisor, which starts and restarts components, and the clients of its sockets. */
 export { hasAbsoluteSocketPath, queryComponent, withSocketPath, withWorkingDirectory } from "./component_socket.ts";
 export { type ComponentStatus, type ControlRequest, type ControlResponse, sendControlRequest } from "./control.ts";
-export type { NodeControl } from "./fault_enforcer.ts";
+export { type NodeControl, ProcessFaultEnforcer } from "./fault_enforcer.ts";
 export { type InheritedProcess, writeHandover, writeHandoverFile } from "./handover.ts";
 export {
   findSuspendedBackup,

@@ -34,6 +34,8 @@ export interface InstanceHost {
   end(instances: readonly Instance[], graceMs?: number): Promise<void>;
   /** Ends instances at once, and resolves when the pool knows that they have exited. */
   kill(instances: readonly Instance[], withoutPower: ReadonlySet<string>): Promise<void>;
+  /** The least time between an exit and the restart. */
+  readonly leastRestartDelayMs?: number;
   /** Called when the set of running processes has changed. */
   onChange?(): void;
   /** Called when a store member exits because it was removed from the store. It is not restarted. */
@@ -182,7 +184,7 @@ export class InstancePool {
       ranMs: Math.round(decision.ranMs),
       delayMs: decision.delayMs,
     });
-    timers.schedule(decision.delayMs, () => {
+    timers.schedule(Math.max(decision.delayMs, this.#host.leastRestartDelayMs ?? 0), () => {
       if (needsRestart(state)) this.#launch(state);
     });
   }

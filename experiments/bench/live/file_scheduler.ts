@@ -3,7 +3,7 @@ import { encodeYaml } from "../../../api/codec/yaml.ts";
 import { createTransport, type Transport } from "../../../client/mod.ts";
 import { createAuthority } from "../../../cluster/host/authority/mod.ts";
 import { freePorts } from "../../../platform/deno/peer_ports.ts";
-import { runIfKilled } from "../../engine/subjects/live.ts";
+import { runIfKilled } from "../../engine/run_if_killed.ts";
 import { writeFiles } from "../../report/output_files.ts";
 import { type BenchWorkload, nodesOfWorkload, podListsOf } from "../input/workload.ts";
 import { installationOf } from "../scheduler_file/installation.ts";

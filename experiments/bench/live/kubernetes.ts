@@ -1,22 +1,14 @@
 /** Runs etcd, kube-apiserver and kube-scheduler for a benchmark, with the same client as Sauropod gets. */
 import { featuresOf, kubernetesVersions } from "../../../api/versions/mod.ts";
-import { createRestClient, createTransport } from "../../../client/mod.ts";
-import { readKubeconfig } from "../../../client/read_kubeconfig.ts";
-import { poll } from "../../../platform/async/mod.ts";
-import { freePorts } from "../../../platform/deno/peer_ports.ts";
+import { createTransport } from "../../../client/mod.ts";
+import type { Instance } from "../../../cluster/model/mod.ts";
+import { CliError } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { etcdMembers } from "../../../store/etcd/test_etcd.ts";
+import { loopbackHosts } from "../../engine/kubernetes/hosts.ts";
+import { launchKubernetes, makeProgramDirectory } from "../../engine/kubernetes/launcher.ts";
+import type { ProgramKind } from "../../engine/kubernetes/programs.ts";
 import { cpuSeconds } from "../../engine/measurement/cpu_time.ts";
-import {
-  apiServerFlags,
-  isApiServerReady,
-  type KubernetesProgram,
-  startBoundToThisProcess,
-  writeIdentities,
-} from "../../engine/subjects/kubernetes_programs.ts";
-import { runIfKilled } from "../../engine/subjects/live.ts";
-import { benchUserAgent } from "../analysis/pod_paths.ts";
-import type { MeasuredCluster } from "./measure.ts";
+import { benchClient, type MeasuredCluster } from "./measure.ts";
 import { WorkloadError } from "./object_factory.ts";
 
 export interface KubernetesOptions {
@@ -30,76 +22,71 @@ export interface KubernetesOptions {
 
 export interface KubernetesCluster extends MeasuredCluster, AsyncDisposable {
   readonly gitVersion: string;
+  readonly etcdVersion: string;
   /** Aborts, with the end of its log, if a program ends by itself. */
   readonly ended: AbortSignal;
 }
 
 export const kubernetesPrograms = ["etcd", "kube-apiserver", "kube-scheduler"] as const;
 
-const startTimeoutMs = 180_000;
-/** These are the limits of scheduler_perf. With its defaults, kube-scheduler binds 50 pods a second. */
-const clientFlags = ["--kubeconfig=kubeconfig", "--kube-api-qps=5000", "--kube-api-burst=5000"];
+/** These are the identity and the limits of scheduler_perf. With its defaults, kube-scheduler binds 50 pods a second. */
+const clientFlags = ["--kubeconfig=kubeconfig", "--kube-api-qps=5000", "--kube-api-burst=5000", "--leader-elect=false"];
+
+function instanceOf(kind: ProgramKind, number = 0): Instance {
+  const name = kind === "store" ? `${kind}-${number}` : kind;
+  return { name, kind, number, worker: null, address: "", peerAddress: null, metricsUrl: null };
+}
 
 /** @throws WorkloadError if it does not start */
 export async function startKubernetes(options: KubernetesOptions, platform: Platform): Promise<KubernetesCluster> {
   await using stack = new AsyncDisposableStack();
-  const directory = await Deno.makeTempDir({ prefix: "sauropod-kubernetes-" });
-  stack.use(runIfKilled({ program: "rm", args: ["-rf", directory] }));
-  stack.defer(() => Deno.remove(directory, { recursive: true }));
-  const programs = new Map<string, KubernetesProgram>();
   const ended = new AbortController();
-  function start(name: string, file: string, args: readonly string[]): void {
-    const program = stack.use(startBoundToThisProcess(file, args, directory));
-    programs.set(name, program);
-    void program.ended.then(() =>
-      ended.abort(new WorkloadError(`${file} has ended: ${program.stderrTail.trim().split("\n").at(-1)}`))
-    );
-  }
-
-  const members = etcdMembers(options.etcdMembers, directory);
-  for (const [i, { args }] of members.entries()) start(`store-${i}`, "etcd", args);
-  const [port = 0] = freePorts(1);
-  const access = readKubeconfig(await Deno.readTextFile(await writeIdentities(directory, port)));
-  const gates = options.featureGates?.map((gate) => `--feature-gates=${gate.includes("=") ? gate : `${gate}=true`}`) ??
-    [];
-  start("apiserver", "kube-apiserver", [
-    ...apiServerFlags(port, members.map(({ url }) => url)),
-    "--disable-admission-plugins=TaintNodesByCondition",
-    ...gates,
-  ]);
+  const gates = (options.featureGates ?? []).map((gate) =>
+    `--feature-gates=${gate.includes("=") ? gate : `${gate}=true`}`
+  );
+  const launching = launchKubernetes({
+    instances: [
+      ...Array.from({ length: options.etcdMembers }, (_, number) => instanceOf("store", number)),
+      instanceOf("apiserver"),
+      instanceOf("scheduler"),
+      ...options.hasControllers ? [instanceOf("controller-manager")] : [],
+    ],
+    directory: stack.use(await makeProgramDirectory()).path,
+    hosts: loopbackHosts(),
+    flags: {
+      "kube-apiserver": ["--disable-admission-plugins=TaintNodesByCondition", ...gates],
+      "kube-scheduler": [...clientFlags, ...gates],
+      "kube-controller-manager": [
+        ...clientFlags,
+        ...gates,
+        "--use-service-account-credentials=false",
+        // The nodes have no kubelets, and send no heartbeats.
+        "--controllers=*,-node-lifecycle-controller",
+      ],
+    },
+    signal: options.signal,
+    onEnded: (why) => ended.abort(new WorkloadError(why)),
+  }, platform);
+  const { access: { url, tls }, pool, etcdVersion } = stack.use(
+    await launching.catch((error) => {
+      throw error instanceof CliError ? new WorkloadError(error.message) : error;
+    }),
+  );
   const transport = stack.adopt(
-    createTransport({ ...access, remote: false, http2: "only" }, platform),
+    createTransport({ endpoints: [url], tls, http2: "only" }, platform),
     ({ close }) => close(),
   );
-  const isReady = await poll(
-    platform,
-    { timeoutMs: startTimeoutMs, intervalMs: 200 },
-    async () =>
-      ended.signal.aborted || options.signal?.aborted ||
-      await isApiServerReady(transport),
-  );
-  ended.signal.throwIfAborted();
-  if (!isReady || options.signal?.aborted) throw new WorkloadError("kube-apiserver did not become ready");
-
-  const common = [...clientFlags, "--secure-port=0", "--leader-elect=false", ...gates];
-  start("scheduler", "kube-scheduler", common);
-  if (options.hasControllers) {
-    start("controller-manager", "kube-controller-manager", [
-      ...common,
-      ...["--root-ca-file=ca.crt", "--service-account-private-key-file=sa.key"],
-      // The nodes have no kubelets, and send no heartbeats.
-      ...["--flex-volume-plugin-dir=flex-volumes", "--controllers=*,-node-lifecycle-controller"],
-    ]);
-  }
   const { major, minor, gitVersion } = await (await transport("/version", { method: "GET", headers: {} })).json();
   const kubernetesVersion = kubernetesVersions.find((each) => each === `${major}.${parseInt(minor)}`);
+  const pids = pool.statuses().flatMap(({ name, pid }) => pid === null ? [] : [[name, pid] as const]);
   const running = stack.move();
   return {
     platform,
-    client: createRestClient(transport, { encoding: "json", unmanaged: true, userAgent: benchUserAgent }),
+    client: benchClient(transport),
     features: featuresOf({ kubernetesVersion }),
-    cpuSeconds: () => new Map(programs.entries().map(([name, { pid }]) => [name, cpuSeconds(pid)])),
+    cpuSeconds: () => new Map(pids.map(([name, pid]) => [name, cpuSeconds(pid)])),
     gitVersion,
+    etcdVersion,
     ended: ended.signal,
     [Symbol.asyncDispose]: () => running.disposeAsync(),
   };

@@ -1,8 +1,9 @@
 /** Measures one workload on a running cluster. Every live scheduling benchmark goes through this function. */
 import type { Features } from "../../../api/versions/mod.ts";
-import type { RestClient, Transport } from "../../../client/mod.ts";
+import { createRestClient, type RestClient, type Transport } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
-import { addPaths } from "../analysis/pod_paths.ts";
+import type { ApiAccess } from "../../engine/subjects/subject.ts";
+import { addPaths, benchUserAgent } from "../analysis/pod_paths.ts";
 import type { BenchWorkload } from "../input/workload.ts";
 import type { CpuUse, SchedulerSteps } from "../report/latency_types.ts";
 import { CpuMeter, totalOf } from "./cpu_meter.ts";
@@ -17,8 +18,7 @@ import { type LiveRecording, type LiveTarget, WorkloadRun } from "./workload_run
 export { totalOf };
 
 /** Any Kubernetes API that has a scheduler. */
-export interface MeasuredCluster {
-  readonly client: RestClient;
+export interface MeasuredCluster extends Pick<ApiAccess, "client"> {
   readonly platform: LiveTarget["platform"];
   /** Defaults to those of the default version. */
   readonly features?: Features | undefined;
@@ -30,6 +30,11 @@ export interface MeasuredCluster {
   readonly schedulerMetrics?: Transport | undefined;
   /** Returns the CPU seconds of each process so far, by its name. It is absent if the processes are somebody else's. */
   readonly cpuSeconds?: (() => ReadonlyMap<string, number>) | undefined;
+}
+
+/** Returns the generator's client. It asks every subject for the same, and so for no extension of Sauropod's. */
+export function benchClient(transport: Transport): RestClient {
+  return createRestClient(transport, { encoding: "json", userAgent: benchUserAgent });
 }
 
 export interface MeasureOptions

@@ -1,6 +1,6 @@
 /** Starts the temporary cluster of a live run. Its nodes will have no kubelets. */
 import { featuresOf } from "../../../api/versions/mod.ts";
-import { createRestClient, createTransport } from "../../../client/mod.ts";
+import { createTransport } from "../../../client/mod.ts";
 import { clusterPaths, dataDirectory } from "../../../cluster/directory/mod.ts";
 import { adminTls } from "../../../cluster/host/access/mod.ts";
 import { processNamesOf } from "../../../cluster/host/supervisor/mod.ts";
@@ -10,10 +10,9 @@ import { resolveVersionSettings } from "../../../cluster/options/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cpuSeconds } from "../../engine/measurement/cpu_time.ts";
 import { temporaryCluster } from "../../engine/subjects/live.ts";
-import { benchUserAgent } from "../analysis/pod_paths.ts";
 import { type Contender, hasBuiltInScheduler, profilesFor } from "../contenders.ts";
 import { type BenchWorkload, canServePodGroups, featureGatesFor } from "../input/workload.ts";
-import type { MeasuredCluster } from "./measure.ts";
+import { benchClient, type MeasuredCluster } from "./measure.ts";
 
 export interface ClusterOptions {
   readonly controlPlanes?: number | undefined;
@@ -88,7 +87,7 @@ export async function startOwnCluster(
   const connect = (endpoints: readonly string[]) =>
     stack.adopt(createTransport({ endpoints, tls: adminTls(spec), http2: "only" }, platform), ({ close }) => close());
   const urls = apiServerUrls(spec);
-  const client = createRestClient(connect(urls), { encoding: "json", unmanaged: true, userAgent: benchUserAgent });
+  const client = benchClient(connect(urls));
   const apiServers = urls.map((url) => connect([url]));
   const components = (await queryStatus(spec.name, platform))?.components ?? [];
   const names = processNamesOf(components);

@@ -1,7 +1,7 @@
 /** Runs a program of somebody's scheduler as a shell command, which finds the cluster through `KUBECONFIG`. */
 import process from "node:process";
 import type { Platform } from "../../../platform/mod.ts";
-import { runIfKilled } from "../../engine/subjects/live.ts";
+import { runIfKilled } from "../../engine/run_if_killed.ts";
 import * as limits from "../limits.ts";
 import { markerDescriptor, ProcessTree } from "./process_tree.ts";
 

@@ -128,7 +128,11 @@ export async function runLive(
   }
 }
 
-function kubernetesNote({ name }: Contender, { gitVersion }: KubernetesCluster, etcdMembers: number): string {
-  const etcd = etcdMembers === 1 ? "etcd" : `${etcdMembers} members of etcd`;
+function kubernetesNote(
+  { name }: Contender,
+  { gitVersion, etcdVersion }: KubernetesCluster,
+  etcdMembers: number,
+): string {
+  const etcd = `${etcdMembers === 1 ? "" : `${etcdMembers} members of `}etcd ${etcdVersion}`;
   return `${name} is ${gitVersion}: ${etcd}, one kube-apiserver and one kube-scheduler with its default profile. Its apiserver does not time the path.`;
 }

@@ -10,7 +10,7 @@ import {
   supportedOnly,
 } from "../../report/statistics.ts";
 import { checksRegisters, withProbes } from "../experiment_file/traffic.ts";
-import type { Expectations, FailureCase, Traffic } from "../experiment_file/types.ts";
+import type { Expectations, Traffic } from "../experiment_file/types.ts";
 import type { RunGroup } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
 import { notesOf } from "./notes.ts";
@@ -32,8 +32,6 @@ export interface Provenance {
   readonly accepted?: readonly DoubtCode[];
   /** Every stand-in, omission and ignored field of the input. */
   readonly assumptions: readonly Assumption[];
-  /** The cases of the scenario `control-plane` that cannot be run on Kubernetes. */
-  readonly notMeasured?: readonly { readonly variant: string; readonly case: FailureCase }[];
 }
 
 export interface TrafficSummary {

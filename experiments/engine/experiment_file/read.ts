@@ -42,6 +42,7 @@ import {
   readFields,
   subjectFields,
 } from "./fields.ts";
+import { readKubernetesFlags } from "./kubernetes_flags.ts";
 import { takeManifestOptions } from "./manifest_options.ts";
 import { withFiles } from "./named_files.ts";
 import { readPlaces } from "./places.ts";
@@ -294,6 +295,9 @@ class FileReader {
     const placeTree = entries.get("place");
     entries.delete("place");
     const places = placeTree && readPlaces(builder, placeTree);
+    const flagsTree = entries.get("kubernetesFlags");
+    entries.delete("kubernetesFlags");
+    const kubernetesFlags = flagsTree && readKubernetesFlags(builder, flagsTree);
     const manifestOptions = takeManifestOptions(builder, entries, this.#flags);
     const tree = given.kind === "mapping" ? { ...given, entries } : given;
     const from = fromTree && builder.value(fromTree, (text) => builder.pathOf(text));
@@ -339,6 +343,7 @@ class FileReader {
       objects: input?.objects ?? [],
       manifestOptions,
       ...from !== undefined && { from, missingPods: missingPodsOf(dump ?? {}) },
+      ...kubernetesFlags !== undefined && { kubernetesFlags },
       ...places !== undefined && { places },
       restored: dump?.objects ?? [],
       assumptions: [...dump?.assumptions ?? [], ...input?.assumptions ?? []],

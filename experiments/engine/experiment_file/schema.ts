@@ -6,6 +6,7 @@ import { doubtCodes } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import { clientPodFields, commandFields } from "./commands.ts";
 import { containerFields, expectFields, experimentFormat, subjectFields, trafficFields } from "./fields.ts";
+import { reservedFlags } from "./kubernetes_flags.ts";
 import { clusterFields } from "./read.ts";
 import { nemesisFaults, stepFields } from "./steps.ts";
 
@@ -99,6 +100,12 @@ export function experimentJsonSchema(): Schema {
           },
           releaseName: { description: "the name of the charts' release", type: "string" },
           recursive: { description: "whether directories are read with their subdirectories", type: "boolean" },
+          kubernetesFlags: {
+            description: "flags for the programs of the subject kubernetes",
+            type: "object",
+            propertyNames: { enum: Object.keys(reservedFlags) },
+            additionalProperties: { type: ["array", "string"], items: { type: "string" } },
+          },
           place: {
             description: "workloads, each with the node or zone on which it starts",
             type: "object",

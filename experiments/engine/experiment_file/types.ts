@@ -6,6 +6,7 @@ import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import type { Input, ManifestOptions } from "../../input/types.ts";
 import type { Assumption } from "../../objects/assumption.ts";
 import type { DoubtCode } from "../../report/doubts.ts";
+import type { ProgramFlags } from "../kubernetes/flags.ts";
 
 export interface Experiment {
   readonly file: string;
@@ -61,6 +62,8 @@ export interface ClusterDescription {
   readonly missingPods?: readonly string[];
   readonly assumptions: readonly Assumption[];
   readonly places?: readonly Place[];
+  /** Only the subject `kubernetes` uses them. */
+  readonly kubernetesFlags?: ProgramFlags;
   /** The pods without a controller for which a run waits. */
   readonly barePods?: readonly ObjectName[];
 }

@@ -3,6 +3,7 @@ import { parseTime } from "../../../api/time.ts";
 import type { LeaseObject } from "../../../client/mod.ts";
 import type { ComponentState } from "../../../cluster/host/faults/mod.ts";
 import { type ClusterTimers, components, type Instance, parseMemberDetail } from "../../../cluster/model/mod.ts";
+import { holderNameOf } from "../../objects/leases.ts";
 import { objectText } from "../../objects/objects.ts";
 import type { Doubt } from "../../report/doubts.ts";
 import * as causes from "../analysis/causes.ts";
@@ -73,11 +74,11 @@ export class ControlPlaneLog {
 
   observe(states: readonly ComponentState[]): void {
     const atMs = this.#subject.platform.clock.monotonic();
-    for (const { name, state, role, detail = "" } of states) {
+    for (const { name, state, role, detail = "", term: given } of states) {
       const kind = this.#instances.find((each) => each.name === name)?.kind;
       // A paused process cannot say anything new.
       if (kind === undefined || state === "paused") continue;
-      const term = parseMemberDetail(detail)?.term;
+      const term = given ?? parseMemberDetail(detail)?.term;
       const isLeader = role === "leader";
       const own = kind === "store"
         ? role || "follower"
@@ -97,10 +98,11 @@ export class ControlPlaneLog {
   /** The Lease's own times count, because the run may see it late, through an apiserver that hangs. */
   #leaseChanged(old: Readonly<LeaseObject> | undefined, { metadata, spec = {} }: Readonly<LeaseObject>): void {
     const kind = laneKinds.find((each) => components[each].leases?.includes(metadata?.name ?? ""));
-    const { holderIdentity: holder = "", leaseTransitions: term = 0, acquireTime = "" } = spec;
+    const { holderIdentity = "", leaseTransitions: term = 0, acquireTime = "" } = spec;
+    const holder = holderNameOf(holderIdentity);
     if (kind === undefined || metadata?.namespace !== "kube-system" || holder === "") return;
     if (old === undefined) return void this.#firstHolders.set(kind, { holder, term });
-    if (holder === old.spec?.holderIdentity && acquireTime === old.spec.acquireTime) return;
+    if (holderIdentity === old.spec?.holderIdentity && acquireTime === old.spec.acquireTime) return;
     const { clock } = this.#subject.platform;
     const wallMs = Math.min(clock.now(), parseTime(acquireTime) ?? Infinity);
     const waitedMs = wallMs - (parseTime(old.spec?.renewTime ?? "") ?? wallMs);
@@ -202,7 +204,7 @@ export class ControlPlaneLog {
     return this.#instances.filter((each) => each.kind === kind).map(({ name }) => name);
   }
 
-  /** Returns the roles that the Leases give. Those of Kubernetes name no process, which tells its role by itself. */
+  /** Returns the roles that the Leases give. */
   #holders(elections: readonly LeaseElection[]): { atMs: number; name: string; role: string; term?: number }[] {
     const first = [...this.#firstHolders].map(([kind, { holder, term }]) => ({ atMs: -Infinity, kind, holder, term }));
     const later = elections.map(({ atMs, kind, term, evidence: { holder } }) => ({ atMs, kind, holder, term }));

@@ -28,11 +28,11 @@ import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../experiment_fi
 import { probesControlPlane } from "../experiment_file/traffic.ts";
 import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
-import { restartedNames } from "../steps/rolling_restart.ts";
-import { requireKubernetesFault } from "../subjects/kubernetes.ts";
+import { requireKubernetesFault } from "../subjects/kubernetes_limits.ts";
 import { withSimulatedPods } from "../subjects/virtual.ts";
 import { checkCommand, checkFoundTargets, checkSender, wordsOf } from "./check_commands.ts";
 import { chooseComponents } from "./component_targets.ts";
+import { restartedNames } from "./restart_targets.ts";
 
 /** Returns the cluster that a request will most likely become. It has no objects. */
 export function expectedCluster(request: UpRequest, system: System): Pick<FaultableCluster, "spec" | "instances"> {
@@ -194,13 +194,14 @@ async function checkStep(given: Step, variant: Variant, cluster: FaultableCluste
     if (resource === "nodes") await resolveTargets(`node/${name}`, cluster, { namespace, kindMeans: "all" });
     else if (!["pods", "replicasets", "other"].includes(resource)) requireObject(variant, resource, namespace, name);
   }
-  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request);
-  if (
-    placed.length > 0 || targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec))
-  ) return;
-  if (step.kind === "fault" && !step.terminates) {
-    const faults = await planFaults(step.request, "", cluster);
-    if (system !== "live" && faults.some(({ targets, links }) => targets[0] === "balancer" && links === undefined)) {
+  const needsObjects = placed.length > 0 ||
+    targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec));
+  const isPlanned = step.kind === "fault" && !step.terminates && !needsObjects;
+  const faults = isPlanned ? await planFaults(step.request, "", cluster) : null;
+  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request, faults);
+  if (needsObjects) return;
+  if (faults !== null) {
+    if (system === "virtual" && faults.some(({ targets, links }) => targets[0] === "balancer" && links === undefined)) {
       throw usageError("only a live cluster has a balancer");
     }
   } else if (targets[0] !== undefined) {

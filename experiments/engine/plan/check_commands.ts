@@ -11,10 +11,7 @@ export function isSentByPod(traffic: Traffic): boolean {
 }
 
 function requireLive(what: string, system: System): void {
-  if (system === "live") return;
-  throw usageError(`${what} needs a live cluster of Sauropod's`, {
-    hint: `leave out ${system === "virtual" ? "--virtual" : "--against"}`,
-  });
+  if (system === "virtual") throw usageError(`${what} needs a live cluster`, { hint: "leave out --virtual" });
 }
 
 function requireContainers(what: string, spec: ClusterSpec, system: System): void {

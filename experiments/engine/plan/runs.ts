@@ -1,5 +1,7 @@
-import type { Experiment, Variant } from "../experiment_file/types.ts";
+import { usageError } from "../../../cluster/system/portable.ts";
+import type { ClusterDescription, Experiment, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
+import type { SubjectChoice } from "../subjects/choice.ts";
 
 /** A variant on one system. A report has a column for each. */
 export interface RunGroup {
@@ -15,6 +17,27 @@ export interface PlannedRun {
   readonly seed: number;
 }
 
+interface SystemFlags {
+  readonly subject?: SubjectChoice | undefined;
+  readonly virtual?: boolean | undefined;
+  readonly against?: "kubernetes" | undefined;
+  readonly name?: string | undefined;
+}
+
+/** Returns the systems on which each variant runs. @throws CliError if the flags contradict each other */
+export function systemsOf({ subject = "sauropod", virtual, against, name }: SystemFlags): System[] {
+  if (subject === "sauropod") return [virtual ? "virtual" : "live", ...against ? [against] : []];
+  const stray = virtual ? "--virtual" : against ? "--against" : name !== undefined ? "--name" : null;
+  if (stray !== null) throw usageError(`${stray} is for the subject sauropod: leave it out, or --subject ${subject}`);
+  return [subject];
+}
+
+/** Kubernetes by itself keeps its own timers, unless the file chooses a profile. */
+export function withTimersOf(subject: SubjectChoice | undefined, cluster: ClusterDescription): ClusterDescription {
+  if (subject !== "kubernetes" || cluster.given.includes("timers")) return cluster;
+  return { ...cluster, request: { ...cluster.request, timers: "upstream" } };
+}
+
 export function groupsOf({ variants }: Experiment, systems: readonly System[]): RunGroup[] {
   return variants.flatMap((variant) =>
     systems.map((system) => {
@@ -22,11 +45,6 @@ export function groupsOf({ variants }: Experiment, systems: readonly System[]): 
       return { name: [label, variant.name].filter((part) => part !== "").join(", "), variant, system };
     })
   );
-}
-
-/** Kubernetes's programs share one loopback, on which nothing can come between them. */
-export function canRun({ variant, system }: RunGroup): boolean {
-  return system !== "kubernetes" || variant.case?.fault !== "partition";
 }
 
 /** Interleaves the groups, so that a change in the machine's load meets them all. One repetition's runs share a seed. */

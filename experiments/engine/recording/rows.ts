@@ -166,6 +166,8 @@ export interface Setup {
   /** `simulated`, or the container runtime. */
   readonly runtime: string;
   readonly kubernetesVersion: string;
+  /** Only the subject `kubernetes` has it. */
+  readonly etcdVersion?: string;
   readonly timerProfile: TimerProfile;
   readonly timersMs: Readonly<Record<TimerName, number>>;
   readonly hasSchedulerConfig: boolean;

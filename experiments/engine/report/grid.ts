@@ -27,14 +27,15 @@ export interface GridRow {
   readonly isPeer: boolean;
   /** Whether it only adds the longest times to the row above, which has the checks. */
   readonly isWorst?: true;
-  readonly checks: "ok" | "FAILED" | "harmed" | "unsure" | "not measured";
+  readonly checks: "ok" | "FAILED" | "harmed" | "unsure";
 }
 
 export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
   return runs.some((run) => run.availability !== undefined || run.case !== undefined);
 }
 
-export function gridOf({ runs, notMeasured = [], expectations, interrupted }: ExperimentReport): GridRow[] {
+export function gridOf({ runs, expectations, interrupted }: ExperimentReport): GridRow[] {
+  const hasSauropod = runs.some(({ setup }) => setup.system !== "kubernetes");
   return [...Map.groupBy(runs, ({ variant }) => variant)].flatMap(([variant, own]) => {
     const withFigures = own.filter(hasFigures);
     // The run that an interruption cut short must not stand for those that were completed.
@@ -52,7 +53,7 @@ export function gridOf({ runs, notMeasured = [], expectations, interrupted }: Ex
     const isUnsure = own.some(hasInconclusiveChecks) || verdicts.includes("inconclusive");
     const cellOf = (probe: ProbeName) => summaryOf(measured.flatMap(({ availability }) => availability?.[probe] ?? []));
     const failure = own[0]?.case;
-    const isPeer = failure !== undefined && own[0]?.setup.system === "kubernetes";
+    const isPeer = failure !== undefined && hasSauropod && own[0]?.setup.system === "kubernetes";
     const row: GridRow = {
       variant,
       label: isPeer ? peerLabel : failure === undefined ? variant || "this run" : `${failure.target} ${failure.fault}`,
@@ -61,21 +62,7 @@ export function gridOf({ runs, notMeasured = [], expectations, interrupted }: Ex
       isPeer,
       checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : isUnsure ? "unsure" : "ok",
     };
-    const skipped = notMeasured.filter((each) =>
-      each.case.target === failure?.target && each.case.fault === failure.fault
-    );
-    return [
-      row,
-      ...worstRow(row, sorted),
-      ...skipped.map(({ variant }): GridRow => ({
-        variant,
-        label: peerLabel,
-        run: undefined,
-        cells: null,
-        isPeer: true,
-        checks: "not measured",
-      })),
-    ];
+    return [row, ...worstRow(row, sorted)];
   });
 }
 

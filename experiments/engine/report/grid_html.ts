@@ -25,8 +25,8 @@ export function gridHtml(rows: readonly GridRow[], report: ExperimentReport): st
         return cellHtml(cells[probe], probe, isOfRun ? run : undefined, longestMs);
       }).join("");
     const harm = run?.bystanders === undefined ? "" : harmText(run.bystanders);
-    const kind = { ok: "good", FAILED: "bad", harmed: "unsure", unsure: "unsure", "not measured": "" }[checks];
-    const checked = checks === "not measured" || isWorst ? "" : checks === "harmed" ? harm : checks;
+    const kind = { ok: "good", FAILED: "bad", harmed: "unsure", unsure: "unsure" }[checks];
+    const checked = isWorst ? "" : checks === "harmed" ? harm : checks;
     return `<tr><td>${linked(label, run)}</td>${figures}<td class="${kind}">${escapeHtml(checked)}</td></tr>`;
   });
   return `<div class="wide"><table class="grid"><tr>${head}</tr>${body.join("")}</table></div>` +

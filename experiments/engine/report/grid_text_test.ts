@@ -57,16 +57,11 @@ Deno.test("a run that was stopped has figures only if a fault had begun and ende
   }
 });
 
-Deno.test("a case that Kubernetes cannot run stands below the same case on Sauropod", () => {
-  const partition = { target: "a", fault: "partition" } as const;
-  const runs = [partition, { ...partition, target: "b" }, { ...partition, fault: "kill" } as const]
-    .map((each, i) => runDownFor(0, { variant: `${i}`, case: each }));
-  equal(rowsOf(runs, { notMeasured: [{ variant: "peer", case: partition }] }), [
-    "a partition 0 0 0 0 0 ok",
-    "on Kubernetes not measured",
-    "b partition 0 0 0 0 0 ok",
-    "a kill 0 0 0 0 0 ok",
-  ]);
+Deno.test("a case on Kubernetes stands below the same case on Sauropod, and has its own name if it is alone", () => {
+  const own = runDownFor(0, { variant: "a", case: { target: "a", fault: "partition" } });
+  const peer = { ...own, variant: "b", setup: { ...own.setup, system: "kubernetes" as const } };
+  equal(rowsOf([own, peer]), ["a partition 0 0 0 0 0 ok", "on Kubernetes 0 0 0 0 0 ok"]);
+  equal(rowsOf([peer]), ["a partition 0 0 0 0 0 ok"]);
 });
 
 Deno.test("the reasons of outages are listed once each, the longest first, up to forty", () => {

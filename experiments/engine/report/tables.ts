@@ -19,6 +19,7 @@ export function setupText(
   const changed = timerNames.filter((name) => timersMs[name] !== readTimer(timersOf(timerProfile), name));
   return [
     ...rest.system === "kubernetes" ? [`Kubernetes ${rest.kubernetesVersion}`] : [],
+    ...rest.etcdVersion === undefined ? [] : [`etcd ${rest.etcdVersion}`],
     ...rest.subject === undefined
       ? [counted(controlPlanes, "control plane"), `${counted(workers, "worker")} (${runtime})`]
       : [rest.subject],

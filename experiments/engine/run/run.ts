@@ -272,6 +272,7 @@ class Run {
           code: "timers-too-short",
           text: `The timer ${warning}.`,
         })),
+        ...this.#subject.doubts ?? [],
         ...caveats,
         ...this.#caveats,
         ...this.#commands.caveats,
@@ -718,7 +719,7 @@ class Run {
   }
 
   #setup(): Setup {
-    const { system, title, isShared, dial, cluster: { spec } } = this.#subject;
+    const { system, title, isShared, dial, etcdVersion, cluster: { spec } } = this.#subject;
     const timers = timerNames.map((name) => [name, readTimer(this.#timers, name)]);
     return {
       system,
@@ -730,6 +731,7 @@ class Run {
       zones: spec.zones ?? 0,
       runtime: dial === null || runtimeOf(spec).images === "none" ? "simulated" : spec.runtime,
       kubernetesVersion: spec.kubernetesVersion ?? defaultKubernetesVersion,
+      ...etcdVersion !== undefined && { etcdVersion },
       timerProfile: spec.timers,
       timersMs: Object.fromEntries(timers),
       hasSchedulerConfig: spec.schedulerProfiles !== undefined,

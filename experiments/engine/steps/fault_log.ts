@@ -11,6 +11,7 @@ import {
 } from "../../../cluster/host/faults/mod.ts";
 import { components, type Instance, timersOf } from "../../../cluster/model/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
+import { holderNameOf } from "../../objects/leases.ts";
 import { ofStoreElection } from "../analysis/causes.ts";
 import type { FaultSpan } from "../analysis/lanes.ts";
 import { leaderPollMs, recoveryMaxMs } from "../clients/limits.ts";
@@ -247,8 +248,10 @@ export class FaultLog {
   #holderOf({ kind }: Instance, sinceWallMs = 0): string | undefined {
     const leases = (components[kind].leases ?? []).map((name) => this.#view.leases.get(`kube-system/${name}`)?.spec);
     const isRenewed = (renewTime = "") => (parseTime(renewTime) ?? 0) > sinceWallMs;
-    const isOwn = (holder?: string) => this.#subject.cluster.instances.some(({ name }) => name === holder);
-    return leases.find((lease) => isOwn(lease?.holderIdentity) && isRenewed(lease?.renewTime))?.holderIdentity;
+    const holders = leases.filter((lease) => isRenewed(lease?.renewTime)).map((lease) =>
+      holderNameOf(lease?.holderIdentity ?? "")
+    );
+    return holders.find((holder) => this.#subject.cluster.instances.some(({ name }) => name === holder));
   }
 }
 

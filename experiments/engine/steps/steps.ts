@@ -37,6 +37,7 @@ import { type ClusterView, isClientPod } from "../observers/cluster_view.ts";
 import { awaitRecovery, exitDetectionMs } from "../observers/recovery.ts";
 import type { Timeline } from "../observers/timeline.ts";
 import { chooseComponents } from "../plan/component_targets.ts";
+import { restartedNames } from "../plan/restart_targets.ts";
 import type { StepReach, StepRow } from "../recording/rows.ts";
 import { awaitCondition } from "../setup/conditions.ts";
 import { install, type InstallContext } from "../setup/installation.ts";
@@ -49,7 +50,6 @@ import { type NemesisContext, runNemesis } from "./nemesis.ts";
 import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { preparePowerLoss } from "./power_loss.ts";
-import { restartedNames } from "./rolling_restart.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
 import {
   controlPlanesOf,

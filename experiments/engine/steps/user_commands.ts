@@ -131,7 +131,7 @@ export class UserCommands {
     if (!names.includes(container)) {
       throw notReadyError(`${shown} has no container ${container}, but ${names.join(", ")}`);
     }
-    using http = must(this.#context.subject.access, "the plan allows exec only on a live cluster").connect();
+    using http = must(this.#context.subject.access?.connect, "the plan allows exec only in containers")();
     const { promise, resolve, reject } = Promise.withResolvers<number | null>();
     const onStop = () => resolve(null);
     stop.addEventListener("abort", onStop);

@@ -8,15 +8,13 @@ import {
 } from "../../../cluster/host/faults/mod.ts";
 import { timersOf } from "../../../cluster/model/mod.ts";
 import { notReadyError, signalProcess } from "../../../cluster/system/mod.ts";
+import { type EtcdMember, etcdMembers, etcdVersion } from "../../../platform/deno/peer_etcd.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import { type EtcdMember, etcdMembers, etcdVersion } from "../../../store/etcd/test_etcd.ts";
 import { callEtcd, etcdRegisters, watchEtcd } from "../clients/etcd_registers.ts";
 import * as limits from "../clients/limits.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import { replayWatch } from "../clients/watchers.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
-
-export { etcdVersion };
 
 /** The restart delay, which is near zero like that of Sauropod's supervisor. */
 const restartMs = 20;

@@ -18,13 +18,14 @@ import {
   removeCluster,
   type UpRequest,
 } from "../../../cluster/operations/lifecycle/mod.ts";
-import { type Command, hostEnvironment } from "../../../cluster/system/mod.ts";
+import { hostEnvironment, syncFileSystem } from "../../../cluster/system/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { cidrMatcher, lowPortOffset } from "../../../proxy/mod.ts";
 import { apiUsers, reachableApiUrls } from "../clients/api_users.ts";
 import { connectMembers } from "../clients/live_members.ts";
 import { storeUsers } from "../clients/store_users.ts";
 import type { ClusterDescription } from "../experiment_file/types.ts";
+import { runIfKilled } from "../run_if_killed.ts";
 import { withOwnFaultTable } from "./earlier_release.ts";
 import { HttpClient } from "./http_client.ts";
 import { liveBalancer } from "./live_balancer.ts";
@@ -138,23 +139,8 @@ export async function temporaryCluster(
   stack.defer(async () => {
     if ((await readSpec(name))?.clusterId === spec.clusterId) await removeCluster(name, platform);
   });
+  // The kernel would otherwise write the new files back during a measurement, and hold up the store's syncs.
+  await syncFileSystem(dataDirectory(name));
   const cleanUp = stack.move();
   return { spec, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
-}
-
-/** Starts a shell in its own session that runs the command if its input ends without a line, as when we are killed. */
-export function runIfKilled({ program, args }: Command): AsyncDisposable {
-  const child = new Deno.Command("/bin/sh", {
-    args: ["-c", 'read -r _ || exec "$@"', "sh", program, ...args],
-    stdin: "piped",
-    stdout: "null",
-    stderr: "null",
-    detached: true,
-  }).spawn();
-  return {
-    async [Symbol.asyncDispose]() {
-      await ReadableStream.from([Uint8Array.of(10)]).pipeTo(child.stdin).catch(() => {});
-      await child.status;
-    },
-  };
 }

@@ -32,8 +32,8 @@ export interface CommandAccess {
   readonly environment: () => Record<string, string>;
   /** Runs a command on this machine if this process is killed before the disposal. */
   readonly runIfKilled: (command: Command) => AsyncDisposable;
-  /** Returns a client for streams of the API, such as that of `exec`. Disposal closes them. */
-  connect(): Disposable & { webSocket(path: string, protocols: string[]): Promise<WebSocketChannel> };
+  /** Returns a client for streams of the API, such as that of `exec`, if pods have containers. Disposal closes them. */
+  connect?(): Disposable & { webSocket(path: string, protocols: string[]): Promise<WebSocketChannel> };
 }
 
 /** The programs of simulated pods, as far as a run needs to know them. */
@@ -106,6 +106,8 @@ export interface Introspection {
   connectStore?(): StoreConnections;
   /** Returns the changes of role that the members of the store have logged since a time of the wall clock. */
   memberLog?(sinceWallMs: number): Promise<MemberLogEvent[]>;
+  /** The version of etcd, if the run has started it for Kubernetes. */
+  readonly etcdVersion?: string;
   readonly simulation?: SimulationFacts;
 }
 
@@ -128,6 +130,8 @@ export interface Subject extends ApiAccess, FaultControl, Introspection, AsyncDi
   readonly title?: string | undefined;
   /** Whether the cluster outlives the run, so that the run must undo its changes. */
   readonly isShared: boolean;
+  /** The doubts that hold for every run on it. */
+  readonly doubts?: readonly Doubt[];
   /** Runs `work`, and advances virtual time until it has ended. */
   drive<T>(work: () => Promise<T>): Promise<T>;
 }

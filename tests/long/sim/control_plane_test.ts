@@ -10,7 +10,7 @@ import { probeNames } from "../../../experiments/engine/clients/probe_paces.ts";
 import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
 import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { requireSound, runPipeline } from "../../../experiments/engine/pipeline.ts";
-import { canRun, groupsOf } from "../../../experiments/engine/plan/runs.ts";
+import { groupsOf } from "../../../experiments/engine/plan/runs.ts";
 import { experimentHtml } from "../../../experiments/engine/report/html.ts";
 import { experimentText } from "../../../experiments/engine/report/text.ts";
 import { driveRun } from "../../../experiments/engine/run/run.ts";
@@ -26,12 +26,12 @@ function downProbes({ availability }: RunResult): string[] {
   return Object.entries(availability ?? {}).filter(([, { downMs }]) => downMs > 0).map(([name]) => name);
 }
 
-Deno.test("control-plane has 19 cases that a cluster can take, of which Kubernetes takes those without a partition", async () => {
+Deno.test("control-plane has 26 cases, all of which a cluster, the simulator and Kubernetes can take", async () => {
   const experiment = await controlPlaneExperiment({ ...settings, cases: failureCases }, null);
-  const groups = groupsOf(experiment, ["live", "virtual", "kubernetes"]).filter(canRun);
+  const groups = groupsOf(experiment, ["live", "virtual", "kubernetes"]);
   await requireSound(experiment, groups);
   const counts = Map.groupBy(groups, ({ system }) => system).values().map(({ length }) => length);
-  assert.deepEqual([...counts], [19, 19, 12]);
+  assert.deepEqual([...counts], [26, 26, 26]);
   assert.deepEqual(experiment.variants[0]?.cluster?.request.clientRateLimits, ["upstream"]);
 });
 

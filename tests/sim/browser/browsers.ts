@@ -1,7 +1,7 @@
 /** Starts a headless browser on one page. The page reports to its own server, so no automation protocol is needed. */
 import { rm } from "node:fs/promises";
 import { findOnPath } from "../../../cluster/system/mod.ts";
-import { runIfKilled } from "../../../experiments/engine/subjects/live.ts";
+import { runIfKilled } from "../../../experiments/engine/run_if_killed.ts";
 
 export const browserNames = ["chromium", "firefox"] as const;
 export type BrowserName = typeof browserNames[number];

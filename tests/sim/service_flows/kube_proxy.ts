@@ -2,7 +2,7 @@
 import type { Service } from "../../../api/gen/types.ts";
 import { endpointSlices, nodes, type ResourceInfo, serviceCidrs, services } from "../../../api/resources.ts";
 import { utf8 } from "../../../base/bytes.ts";
-import { KubernetesProgram } from "../../../experiments/engine/subjects/kubernetes_programs.ts";
+import { KubernetesProgram } from "../../../experiments/engine/kubernetes/programs.ts";
 import type { Objects } from "../../../proxy/testing/objects.ts";
 import { place } from "./history.ts";
 

@@ -1,4 +1,4 @@
-/** The step `restart` of components, which shuts them down and starts them again one by one. */
+/** The targets of the step `restart` of components, which shuts them down and starts them again one by one. */
 import { type FaultableCluster, resolveTargets } from "../../../cluster/host/faults/mod.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 
