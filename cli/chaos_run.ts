@@ -7,7 +7,7 @@ import type { ScenarioSettings } from "../experiments/chaos/scenario_file.ts";
 import { nemesisReportOf, scenarioReportOf } from "../experiments/chaos/scenario_json.ts";
 import { isStoreScenario } from "../experiments/chaos/scenarios.ts";
 import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
-import { etcdVersion } from "../platform/deno/peer_etcd.ts";
+import { etcdVersion } from "../experiments/engine/subjects/etcd.ts";
 import { type Outcome, type OutputOptions, runAndReport } from "./chaos_experiment.ts";
 import { printNote } from "./output.ts";
 

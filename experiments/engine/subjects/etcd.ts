@@ -16,6 +16,8 @@ import type { RegisterUsers } from "../clients/users.ts";
 import { replayWatch } from "../clients/watchers.ts";
 import { inProcessFaults, type Subject } from "./subject.ts";
 
+export { etcdVersion };
+
 /** The restart delay, which is near zero like that of Sauropod's supervisor. */
 const restartMs = 20;
 
