@@ -56,7 +56,7 @@ inputs:
     description: The lowest severity of a finding that fails the step, error or warning.
     default: error
   accept:
-    description: Path of the file that lists the accepted findings.
+    description: Path of the file that lists the accepted findings and doubts, or codes of doubts with commas between them.
     default: ""
   only:
     description: The losses, places, workloads or causes to survey, separated by commas. By default all are.

@@ -8,6 +8,7 @@ import { nemesisReportOf, scenarioReportOf } from "../experiments/chaos/scenario
 import { isStoreScenario } from "../experiments/chaos/scenarios.ts";
 import type { ExperimentReport } from "../experiments/engine/analysis/report.ts";
 import { etcdVersion } from "../experiments/engine/subjects/etcd.ts";
+import { isOpen } from "../experiments/report/doubts.ts";
 import { type Outcome, type OutputOptions, runAndReport } from "./chaos_experiment.ts";
 import { printNote } from "./output.ts";
 
@@ -41,22 +42,29 @@ export async function chaosRun(options: ChaosRunOptions): Promise<number> {
 }
 
 /** With etcd, only Sauropod's own run decides the exit code. @throws CliError if a run could not be carried out */
-function scenarioOutcome({ runs, interrupted }: ExperimentReport, settings: ScenarioSettings): Outcome {
+function scenarioOutcome({ runs, interrupted, doubts }: ExperimentReport, settings: ScenarioSettings): Outcome {
   if (interrupted) return { json: undefined, code: exitCode.interrupted };
   for (const { stoppedBy } of runs) if (stoppedBy !== undefined) throw notReadyError(stoppedBy);
-  const reports = runs.map((run) => scenarioReportOf(run, settings));
+  const reports = runs.map((run) => withDoubts(scenarioReportOf(run, settings), doubts));
   const green = reports[0]?.green ?? false;
   return { json: reports.length > 1 ? { reports, green } : reports[0], code: green ? exitCode.ok : exitCode.violated };
 }
 
 /** A nemesis that ends early still reports what it has checked. @throws CliError if its traffic never began */
-function nemesisOutcome({ runs: [run], interrupted }: ExperimentReport, settings: ScenarioSettings): Outcome {
+function nemesisOutcome({ runs: [run], interrupted, doubts }: ExperimentReport, settings: ScenarioSettings): Outcome {
   if (run?.traffic[0] === undefined) {
     if (interrupted) return { json: undefined, code: exitCode.interrupted };
     throw notReadyError(run?.stoppedBy ?? "Nothing was measured");
   }
-  const json = nemesisReportOf(run, settings, { isInterrupted: interrupted, memoryBytes: residentBytes(Deno.pid) });
+  const json = withDoubts(
+    nemesisReportOf(run, settings, { isInterrupted: interrupted, memoryBytes: residentBytes(Deno.pid) }),
+    doubts,
+  );
   return { json, code: interrupted ? exitCode.interrupted : json.green ? exitCode.ok : exitCode.violated };
+}
+
+function withDoubts<T extends { readonly green: boolean }>(report: T, doubts: ExperimentReport["doubts"]) {
+  return { ...report, green: report.green && !doubts.some(isOpen), doubts };
 }
 
 function checkOptions({ scenario, on, bug, against, virtual, name }: ChaosRunOptions): void {

@@ -1,10 +1,12 @@
 /** Implements `chaos survey`. */
-import { exitCode, readUserFile, usageError } from "../cluster/system/mod.ts";
+import { ValueError } from "../base/values/mod.ts";
+import { exitCode, mayExist, readUserFile, usageError } from "../cluster/system/mod.ts";
+import { isDoubtCode, parseDoubtCode } from "../experiments/report/doubts.ts";
 import { defaultTextWidth } from "../experiments/report/text.ts";
 import { kubeconfigFlagOf } from "../experiments/input/kubeconfig_source.ts";
 import type { ManifestOptions } from "../experiments/input/mod.ts";
 import { ResultSaver, writeFiles } from "../experiments/report/output_files.ts";
-import { parseAccepted } from "../experiments/survey/accepted.ts";
+import { type Accepted, parseAccepted } from "../experiments/survey/accepted.ts";
 import { survey, type SurveyOptions } from "../experiments/survey/of_files.ts";
 import { surveyFiles, surveyPage } from "../experiments/survey/report/files.ts";
 import { surveyText } from "../experiments/survey/report/text.ts";
@@ -22,7 +24,7 @@ export interface ChaosSurveyOptions
   readonly cluster: string | undefined;
   readonly kubeconfig: string | undefined;
   readonly context: string | undefined;
-  readonly accept: string | undefined;
+  readonly accept: readonly string[] | undefined;
   readonly out: string | undefined;
   readonly output: "text" | "json";
 }
@@ -35,9 +37,9 @@ const progressCheckMs = 250;
 
 /** @return the exit code */
 export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> {
-  const { out = defaultDirectory, workers = 6, zones = 3, controlPlanes = 3, accept } = options;
+  const { out = defaultDirectory, workers = 6, zones = 3, controlPlanes = 3, accept = [] } = options;
   const cluster = clusterSourceOf(options);
-  const accepted = accept === undefined ? [] : parseAccepted(await readUserFile(accept), accept);
+  const accepted = (await Promise.all(accept.map(readAccepted))).flat();
   return await runInterruptible(async (signal) => {
     printNote("trying every single loss");
     const line = repeatedProgress("reading and preparing the input");
@@ -63,6 +65,26 @@ export async function chaosSurvey(options: ChaosSurveyOptions): Promise<number> 
     saver.requireSaved();
     return report.interrupted ? exitCode.interrupted : report.green ? exitCode.ok : exitCode.violated;
   });
+}
+
+/** @param word codes with commas between them, or the path of a file @throws CliError */
+async function readAccepted(word: string): Promise<Accepted[]> {
+  const codes = word.split(",").map((each) => each.trim());
+  const isFile = !codes.every(isDoubtCode) && (word === "-" || /[./\\]/.test(word) || await mayExist(word));
+  if (isFile) return parseAccepted(await readUserFile(word), word);
+  try {
+    return codes.map((text) => ({
+      object: undefined,
+      cause: undefined,
+      code: parseDoubtCode(text),
+      reason: "",
+      line: 0,
+    }));
+  } catch (cause) {
+    throw cause instanceof ValueError
+      ? usageError(`--accept ${word} names no file. ${cause.message}`, { cause })
+      : cause;
+  }
 }
 
 /** Returns a progress line that repeats its latest text, so that a log is not silent during one long step. */

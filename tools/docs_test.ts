@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { oldestDeno, pinnedDeno } from "../cluster/system/deno_version.ts";
 import { repositoryRoot } from "./files.ts";
+import { codesFile, codesPage } from "./gen_codes.ts";
 import { referenceFile, referencePage } from "./gen_reference.ts";
 
 const root = repositoryRoot();
@@ -28,8 +29,9 @@ function anchorsOf(page: string): string[] {
     .map(([, title = ""]) => title.toLowerCase().replace(/[^\w -]/g, "").replaceAll(" ", "-"));
 }
 
-Deno.test("the generated docs/reference.md is up to date with `deno task gen`", () => {
+Deno.test("the generated docs/reference.md and docs/codes.md are up to date with `deno task gen`", () => {
   assert.equal(Deno.readTextFileSync(referenceFile), referencePage());
+  assert.equal(Deno.readTextFileSync(codesFile), codesPage());
 });
 
 Deno.test("every relative link in the docs points to an existing file and heading", () => {

@@ -39,9 +39,9 @@ export const chaosSurvey = defineVerb({
       default: "error",
     },
     accept: {
-      value: "<file>",
-      help: "a YAML list of findings that do not fail the survey, each with object, cause and reason",
-      parse: path,
+      value: "<file|code>",
+      help: "the code of a doubt, or a YAML list of findings and codes, that do not fail the survey; repeatable",
+      parse: (text: string, before: readonly string[] = []) => [...before, path(text)],
     },
     only: {
       value: "<words>",
@@ -96,7 +96,7 @@ export const chaosSurvey = defineVerb({
     "helm template shop ./chart | deno task cluster chaos survey -f - --accept accepted.yaml --out survey",
     "deno task cluster chaos survey --kubeconfig ~/.kube/config --only zone,drain",
   ],
-  notes: "Exit code 4: the survey found an error that --accept does not list, or could not try a loss.",
+  notes: "Exit code 4: the survey found an error or has a doubt that --accept does not list, or could not try a loss.",
   run: async ({ file = [], ...given }) => (await import("../chaos_survey.ts")).chaosSurvey({ ...given, paths: file }),
 });
 

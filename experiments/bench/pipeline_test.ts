@@ -135,6 +135,13 @@ Deno.test("a custom scheduler plugin filters nodes in the simulated benchmark, a
   assert.deepEqual([report.green, /broken/.test(report.runs[0]?.problems[0] ?? "")], [false, true]);
 });
 
+Deno.test("a plug-in whose permit virtual time does not call is a doubt", async () => {
+  const inputs = { "plugin.ts": "export default { permit() { return null; } };", "config.yaml": pluginConfig };
+  const greenWith = async (options: BenchOptions) =>
+    (await bench(inputs, { nodes: 1, pods: 1, ...options })).report.green;
+  assert.deepEqual([await greenWith({}), await greenWith({ accept: ["plugin-not-called"] })], [false, true]);
+});
+
 Deno.test("the benchmark fails if the user's pods stay unschedulable, and rejects flags that do not apply to the input", async () => {
   const containers = [{ name: "c", image: "x", resources: { limits: { cpu: 1 } } }];
   const manifest = {

@@ -1,6 +1,7 @@
 /** The recording of one run, live or virtual: a row for each pod, and the cluster's use over time. */
 import type { Node, Pod, PodCondition } from "../../api/gen/types.ts";
 import { type Demand, demandOf } from "../objects/shapes.ts";
+import type { Doubt } from "../report/doubts.ts";
 import { type BenchWorkload, samplePods } from "./input/workload.ts";
 import type { JobLog } from "./job_log.ts";
 import type { PathPart, SchedulerSteps } from "./report/latency_types.ts";
@@ -13,7 +14,7 @@ export interface BenchRecording {
   /** Whether the run ended because a request of the workload got no response, as happens under overload. */
   readonly isUnanswered?: boolean;
   readonly notes?: readonly string[];
-  readonly warnings?: readonly string[];
+  readonly warnings?: readonly Doubt[];
   /** The output of the commands of a scheduler file, by their names. */
   readonly logs?: ReadonlyMap<string, string> | undefined;
   readonly live?: LiveFigures;

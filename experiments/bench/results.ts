@@ -2,6 +2,7 @@
 import { resolve } from "node:path";
 import { ownVersion } from "../../cluster/directory/mod.ts";
 import { redactedAssignments } from "../input/option_values.ts";
+import { type Doubt, isOpen, reportedDoubts } from "../report/doubts.ts";
 import { lockDirectory, writeFiles } from "../report/output_files.ts";
 import { auditNotes } from "./analysis/audit_notes.ts";
 import type { FinishedBenchRun } from "./analysis/run_result.ts";
@@ -27,7 +28,7 @@ import type { BenchOptions, BenchSetup } from "./setup.ts";
 
 /** The parts of a report that only the caller knows. */
 export interface ReportParts extends Partial<Pick<BenchReport, "machine" | "skipped" | "sustained" | "capacity">> {
-  readonly input: Pick<BenchInput, "notes" | "tables" | "loads" | "assumptions">;
+  readonly input: Pick<BenchInput, "notes" | "tables" | "loads" | "assumptions" | "doubts">;
   readonly lastNotes?: readonly string[];
 }
 
@@ -38,7 +39,7 @@ export class RunResults {
   readonly #kinds: RunKinds;
   readonly #signal: AbortSignal;
   readonly #out: string | undefined;
-  readonly #warnings = new Set<string>();
+  readonly #warnings = new Map<string, Doubt>();
   /** A run that was interrupted, or whose scheduler failed, is reported, but would distort a comparison. */
   readonly #broken = new Set<FinishedBenchRun>();
 
@@ -65,15 +66,19 @@ export class RunResults {
       this.#broken.add(run);
     }
     this.notes.push(...recording.notes ?? []);
-    for (const warning of [...recording.warnings ?? [], ...run.warnings]) this.#warnings.add(`${label}: ${warning}`);
+    for (const warning of [...recording.warnings ?? [], ...run.warnings]) this.#warn(label, warning);
     await this.#save(async (out) => {
       await appendRun(out, run, recording.log, this.#kinds);
-      const warning = await writeHistogram(out, run);
-      if (warning !== null) this.#warnings.add(`${label}: ${warning}`);
+      const text = await writeHistogram(out, run);
+      if (text !== null) this.#warn(label, { code: "record-incomplete", text });
       for (const [name, text] of recording.logs ?? []) {
         await writeFiles(out, { [`logs/run-${run.result.run}-${name}.log`]: text });
       }
     });
+  }
+
+  #warn(label: string, { code, text }: Doubt): void {
+    this.#warnings.set(`${label}: ${text}`, { code, text: `${label}: ${text}` });
   }
 
   async #save(write: (out: string) => Promise<void>): Promise<void> {
@@ -118,9 +123,12 @@ export class RunResults {
       ...lastNotes,
     ];
     const interrupted = this.#signal.aborted;
+    const warnings = [...warningsOf({ machine, options: flags, runs, schedulers, tables }), ...this.#warnings.values()];
+    const doubts = reportedDoubts([...warnings, ...input.doubts ?? []], flags.accept);
     return {
       green: !interrupted && runs.every(({ problems }) => problems.length === 0) &&
-        sustained.every(({ rate }) => rate !== null),
+        sustained.every(({ rate }) => rate !== null) && !doubts.some(isOpen),
+      doubts,
       interrupted,
       clock,
       version: ownVersion(),
@@ -130,7 +138,7 @@ export class RunResults {
       schedulers,
       skipped,
       notes: [...new Set(notes.filter((note) => note !== false))],
-      warnings: [...warningsOf({ machine, options: flags, runs, schedulers, tables }), ...this.#warnings],
+      warnings: warnings.map(({ text }) => text),
       loads,
       tables,
       summaries,

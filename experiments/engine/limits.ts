@@ -23,6 +23,8 @@ export const rolePeriodMs = 100;
 export const maxRoleChanges = 20_000;
 /** A live run gets a caveat if its own process does not run for this long. */
 export const reportedStallMs = 500;
+/** From this length on, such a stall may have hidden an outage that counts. */
+export const doubtedStallMs = 2_000;
 
 /** How long the workloads may take to become ready before the first step. Virtual time allows three times as long. */
 export const startTimeoutMs = 300_000;

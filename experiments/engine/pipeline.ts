@@ -5,6 +5,8 @@ import { must } from "../../base/assert.ts";
 import { omitUndefined } from "../../base/objects.ts";
 import { checkClusterName, ownVersion, readSpec } from "../../cluster/directory/mod.ts";
 import { cliPlatform } from "../../cluster/host/access/mod.ts";
+import { chooseRuntime } from "../../cluster/host/runtime/mod.ts";
+import { findFuseProblem } from "../../cluster/host/volumes/mod.ts";
 import { type ClusterSpec, type ImageSource, maxWorkers } from "../../cluster/model/mod.ts";
 import { requireUnix, usageError } from "../../cluster/system/mod.ts";
 import { Mutex } from "../../platform/async/mod.ts";
@@ -16,9 +18,9 @@ import type { WindowChecks } from "./checkers/window_checks.ts";
 import type { LoadRecord } from "./clients/load.ts";
 import { defaultCluster, experimentError } from "./experiment_file/read.ts";
 import { allStepsOf } from "./experiment_file/steps.ts";
-import type { Experiment } from "./experiment_file/types.ts";
+import type { Experiment, Variant } from "./experiment_file/types.ts";
 import { expectedCluster, problemsOf, subjectProblems } from "./plan/check.ts";
-import { assumptionsOf, prepareVariant } from "./plan/prepare.ts";
+import { assumptionsOf, prepareVariant, testsPowerLoss } from "./plan/prepare.ts";
 import { groupsOf, type PlannedRun, planRuns, type RunGroup, systemsOf, withTimersOf } from "./plan/runs.ts";
 import { sizeProblems } from "./plan/sizes.ts";
 import type { RunRecording, TimelineEvent } from "./recording/rows.ts";
@@ -94,6 +96,7 @@ export async function runPipeline(
       existing === null
         ? prepareVariant({ ...each, cluster: withTimersOf(options.subject, each.cluster ?? await defaultCluster()) }, {
           isVirtual: !!options.virtual,
+          losesPower: !options.virtual && await hasCrashTests(each),
         })
         : each
     ),
@@ -205,6 +208,13 @@ export async function runPipeline(
     throw error;
   }
   return await conclude(signal.aborted);
+}
+
+/** Whether a live variant needs volumes that lose unsynced writes, and can have them. If not, its report has a doubt. */
+async function hasCrashTests(variant: Variant): Promise<boolean> {
+  if (!testsPowerLoss(variant) || await findFuseProblem() !== null) return false;
+  const asked = variant.cluster?.request.runtime ?? "auto";
+  return (asked === "auto" ? (await chooseRuntime(asked)).runtime : asked) === "container";
 }
 
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */

@@ -3,16 +3,20 @@
  * answer. To add a code, add a row to a file of `doubt_rows/`, or a file of rows to `doubtGroups`.
  */
 import { closestSpelling, ValueError } from "../../base/values/mod.ts";
+import { ofBenchmarks } from "./doubt_rows/benchmarks.ts";
 import { ofInput } from "./doubt_rows/input.ts";
 import type { DoubtRow } from "./doubt_rows/row.ts";
 import { ofRuns } from "./doubt_rows/runs.ts";
 import { ofSubjects } from "./doubt_rows/subjects.ts";
+import { ofSurveys } from "./doubt_rows/surveys.ts";
 
 /** The table, under the headings of the manual's list. No two groups share a code. */
 export const doubtGroups = {
   "Manifests and dumps": ofInput,
   "Runs of an experiment": ofRuns,
   "Kubernetes and your own cluster": ofSubjects,
+  "Surveys": ofSurveys,
+  "Benchmarks": ofBenchmarks,
 } as const;
 
 type KeysOfEach<Rows> = Rows extends unknown ? keyof Rows : never;
@@ -48,6 +52,26 @@ export function openDoubts<T extends { readonly code: string }>(
   accepted: readonly string[],
 ): T[] {
   return doubts.filter(({ code }) => canChangeAnswer(code) && !accepted.includes(code));
+}
+
+/** A report lists the doubts that touch a figure which is judged, and can change its answer. */
+export interface ReportedDoubt extends Doubt {
+  readonly accepted: boolean;
+}
+
+/** Returns each such doubt once. @param doubts those that touch a figure which is judged */
+export function reportedDoubts(doubts: readonly Doubt[], accepted: readonly string[] = []): ReportedDoubt[] {
+  const distinct = new Map(openDoubts(doubts, []).map((each) => [`${each.code} ${each.text}`, each]));
+  return [...distinct.values()].map(({ code, text }) => ({ code, text, accepted: accepted.includes(code) }));
+}
+
+export function isOpen({ accepted }: ReportedDoubt): boolean {
+  return !accepted;
+}
+
+/** Returns the doubt's text with its code, by which it is accepted. */
+export function doubtText({ code, text, accepted }: ReportedDoubt): string {
+  return `${text} [${code}${accepted ? ", accepted" : ""}]`;
 }
 
 /** Reads a code that the user accepts. A harmless one is taken too, since a row may become harmless. @throws ValueError */

@@ -6,7 +6,7 @@ Deno.test("each code has one row, a plain spelling and whole sentences", () => {
   assert.deepEqual(rows.map(([code]) => code), doubtCodes);
   for (const [code, { meaning, harmless = "None." }] of rows) {
     assert.match(code, /^[a-z]+(-[a-z]+)*$/);
-    for (const text of [meaning, harmless]) assert.match(text, /^[A-Z`].*\.$/, code);
+    for (const text of [meaning, harmless]) assert.match(text, /^([A-Z`]|etcd).*\.$/, code);
   }
 });
 

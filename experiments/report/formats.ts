@@ -1,4 +1,5 @@
 /** The machine-readable formats that all reports write. */
+import { doubtText, isOpen, type ReportedDoubt } from "./doubts.ts";
 import { escapeHtml } from "./page.ts";
 
 /** Formats one row as RFC 4180 has it. A text that a spreadsheet would take for a formula gets a leading apostrophe. */
@@ -17,6 +18,15 @@ export interface TestCase {
   /** Lines that a CI server shows with the case, even if it passed. */
   readonly output?: readonly string[];
   readonly failure?: { readonly message: string; readonly text: string };
+}
+
+/** Returns a failed case for each code of the doubts that are not accepted. */
+export function doubtCases(doubts: readonly ReportedDoubt[]): TestCase[] {
+  return [...Map.groupBy(doubts.filter(isOpen), ({ code }) => code)].map(([code, own]) => ({
+    classname: "doubt",
+    name: code,
+    failure: { message: `inconclusive: ${code}`, text: own.map(doubtText).join("\n") },
+  }));
 }
 
 /**

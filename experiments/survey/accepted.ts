@@ -1,4 +1,4 @@
-/** Reads `--accept`, the findings that a team has decided to live with. */
+/** Reads `--accept`, the findings and doubts that a team has decided to live with. */
 import { ValueError } from "../../base/values/mod.ts";
 import {
   ConfigBuilder,
@@ -7,6 +7,7 @@ import {
   type DocumentNode,
   readDocuments,
 } from "../../cluster/compat/config/portable.ts";
+import { type DoubtCode, isDoubtCode, parseDoubtCode } from "../report/doubts.ts";
 import { causeNamed, causes } from "./causes/mod.ts";
 import { canonical } from "./selection.ts";
 import type { Severity } from "./weakness.ts";
@@ -15,9 +16,12 @@ import type { Severity } from "./weakness.ts";
 export interface Accepted {
   readonly object: string | undefined;
   readonly cause: string | undefined;
+  /** An entry with a code accepts doubts, and no finding. */
+  readonly code?: DoubtCode;
   /** An entry from an earlier report accepts a warning only while it is one. */
   readonly isOnlyWarning?: true;
   readonly reason: string;
+  /** It is 0 for a code on the command line. */
   readonly line: number;
 }
 
@@ -31,28 +35,34 @@ export function parseAccepted(source: string, file: string): Accepted[] {
     if (!(error instanceof DocumentError)) throw error;
     reader.problems.push(error.message);
   }
-  const listOf = (tree: DocumentNode) =>
-    (tree.kind === "mapping" && (tree.entries.get("findings") ?? tree.entries.get("accept"))) || tree;
-  const entries = trees.flatMap((tree) => reader.items(listOf(tree))).map((item): Accepted => {
-    const valueOf = (name: string, parse: (text: string) => string) => {
+  const itemsOf = (tree: DocumentNode) => {
+    const lists = ["findings", "doubts", "accept"].flatMap((key) =>
+      tree.kind === "mapping" && tree.entries.get(key) || []
+    );
+    return (lists.length > 0 ? lists : [tree]).flatMap((list) => reader.items(list));
+  };
+  const entries = trees.flatMap(itemsOf).map((item): Accepted => {
+    const valueOf = <T>(name: string, parse: (text: string) => T) => {
       const tree = item.kind === "mapping" ? item.entries.get(name) : undefined;
       return tree && reader.value(tree, parse);
     };
     const problems = reader.problems.length;
     const object = valueOf("object", (text) => canonical(text.trim()));
     const cause = valueOf("cause", parseCause);
+    const code = item.kind === "scalar" && isDoubtCode(item.text) ? item.text : valueOf("code", parseDoubtCode);
     // A misspelt field would otherwise accept more than was meant.
-    const isFinding = item.kind === "mapping" && item.entries.has("severity");
-    const stray = item.kind === "mapping" && !isFinding &&
-      [...item.entries.keys()].find((key) => !/^(object|cause|reason)$/.test(key));
-    if (stray) reader.refuse(item, `has ${stray}, but an entry takes object, cause and reason`);
-    else if ((object ?? cause) === undefined && reader.problems.length === problems) {
+    const isOfReport = item.kind === "mapping" && (item.entries.has("severity") || item.entries.has("accepted"));
+    const stray = item.kind === "mapping" && !isOfReport &&
+      [...item.entries.keys()].find((key) => !/^(object|cause|code|reason)$/.test(key));
+    if (stray) reader.refuse(item, `has ${stray}, but an entry takes object, cause or code, and reason`);
+    else if ((object ?? cause ?? code) === undefined && reader.problems.length === problems) {
       reader.refuse(item, "needs an object or a cause, as in { object: deployment/web, cause: single replica }");
     }
     const isWarning = valueOf("severity", (text) => text) === "warning";
     return {
       object,
       cause,
+      ...code && { code },
       ...isWarning && { isOnlyWarning: true },
       reason: valueOf("reason", (text) => text) ?? "",
       line: item.line,
@@ -69,9 +79,10 @@ function parseCause(text: string): string {
 }
 
 export function accepts(
-  { object, cause, isOnlyWarning }: Accepted,
+  { object, cause, code, isOnlyWarning }: Accepted,
   finding: { readonly object: string; readonly cause: string; readonly severity: Severity },
 ): boolean {
-  return (object ?? finding.object) === finding.object && (cause ?? finding.cause) === finding.cause &&
+  return code === undefined && (object ?? finding.object) === finding.object &&
+    (cause ?? finding.cause) === finding.cause &&
     !(isOnlyWarning && finding.severity === "error");
 }

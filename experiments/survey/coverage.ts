@@ -9,6 +9,7 @@ import { ownerText } from "../objects/owners.ts";
 import { grants } from "../objects/rights.ts";
 import { causes } from "./causes/mod.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
+import type { SurveyDoubt } from "./doubts.ts";
 import { unjudgedDrainsOf } from "./eviction_policies.ts";
 import type { Examination } from "./examination.ts";
 import { namedOfKind, type Workload } from "./input/application.ts";
@@ -21,6 +22,7 @@ import { type Loss, maximumOf, scaleMax } from "./losses.ts";
 import { pendingMax } from "./placement/model.ts";
 import { upgradedMax, upgradeWidth } from "./placement/worst_cases.ts";
 import { mayBunchInRollout, prefersSpread } from "./preferences.ts";
+import { type Selection, selectionOf } from "./selection.ts";
 
 export interface CoveredWorkload {
   readonly name: string;
@@ -52,6 +54,8 @@ export interface ExaminedCoverage extends Coverage {
   readonly omissions: readonly string[];
   /** Whether a workload is judged, or would be but for the end of a slow rollout beside the losses that it got through. */
   readonly isAnyJudged: boolean;
+  /** The omissions behind which an error may hide. The others are limits of the method, or of `--only`. */
+  readonly doubts: readonly SurveyDoubt[];
 }
 
 export interface CoverageCheck {
@@ -72,6 +76,7 @@ export function coverageOf(
   examination: Examination,
   only: readonly string[],
   missing: readonly string[],
+  selection: Selection = selectionOf([], input),
 ): ExaminedCoverage {
   const { application, given } = input;
   const evidence = examination.trials.flatMap((each) => each.evidence);
@@ -101,6 +106,19 @@ export function coverageOf(
   const running = examination.workloads.filter((each) => examination.model.readyCountOf(each) > 0);
   const unstarted = examination.standing.flatMap((each) => each.kind === "not started" ? each.workload : []);
   const all = [...[...running, ...stopped, ...unstarted].map(({ name }) => name), ...unjudgeable];
+  const notJudged = (why: string) => (object: string): SurveyDoubt => (
+    { code: "workload-not-judged", object, text: `${object}: ${why}` }
+  );
+  const ofLosses = limitsOfLosses(input, examination, followed);
+  const doubts = [
+    ...unjudgeableOf(input).filter(selection.hasObjectOf).map((each) => notJudged(each.explanation)(each.blamed.name)),
+    ...[...stopped, ...unstarted].filter(selection.hasWorkload).map(({ name }) => name)
+      .map(notJudged("It has no ready pod, and went through no loss.")),
+    ...examination.unfinished.map(({ workload, sentence }) => notJudged(sentence)(workload.name)),
+    ...inconclusive.map(notJudged("It lacks pods or is in a rollout, so its scaling was not judged.")),
+    ...drains.map(({ workload }) => workload.name).map(notJudged("An admission policy may deny its eviction.")),
+    ...ofLosses.flatMap(({ code, sentence: text }) => code === undefined ? [] : { code, object: "", text }),
+  ];
   const omitted: Omission[] = [
     ...input.gaps.filter(({ isForbidden }) => !isForbidden).map(({ text, resource }) => ({
       topic: resource ? `${resource} that the dump lacks` : "parts that the dump lacks",
@@ -169,7 +187,7 @@ export function coverageOf(
       (text) => `Workloads that did not start, or have no ready pod, went through no loss: ${text}.`,
     ),
     ...only.length > 0 ? [] : unfollowedObjects(input, new Set(services)),
-    ...limitsOfLosses(input, examination, followed),
+    ...ofLosses,
     ...input.unchecked ?? [],
     ...input.unreadPolicies === undefined
       ? []
@@ -192,6 +210,7 @@ export function coverageOf(
     notCovered: omitted.map(({ sentence }) => sentence),
     omissions: [...new Set(omitted.map(({ topic }) => topic))],
     isAnyJudged: judged.size > 0 || hasFinishedLoss,
+    doubts,
   };
 }
 
@@ -235,7 +254,8 @@ function limitsOfLosses(
   input: SurveyInput,
   { model, notTriedInRollouts }: Examination,
   followed: readonly Workload[],
-): Omission[] {
+): (Omission & Partial<Pick<SurveyDoubt, "code">>)[] {
+  const ofAdmission = (each: Omission) => ({ ...each, code: "admission-unchecked" as const });
   const { nodes } = model.scene;
   const replicated = followed.filter(({ replicas }) => (replicas ?? 0) > 1);
   const namesOf = (test: (workload: Workload) => boolean) => replicated.filter(test).map(({ name }) => name);
@@ -252,7 +272,7 @@ function limitsOfLosses(
       "admission policies that may refuse replacement pods",
       (text) =>
         `These bindings of admission policies may refuse or change a replacement pod, and were not evaluated: ${text}.`,
-    ),
+    ).map(ofAdmission),
     ...about(
       injectedOwnersOf(input.contents?.pods ?? []).copied.map(({ owner }) => ownerText(owner)),
       "changes of injecting webhooks",
@@ -266,7 +286,7 @@ function limitsOfLosses(
       "injected containers",
       (text) =>
         `The new pods of these workloads lack the containers that were injected into the present ones: ${text}.`,
-    ),
+    ).map(ofAdmission),
     ...when(
       zonesOf(nodes).length <= 1,
       "the loss of a zone",

@@ -9,11 +9,13 @@ import type { Assumption } from "../input/mod.ts";
 import { nameOf } from "../input/portable.ts";
 import { podPartOf } from "../objects/objects.ts";
 import { ignoredSettingsOf, withoutHeadlessService } from "../engine/traffic/service_notes.ts";
+import { isOpen, type ReportedDoubt } from "../report/doubts.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { localTrafficPolicy } from "./causes/local_traffic_policy.ts";
 import { unjudgeableOf } from "./causes/not_judged.ts";
 import { checksOf, type Coverage, type CoverageCheck, coverageOf, namesText, uniqueChecks } from "./coverage.ts";
 import type { DamageKind } from "./damage.ts";
+import { inputDoubtsOf, type SurveyDoubt, weighDoubts } from "./doubts.ts";
 import { isPlainDrain, type TriedDrain, triedDrainsOf } from "./eviction_policies.ts";
 import { type Examination, examine, type LossTrial } from "./examination.ts";
 import { excuseFor } from "./excuses.ts";
@@ -130,8 +132,10 @@ export interface SurveyReport {
   /** It is present if an admission policy may deny the drain of a node, and counts the drains of single nodes. */
   readonly drains?: { readonly tried: number; readonly unjudged: number };
   readonly failOn: Severity;
-  /** Whether the survey is complete, and every finding is accepted or below `failOn`. */
+  /** Whether the survey is complete, every doubt is accepted, and every finding is accepted or below `failOn`. */
   readonly green: boolean;
+  /** The reasons why the survey may have missed an error. */
+  readonly doubts: readonly (SurveyDoubt & ReportedDoubt)[];
   readonly findings: readonly Finding[];
   /** Every weakness that the survey looks for, whether or not it found it. */
   readonly checks: readonly CoverageCheck[];
@@ -226,9 +230,18 @@ export async function judge(
       experiment: { name: fileName, ...experimentFileOf(each, input, seed) },
     };
   });
-  const { omissions, isAnyJudged, ...coverage } = examination === null
-    ? { judged: [], unjudged: [], workloads: [], services: [], notCovered: [], omissions: [], isAnyJudged: false }
-    : coverageOf(input, examination, only, missing);
+  const { omissions, isAnyJudged, doubts: ofCoverage, ...coverage } = examination === null
+    ? {
+      judged: [],
+      unjudged: [],
+      workloads: [],
+      services: [],
+      notCovered: [],
+      omissions: [],
+      isAnyJudged: false,
+      doubts: [],
+    }
+    : coverageOf(input, examination, only, missing, selection);
   const nodes = examination !== null && input.hasRealNodes ? nodeRowsOf(examination) : undefined;
   const drains = examination === null ? [] : triedDrainsOf(examination);
   const plainDrains = drains.filter(({ loss }) => isPlainDrain(loss));
@@ -250,7 +263,10 @@ export async function judge(
     whyIncomplete.push(only.length > 0 ? "--only selected no loss." : "No loss touched a workload.");
   }
   const isComplete = !signal.aborted && whyIncomplete.length === 0;
-  const unused = only.length > 0 || signal.aborted ? [] : [...new Set(accepted).difference(new Set(entries.values()))];
+  const drainedWithoutBudgets = !input.knowsBudgets && losses.some(drainsNodes);
+  const weighed = weighDoubts([...ofCoverage, ...inputDoubtsOf(input, drains)], findings, accepted);
+  const used = new Set([...entries.values(), ...weighed.entries]);
+  const unused = only.length > 0 || signal.aborted ? [] : accepted.filter((each) => each.line > 0 && !used.has(each));
   // The installation has shown what such a policy does, so its requests need not follow it.
   const judgedOtherwise = new Set(
     cases.filter(({ weakness }) => weakness.cause === localTrafficPolicy.name)
@@ -283,11 +299,11 @@ export async function judge(
     interrupted: signal.aborted,
     isComplete,
     ...whyIncomplete.length > 0 && { whyIncomplete },
-    ...!input.knowsBudgets && losses.some(drainsNodes) &&
-      { drainedWithoutBudgets: true },
+    ...drainedWithoutBudgets && { drainedWithoutBudgets },
     ...unjudgedDrains.length > 0 && { drains: { tried: plainDrains.length, unjudged: unjudgedDrains.length } },
     failOn,
-    green: isComplete && !findings.some((each) => isFailing(each, failOn)),
+    green: isComplete && !findings.some((each) => isFailing(each, failOn)) && !weighed.doubts.some(isOpen),
+    doubts: weighed.doubts,
     findings,
     checks: checks.filter(({ cause }) => selection.hasCause(cause)),
     coverage,

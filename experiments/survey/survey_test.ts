@@ -53,7 +53,10 @@ Deno.test("a patch's file says whether it is a new object, and the report has th
 
 Deno.test("an accepted finding passes without a patch, and an entry that matches nothing is named", async () => {
   const input = await inputOf([app({ on: ["n0"] }), service()]);
-  const accepted = parseAccepted("- { object: deployment/web, reason: known }\n- { cause: no room }", "a.yaml");
+  const accepted = parseAccepted(
+    "- { object: deployment/web, reason: known }\n- { cause: no room }\n- budgets-unknown",
+    "a.yaml",
+  );
   const report = await judged(input, { accepted });
   assert.partialDeepStrictEqual(report, { green: true, findings: [{ accepted: "known", patch: null }] });
   assert.deepEqual(report.notes.join().match(/line \d/g), ["line 2"]);
@@ -279,7 +282,7 @@ Deno.test("a survey of drains alone does not pass if it has judged none of them"
   const input = await inputOf([app({ on: ["n0", "n1", "n2"] }), agent, budget(), denyingBinding]);
   const { green, whyIncomplete } = await judged(input, { only: ["drain"] });
   assert.deepEqual([green, whyIncomplete], [false, ["No drain was judged, and no other loss was tried."]]);
-  assert.equal((await judged(input)).green, true);
+  assert.partialDeepStrictEqual(await judged(input), { isComplete: true, doubts: [{ code: "workload-not-judged" }] });
 });
 
 Deno.test("a drain that evicts nothing does not make up for the drains that were not judged", async () => {
@@ -299,7 +302,10 @@ Deno.test("the first line of a partial survey counts the workloads and drains th
     .map((each) => ({ ...each, metadata: { ...each.metadata, namespace: "shop" } }));
   const binding = objectOf("admissionregistration.k8s.io/v1", "ValidatingAdmissionPolicyBinding", "keep", { spec });
   const report = await judged(await inputOf([app(), elsewhere, budget(), binding]), { only: ["drain", "not judged"] });
-  assert.match(surveyText(report, { out: null }), /^Passed.* 1 of 2 workloads judged.* 2 of 3 drains not\sjudged\./s);
+  assert.match(
+    surveyText(report, { out: null }),
+    /^Inconclusive.* 1 of 2 workloads judged.* 2 of\s3 drains not\sjudged\./s,
+  );
 });
 
 Deno.test("a scaling counts from the pods that exist, although the workload wants its maximum already", async () => {

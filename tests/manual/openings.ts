@@ -98,6 +98,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
 
 /** These pages are lists to look things up in, and begin with no task. */
 export const lists: readonly string[] = [
+  "codes.md",
   "demo-images.md",
   "demo-terminal.md",
   "differences.md",

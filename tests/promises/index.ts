@@ -44,8 +44,12 @@ export const promises: Readonly<Record<string, string>> = {
   "experiment-faults.md": `
     the same words in => tests/long/sim/experiment_reports_test.ts => mean by their words what the earlier step meant
   `,
+  "codes.md": `
+    never turns a failure into a pass => experiments/engine/analysis/doubts_test.ts => pass unaccepted
+  `,
   "experiment-checks.md": `
-    make the expectations of the application's traffic inconclusive => tests/long/sim/experiment_reports_test.ts => misses the application is inconclusive
+    Faults that your own => experiments/engine/observers/outside_faults_test.ts => are no doubt
+    and the verdict is inconclusive => tests/long/sim/experiment_reports_test.ts => misses the application is inconclusive
   `,
   "input.md": `
     never change what is rendered => experiments/input/sources_test.ts => none of the user's settings

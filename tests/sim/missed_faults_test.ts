@@ -26,7 +26,7 @@ Deno.test("a fault that touches neither the database nor its client is inconclus
   }
 });
 
-Deno.test("an apply step is inconclusive if all its objects, or its faults of Chaos Mesh, are left out", async () => {
+Deno.test("an apply step is inconclusive if an object that acts is left out", async () => {
   const custom = objectOf("example.com/v1", "Widget", "a");
   const settings = objectOf("v1", "ConfigMap", "a");
   const fault = objectOf("chaos-mesh.org/v1alpha1", "PodChaos", "a", { spec: { action: "pod-kill" } });
@@ -36,7 +36,8 @@ Deno.test("an apply step is inconclusive if all its objects, or its faults of Ch
   }
   assert.match(await outcomeOf(custom), /^inconclusive .*All its objects were left out/);
   assert.match(await outcomeOf(settings, fault), /^inconclusive .*step is { delete: /);
-  assert.equal(await outcomeOf(settings, custom), "green");
+  assert.match(await outcomeOf(settings, custom), /^inconclusive widget\/a: It is left out/);
+  assert.equal(await outcomeOf(settings, objectOf("monitoring.coreos.com/v1", "ServiceMonitor", "a")), "green");
 });
 
 Deno.test("an apply step does not make up for a fault that missed", async () => {

@@ -11,15 +11,16 @@ import { withManifest } from "./virtual_experiment.ts";
 interface Role {
   readonly image: string;
   readonly connectsTo?: string;
-  readonly isNeeded: boolean;
+  /** The doubt about a step that hits only this pod. */
+  readonly doubt?: string;
 }
 
 const roles: Readonly<Record<string, Role>> = {
-  pooler: { image: "pooler:1", connectsTo: "primary", isNeeded: true },
-  primary: { image: "db:1", isNeeded: true },
-  replica: { image: "db:2", connectsTo: "primary", isNeeded: true },
-  monitor: { image: "monitor:1", connectsTo: "primary", isNeeded: false },
-  other: { image: "db:1", isNeeded: false },
+  pooler: { image: "pooler:1", connectsTo: "primary" },
+  primary: { image: "db:1", doubt: "database-inferred" },
+  replica: { image: "db:2", connectsTo: "primary", doubt: "database-inferred" },
+  monitor: { image: "monitor:1", connectsTo: "primary", doubt: "fault-missed" },
+  other: { image: "db:1", doubt: "fault-missed" },
 };
 
 /** Lists each connection at only one of its ends, as the kernel does after it was closed. */
@@ -64,17 +65,22 @@ async function verdictOf(...given: Parameters<typeof outcomeOf>): Promise<string
   return (await outcomeOf(...given)).report.verdict;
 }
 
-Deno.test("a step is inconclusive exactly if it hits nothing that the clients depend on", async () => {
+Deno.test("a step is inconclusive if it hits nothing that the clients depend on, or only what is inferred", async () => {
   const random = prng(1);
-  for (const [victim, { isNeeded }] of Object.entries(roles)) {
+  for (const [victim, { doubt }] of Object.entries(roles)) {
     const steps = [
       { kill: "worker-2", for: "1s" },
       { partition: ["worker-1", "worker-2"], for: "1s" },
       { delete: `pod/${victim}` },
     ];
     for (const step of steps) {
-      const verdict = await verdictOf(step, victim, Object.keys(roles), random.int(2) === 0 ? "servers" : "clients");
-      assert.equal(verdict, isNeeded ? "green" : "inconclusive", `${victim}: ${JSON.stringify(step)}`);
+      const { report } = await outcomeOf(step, victim, Object.keys(roles), random.int(2) === 0 ? "servers" : "clients");
+      assert.deepEqual(
+        report.doubts.map(({ code }) => code),
+        doubt ? [doubt] : [],
+        `${victim}: ${JSON.stringify(step)}`,
+      );
+      assert.equal(report.verdict, doubt ? "inconclusive" : "green");
     }
   }
 });

@@ -7,6 +7,7 @@ traffic:
       name: writer,
       pod: { image: "python:3.13-slim", command: [python3, writer.py], files: [writer.py] },
       from: zone=zone-a,
+      database: statefulset/etcd,
     }
 steps:
   - { kill: zone=zone-b, for: 30s }

@@ -1,4 +1,5 @@
 /** Derives the figures of one run from its recording. */
+import type { Doubt } from "../../report/doubts.ts";
 import { mean, percentiles, quantile, supportedOnly } from "../../report/statistics.ts";
 import type { BenchWorkload } from "../input/workload.ts";
 import { type JobTable, jobTableOf } from "../job_table.ts";
@@ -15,7 +16,7 @@ import { countSlowPods } from "./slow_pods.ts";
 export interface FinishedBenchRun {
   readonly result: BenchRun;
   readonly isUnanswered: boolean;
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Doubt[];
   readonly waitsMs: Float64Array;
   readonly stagesMs: ReadonlyMap<Stage, Float64Array>;
   readonly pathMs: ReadonlyMap<PathPart, Float64Array>;
@@ -122,7 +123,7 @@ export function finishedRun(
     },
     isUnanswered: recording.isUnanswered ?? false,
     warnings: live !== undefined && overload === null && offered.length > 0 && mayHaveGrown(log, offered)
-      ? [uncertainBacklogWarning]
+      ? [{ code: "backlog-uncertain", text: uncertainBacklogWarning }]
       : [],
     waitsMs,
     stagesMs,

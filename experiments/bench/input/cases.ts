@@ -1,6 +1,7 @@
 /** Makes the cases of a benchmark from its nodes and its list of pods, whatever format those came in. */
 import type { Node } from "../../../api/gen/types.ts";
 import type { Assumption } from "../../input/mod.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import type { ReplayLoad, TableReading } from "../report/reading_types.ts";
 import { inflated, paced, podRateOf } from "./arrivals.ts";
 import type { InputOptions } from "./options.ts";
@@ -20,6 +21,7 @@ export interface BenchInput {
   readonly notes: readonly string[];
   readonly tables?: readonly TableReading[];
   readonly loads?: readonly ReplayLoad[];
+  readonly doubts?: readonly Doubt[];
   readonly assumptions?: readonly Assumption[];
 }
 

@@ -1,5 +1,6 @@
 /** Makes the case whose pods are drawn from the templates of manifests, or from `--requests`. */
 import { usageError } from "../../../cluster/system/mod.ts";
+import { missingPodsOf } from "../../input/mod.ts";
 import { podWith } from "../../objects/shapes.ts";
 import { type BenchInput, casesFor, defaults } from "./cases.ts";
 import { forSchedulerUnderTest, repeating } from "./drawing.ts";
@@ -18,7 +19,8 @@ export async function drawnCases(
   options: InputOptions,
 ): Promise<BenchInput> {
   refuse(options, ["format", "header", "splitJobs"], "is for a trace");
-  const notes = file?.cluster.gaps?.filter(({ resource }) => resource === "pods").map(({ text }) => text) ?? [];
+  const notes = missingPodsOf(file?.cluster ?? {});
+  const doubts = notes.map((text) => ({ code: "dump-lacks-pods" as const, text }));
   const parts = file && readParts(file.file, file.cluster, notes);
   if (parts?.templates.length === 0 && parts.daemons.length === 0) {
     throw usageError(
@@ -57,6 +59,7 @@ export async function drawnCases(
   const tables = table ? [table.reading] : [];
   return {
     ...input,
+    doubts,
     notes: [...tables.flatMap(notesOfReading), ...notes, ...input.notes],
     tables,
     ...file && { assumptions: file.cluster.assumptions },

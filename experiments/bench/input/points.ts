@@ -104,6 +104,7 @@ export async function readCurveInput(options: InputOptions & CurveOptions, flag:
   return {
     ...must(inputs[0], "a list has a value"),
     cases: inputs.flatMap(({ cases }) => cases),
+    doubts: inputs.flatMap(({ doubts = [] }) => doubts),
     notes: inputs.flatMap(({ notes }) => notes),
     searches: slo !== undefined && rates === undefined ? searches : undefined,
   };

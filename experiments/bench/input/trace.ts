@@ -2,6 +2,7 @@
 import type { Node } from "../../../api/gen/types.ts";
 import { ValueError } from "../../../base/values/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
+import type { DoubtCode } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
 import type { TableReading, TraceTotals } from "../report/reading_types.ts";
 import { type PodField, podFields } from "./columns.ts";
@@ -163,13 +164,18 @@ function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean
   const { overrunHint } = table.format;
   const hasOverruns = overrunHint !== undefined && overruns > 0 && !uses("duration") && !uses("suspended");
   const ofNodes = usable.remarks();
-  const warnings = [
-    ...reading.warnings,
-    ...hasOverruns ? [`Jobs that lasted far beyond their time limit: ${overruns}. ${overrunHint}`] : [],
-    ...attempts.warnings(),
-    ...minimums.warnings(),
-    ...ofNodes.warnings,
+  const coded = (code: DoubtCode, texts: readonly string[]) => texts.map((text) => ({ code, text }));
+  const doubts = [
+    ...coded("column-not-read", reading.warnings),
+    ...coded("trace-incomplete", [
+      ...hasOverruns ? [`Jobs that lasted far beyond their time limit: ${overruns}. ${overrunHint}`] : [],
+      ...attempts.warnings(),
+    ]),
+    ...coded("gang-changed", minimums.warnings()),
+    ...coded("nodes-unusable", ofNodes.warnings),
   ];
+  const warnings = doubts.map(({ text }) => text);
+  const codes = doubts.length > 0 && { warningCodes: doubts.map(({ code }) => code) };
   const notes = [
     ...reading.notes,
     uses("start") && !uses("arrival") && "No column has the arrivals, so each job arrives at its recorded start.",
@@ -185,7 +191,7 @@ function readJobs(table: TraceTable, nodes: readonly Node[], splitsJobs: boolean
   ].filter((note) => typeof note === "string");
   return {
     pods: rows.toPodList(uses("arrival") || uses("start"), (start, end) => table.cellsBetween(start, end)),
-    reading: { ...reading, notes, warnings, holds: "jobs", jobs: totals, nodes: null },
+    reading: { ...reading, notes, warnings, ...codes, holds: "jobs", jobs: totals, nodes: null },
   };
 }
 

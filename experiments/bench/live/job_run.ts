@@ -10,6 +10,7 @@ import type { Timer } from "../../../platform/mod.ts";
 import { tieBreakAnnotation } from "../../../scheduler/core/placement.ts";
 import { runOpenLoop } from "../../engine/measurement/open_loop.ts";
 import { tieBreakKey } from "../../model/placement/arrival_orders.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import { JobClock } from "../job_clock.ts";
 import { JobLog } from "../job_log.ts";
 import { jobLabel, taskLabel } from "../job_submission.ts";
@@ -33,7 +34,7 @@ export interface JobRecording extends LiveRecording {
   readonly jobs: JobLog;
   readonly notes: readonly string[];
   /** These say how the scheduler's jobs differed from the workload's. */
-  readonly warnings: readonly string[];
+  readonly warnings: readonly Doubt[];
   readonly sawAdmission: boolean;
 }
 
@@ -155,9 +156,11 @@ export class JobRun {
       rows: this.#rows,
       violations,
       notes: this.#notes,
-      warnings: this.#resubmitted.size === 0 ? [] : [
-        `Gangs whose last pods were submitted again after the others had finished, and lost their place in the queue: ${this.#resubmitted.size}.`,
-      ],
+      warnings: this.#resubmitted.size === 0 ? [] : [{
+        code: "gang-resubmitted",
+        text:
+          `Gangs whose last pods were submitted again after the others had finished, and lost their place in the queue: ${this.#resubmitted.size}.`,
+      }],
       sawAdmission: this.#sawAdmission,
     };
   }

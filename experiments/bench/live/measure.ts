@@ -90,10 +90,12 @@ export async function measureWorkload(
     violations: [...timings?.pluginFailures ?? [], ...recording.violations],
     warnings: [
       ...recording.warnings ?? [],
-      ...pathWarnings,
-      ...lacksMetrics
-        ? ["Its metrics could not be read, or count other pods than the measured ones, so decide is not split."]
-        : [],
+      ...[
+        ...pathWarnings,
+        ...lacksMetrics
+          ? ["Its metrics could not be read, or count other pods than the measured ones, so decide is not split."]
+          : [],
+      ].map((text) => ({ code: "path-incomplete" as const, text })),
     ],
     spentSeconds: meter.spentSeconds,
     cpuUse: meter.use(),

@@ -72,14 +72,14 @@ export async function runJobs(
     file?.admitted && !recording.sawAdmission && recording.log.stagesMs.binding.length > 0 &&
     `No job of ${file.name} ever matched the field admitted of its file, so its admission counts until a pod exists.`,
   ].filter((note) => typeof note === "string");
-  const warnings = [
-    ...recording.warnings,
+  const changes = [
     file?.podTemplate === "job.template" && hasUnequalPods(plan) &&
     "Its file has one pod template for a job, so the unequal pods of a gang all request as much as the largest.",
     file && plan.jobs.some(({ pods, minimum }) => pods.size > minimum) &&
     !variablesIn([file.job, file.pod]).some((name) => name.includes(".minimum")) &&
     "It is not told that some gangs can start with fewer pods, because its file does not use $(job.minimum).",
   ].filter((warning) => typeof warning === "string");
+  const warnings = [...recording.warnings, ...changes.map((text) => ({ code: "gang-changed" as const, text }))];
   return { ...recording, notes, warnings, violations: [...setUp.violations, ...recording.violations] };
 }
 

@@ -106,7 +106,7 @@ Deno.test("a run warns if the file cannot tell its scheduler of an elastic gang"
     false,
   ]] as const;
   for (const [workload, scheduler, warns] of cases) {
-    equal(`${(await run(workload, scheduler)).warnings}`.includes("can start with fewer pods"), warns);
+    equal(JSON.stringify((await run(workload, scheduler)).warnings).includes("can start with fewer pods"), warns);
   }
 });
 
@@ -114,6 +114,6 @@ Deno.test("a run warns of unequal pods in a gang only if the file has one templa
   const cases = [[[1, 2], "job.template", true], [[1, 1], "job.template", false], [[1, 2], undefined, false]] as const;
   for (const [cpus, podTemplate, warns] of cases) {
     const { warnings } = await run(gangOf(cpus), schedulerWith({ podTemplate }));
-    equal(`${warnings}`.includes("unequal pods"), warns);
+    equal(JSON.stringify(warnings).includes("unequal pods"), warns);
   }
 });

@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { fromUtf8 } from "../../../base/bytes.ts";
 import { hostPlatform } from "../../../cluster/system/mod.ts";
-import { csvLine, junitSuite } from "../../report/formats.ts";
+import { csvLine, doubtCases, junitSuite } from "../../report/formats.ts";
 import { refuseToReplace, writeFiles } from "../../report/output_files.ts";
 import type { FinishedBenchRun } from "../analysis/run_result.ts";
 import { boundedSlowdown, type JobTable, outcomeOf } from "../job_table.ts";
@@ -200,7 +200,12 @@ export async function finishDirectory(
   await writeFiles(directory, {
     "report.json": json(report),
     "report.html": html,
-    "junit.xml": junitSuite(suiteName(report), [...cases, ...limits, ...report.interrupted ? [interruption] : []]),
+    "junit.xml": junitSuite(suiteName(report), [
+      ...cases,
+      ...limits,
+      ...doubtCases(report.doubts),
+      ...report.interrupted ? [interruption] : [],
+    ]),
     "data-items.json": json({ version: "v1", dataItems: report.dataItems }),
   });
   // A file that is still there is the user's own. The page has its plot too, so nothing is lost.

@@ -1,4 +1,5 @@
 /** The part of a benchmark's report that says how each table of its input was read. */
+import type { DoubtCode } from "../../report/doubts.ts";
 
 export interface ColumnReading {
   readonly title: string;
@@ -78,6 +79,8 @@ export interface TableReading {
   readonly lookalikes: readonly Lookalike[];
   /** The reasons why the replay may not be what the table's author meant. */
   readonly warnings: readonly string[];
+  /** The code of each warning. Without it, all are about columns that were not read. */
+  readonly warningCodes?: readonly DoubtCode[];
   /** A table has the totals of its jobs or the number of its nodes, and the other is null. */
   readonly jobs: TraceTotals | null;
   readonly nodes: number | null;

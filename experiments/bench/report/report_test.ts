@@ -79,7 +79,7 @@ Deno.test("a busy machine and a period that --speed makes long get warnings, and
       options: { speed },
       schedulers: [{ name: "fcfs", periodMs }],
       runs: report.runs.map((run) => ({ ...run, live })),
-    });
+    }).map(({ text }) => text);
   assert.deepEqual([...warnings(0, 1, 10_000), ...warnings(0, 60, 100)], []);
   assert.match(
     benchText({ ...report, warnings: warnings(0.5, 60, 10_000) }),

@@ -1,4 +1,5 @@
 /** The words and tables that the text and the page of a benchmark share. */
+import { acceptanceHint, isOpen } from "../../report/doubts.ts";
 import { counted, type Table, timeText } from "../../report/text.ts";
 import { slowFactor } from "../limits.ts";
 import { type BenchComparison, type BenchReport, type BenchSummary, stageNames, type Unit } from "./types.ts";
@@ -147,11 +148,15 @@ export function skippedTextsOf({ skipped }: BenchReport): string[] {
   return skipped.map(({ name, reason }) => `skipped ${name}: ${reason}`);
 }
 
-export function failureTextsOf({ runs, interrupted }: BenchReport): string[] {
+export function failureTextsOf({ runs, interrupted, doubts }: BenchReport): string[] {
+  const open = doubts.filter(isOpen);
   return [
     ...runs.flatMap(({ run, workload, scheduler, problems }) =>
       problems.map((problem) => `FAILED run ${run} (${workload}, ${scheduler}): ${problem}`)
     ),
+    ...open.length > 0
+      ? [`FAILED: inconclusive, because of ${counted(open.length, "doubt")} above. ${acceptanceHint(open)}`]
+      : [],
     ...interrupted ? ["FAILED: interrupted"] : [],
   ];
 }

@@ -1,6 +1,7 @@
 /** The report of a benchmark, which `-o json` prints. */
 import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer } from "../../model/answer_types.ts";
+import type { ReportedDoubt } from "../../report/doubts.ts";
 import type { Difference, Percentiles } from "../../report/statistics.ts";
 import type { OtherLoad } from "../machine_load.ts";
 import type { Distribution, JobFigures, JobSummary, RunAudit } from "./job_types.ts";
@@ -166,8 +167,10 @@ export interface BenchComparison extends Difference {
 }
 
 export interface BenchReport {
-  /** Whether every run measured something without a problem, and each scheduler met `--slo` at some rate. */
+  /** Whether every run measured something without a problem, each scheduler met `--slo` at some rate, and no doubt is open. */
   readonly green: boolean;
+  /** The warnings that can change the answer. */
+  readonly doubts: readonly ReportedDoubt[];
   readonly interrupted: boolean;
   readonly clock: "live" | "virtual";
   readonly version: string;

@@ -1,4 +1,5 @@
 /** The reasons to distrust a benchmark's figures, which stand at the top of its report. */
+import type { Doubt, DoubtCode } from "../../report/doubts.ts";
 import { counted } from "../../report/text.ts";
 import { cpuUse } from "../limits.ts";
 import { busyShare } from "../machine_load.ts";
@@ -14,12 +15,14 @@ const assumedPeriodMs = 1_000;
 /** A period matters from this share of the jobs' mean running time, since freed room may stay idle for that long. */
 const maxPeriodShare = 0.05;
 
-export function warningsOf(report: Facts): string[] {
+export function warningsOf(report: Facts): Doubt[] {
+  const coded = (code: DoubtCode, texts: readonly string[]) => texts.map((text) => ({ code, text }));
   return [
-    ...busyWarnings(report),
-    ...saturationWarnings(report),
-    ...speedWarnings(report),
-    ...report.tables.flatMap(({ file, warnings }) => warnings.map((warning) => `${file}: ${warning}`)),
+    ...coded("machine-busy", [...busyWarnings(report), ...saturationWarnings(report)]),
+    ...coded("speed-too-high", speedWarnings(report)),
+    ...report.tables.flatMap(({ file, warnings, warningCodes }) =>
+      warnings.map((warning, i) => ({ code: warningCodes?.[i] ?? "column-not-read", text: `${file}: ${warning}` }))
+    ),
   ];
 }
 

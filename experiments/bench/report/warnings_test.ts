@@ -3,7 +3,7 @@ import { allOf, jobsWith, live, reportWith, runWith } from "./testing.ts";
 import type { BenchReport } from "./types.ts";
 import { warningsOf } from "./warnings.ts";
 
-const textOf = (fields: Partial<BenchReport>) => warningsOf(reportWith(fields)).join("\n");
+const textOf = (fields: Partial<BenchReport>) => warningsOf(reportWith(fields)).map(({ text }) => text).join("\n");
 
 Deno.test("a machine is busy from a tenth of the time on", () => {
   const of = (busyTime: number) =>

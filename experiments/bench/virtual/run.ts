@@ -122,7 +122,12 @@ export async function runVirtually(
     schedulerName: schedulerNameOf(contender),
   }, deps);
   const log = await run.perform();
-  return { log, jobs: run.jobs?.log, problems: [...problems, ...run.problems] };
+  const uncalled = (["permit", "preBind", "bind"] as const).filter((point) =>
+    loaded.flat().some((each) => each.has(point))
+  );
+  const text = `Its plug-in has ${uncalled.join(" and ")}, which virtual time does not call.`;
+  const warnings = uncalled.length > 0 ? [{ code: "plugin-not-called", text } as const] : [];
+  return { log, jobs: run.jobs?.log, problems: [...problems, ...run.problems], warnings };
 }
 
 interface RunSetup {

@@ -108,12 +108,13 @@ export function availabilityCaveats(availability: Availability | undefined, reco
     ...open === "" ? [] : [unexplained],
     ...failing === "" ? [] : [unended],
     ...stallCaveats(recording),
-    ...availability === undefined ? [] : [...fullDiskCaveats(recording), ...earlyElectionCaveats(recording)],
+    ...availability === undefined ? [] : fullDiskCaveats(recording),
+    ...earlyElectionCaveats(recording),
   ];
 }
 
 /** The kernel closes the sockets of a killed process, and a fault hides that only on connections that were dialled to it. */
-function earlyElectionCaveats({ controlPlane, setup }: RunRecording): Caveat[] {
+function earlyElectionCaveats({ controlPlane, setup, traffic }: RunRecording): Caveat[] {
   const { silentMembers = [], endings = [] } = controlPlane ?? {};
   const timeoutMs = setup.timersMs["storeElection"] ?? 0;
   const wasReplacedEarly = ({ fromMs }: Span) =>
@@ -126,7 +127,12 @@ function earlyElectionCaveats({ controlPlane, setup }: RunRecording): Caveat[] {
   const text =
     "The store saw its leader's connections close, and elected another at once. After a real loss of power " +
     "it would first wait for storeElection, as it does after a partition or in virtual time.";
-  return [{ code: "early-election", text, inconclusive: [] }];
+  return traffic.filter(({ kind }) => kind === "api" || kind === "store").map(({ name }) => ({
+    code: "early-election",
+    text,
+    inconclusive: [],
+    unmeasured: { traffic: name, durationMs: timeoutMs },
+  }));
 }
 
 /** The effect of a full disk depends on the room in a member's preallocated log, which the simulator does not reproduce. */
@@ -174,8 +180,11 @@ function stallCaveats({ traffic }: RunRecording): Caveat[] {
   const text = `For ${timerText(longestMs)} in all, operations were slow while the probes' own process stalled, and ` +
     "were not counted as late. An outage in that time may have been missed.";
   return traffic.flatMap(({ name, unobservedMs: durationMs = 0 }) =>
-    durationMs === 0
-      ? []
-      : [{ code: "generator-stalled", text, inconclusive: [], unmeasured: { traffic: name, durationMs } }]
+    durationMs === 0 ? [] : [{
+      code: "generator-stalled",
+      text,
+      inconclusive: [],
+      unmeasured: { traffic: name, durationMs, prolongs: true },
+    }]
   );
 }

@@ -70,7 +70,7 @@ Deno.test("a run that was cut short leaves all probes inconclusive, and a stall 
   equal(caveatOf({ ...recordingOf(0), isCutShort: true }, "stopped before"), undefined);
   const traffic = healthy.traffic.map((each, i) => ({ ...each, unobservedMs: i === 1 ? 2_000 : 0 }));
   const stall = caveatOf({ ...healthy, traffic }, "stalled");
-  equal(stall?.unmeasured, { traffic: probeNames[1], durationMs: 2_000 });
+  equal(stall?.unmeasured, { traffic: probeNames[1], durationMs: 2_000, prolongs: true });
   match(stall?.text ?? "", /^For 2 ?s in all/);
 });
 

@@ -1,7 +1,6 @@
-/** Says what a run's faults and traffic did not test. These caveats stand beside the verdict. */
-import type { Doubt, DoubtCode } from "../../report/doubts.ts";
-import * as limits from "../limits.ts";
-import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
+/** Says what a run's faults and traffic did not test. */
+import { canChangeAnswer, type Doubt, type DoubtCode } from "../../report/doubts.ts";
+import type { RunDoubt, RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
 
 /** A caveat is a doubt with the figures that it touches. */
 export interface Caveat extends Doubt {
@@ -11,8 +10,8 @@ export interface Caveat extends Doubt {
   readonly untestedData?: string;
   /** Whether the user's own checks, too, say nothing about the step. */
   readonly coversChecks?: true;
-  /** An outage that this traffic's requests leave out: one of clients inside the cluster, or a client pod's silence. */
-  readonly unmeasured?: { readonly traffic: string; readonly durationMs: number };
+  /** An outage that this traffic's requests leave out: one of clients inside the cluster, or a client pod's silence. It may prolong one that was measured. */
+  readonly unmeasured?: { readonly traffic: string; readonly durationMs: number; readonly prolongs?: true };
 }
 
 /** These steps change the pods themselves, wherever they run. */
@@ -22,8 +21,6 @@ const workloadSteps: readonly StepRow["kind"][] = ["apply", "scale", "restart", 
 const stampDelayMs = 500;
 /** An outage that begins this soon after a step is taken to be its effect. */
 const reactionMs = 5_000;
-/** In a run's first seconds, crash-test volumes have just been written back. */
-const writtenBackMs = limits.baselineMs + 1_000;
 
 export function caveatsOf(recording: RunRecording): Caveat[] {
   const { steps, traffic, faultProblems, caveats = [], missingPods = [] } = recording;
@@ -67,7 +64,7 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
 
   return [
     ...missingPods.map((text): Caveat => ({ code: "dump-lacks-pods", text, inconclusive: namesOf(traffic) })),
-    ...caveats.map((doubt) => ({ ...doubt, inconclusive: [] })),
+    ...caveats.flatMap((doubt) => caveatsFrom(doubt, traffic, { coversChecks: true })),
     ...steps.flatMap(({ text, reach }) => reach === undefined ? [] : ofStep(text, reach)),
     ...missedClientCaveats(recording),
     ...absentClientCaveats(recording),
@@ -76,14 +73,34 @@ export function caveatsOf(recording: RunRecording): Caveat[] {
         ? []
         : [{ code: "step-left-out", text: `${text}: ${missed}.`, inconclusive: namesOf(traffic), coversChecks: true }]
     ),
-    ...steps.flatMap(keptWritesCaveat),
-    ...earlyPowerLossCaveat(steps),
+    ...steps.flatMap(keptWritesDoubt).flatMap((doubt) => caveatsFrom(doubt, traffic, {})),
+    ...traffic.flatMap((each) => freshRoutesCaveat(each, recording.timeline)),
     ...faultProblems.map((text): Caveat => ({ code: "fault-interrupted", text, inconclusive: namesOf(ofPods) })),
     ...traffic.flatMap(cutOffCaveat),
     ...traffic.flatMap(silenceCaveat),
     ...steps.some(({ kind, reach }) => kind === "fault" && reach?.servingPods) ? traffic.flatMap(retryCaveat) : [],
-    ...traffic.flatMap(({ caveats = [] }) => caveats.map((doubt) => ({ ...doubt, inconclusive: [] }))),
+    ...traffic.flatMap((each) => each.caveats?.flatMap((doubt) => caveatsFrom(doubt, [each], {})) ?? []),
   ];
+}
+
+/** @param whole the further fields of a doubt that is not narrowed */
+function caveatsFrom(doubt: RunDoubt, all: readonly TrafficRecording[], whole: Pick<Caveat, "coversChecks">): Caveat[] {
+  const { code, text, touches, unmeasuredMs: durationMs } = doubt;
+  const plain = { code, text, inconclusive: [] };
+  if (!canChangeAnswer(code)) return [plain];
+  if (touches === "checks") return [{ ...plain, coversChecks: true }];
+  const traffic = all.filter(({ name, probeOf = name }) => doubt.traffic?.includes(probeOf) ?? true);
+  if (touches === undefined && durationMs === undefined) {
+    // Traffic to the API or the store has checks of its own.
+    const hasChecks = doubt.traffic === undefined || traffic.some(({ history, windows }) => history ?? windows);
+    return [{ code, text, inconclusive: namesOf(traffic), ...hasChecks && whole }];
+  }
+  // A pod sends its requests itself, and a probe accounts for the time that it has not observed.
+  const narrowed = durationMs === undefined
+    ? traffic.filter(({ kind }) => kind === "pod").map(({ name }) => ({ ...plain, untestedData: name }))
+    : traffic.filter(({ kind, isInside, probe }) => kind !== "pod" && !isInside && probe === undefined)
+      .map(({ name }) => ({ ...plain, unmeasured: { traffic: name, durationMs } }));
+  return narrowed.length > 0 ? narrowed : [plain];
 }
 
 function missedClientCaveats({ steps, traffic, timeline }: RunRecording): Caveat[] {
@@ -136,7 +153,7 @@ function inferredDatabaseCaveat(steps: readonly StepRow[], name: string): Caveat
   if (hitting[0] === undefined || objects.includes(undefined)) return [];
   const text = `${hitting[0].text}: ${name} was not seen to connect to ${objects[0]}. If that is not a part of its ` +
     "database, no fault has put its data at risk. A client's field database can name it.";
-  return [{ code: "database-inferred", text, inconclusive: [] }];
+  return [{ code: "database-inferred", text, inconclusive: [], untestedData: name }];
 }
 
 /** A client that began after the last fault, or stopped reading before it, has not seen what it did. */
@@ -189,7 +206,7 @@ function missOf(step: StepRow): string | undefined {
     : "It hit no pod of the application, and no client";
 }
 
-function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
+function keptWritesDoubt({ text, reach }: StepRow): RunDoubt[] {
   const [first, ...others] = reach?.podsWithKeptWrites ?? [];
   if (first === undefined) return [];
   const pods = others.length === 0 ? first : `${first} and ${others.length} more`;
@@ -197,16 +214,19 @@ function keptWritesCaveat({ text, reach }: StepRow): Caveat[] {
     code: "unsynced-writes-kept",
     text: `${text}: The volumes of ${pods} kept what was not synced, which a real loss of power would not. ` +
       "The StorageClass crash-test forgets it.",
-    inconclusive: [],
+    touches: "data",
   }];
 }
 
-function earlyPowerLossCaveat(steps: readonly StepRow[]): Caveat[] {
-  const [first, ...later] = steps.filter(({ cutsVolumePower }) => cutsVolumePower);
-  if (first === undefined || later.length > 0 || first !== steps[0] && first.atMs > writtenBackMs) return [];
-  const text = `${first.text}: Unless a volume is strict, all writes before the first step were on its disk, so few ` +
-    "were at risk. Begin the steps with a sleep, and use several rounds.";
-  return [{ code: "early-power-loss", text, inconclusive: [] }];
+/** The proxies of one machine serve its Services together, so a node that is cut off still learns of changed endpoints. */
+function freshRoutesCaveat({ name, senderNode }: TrafficRecording, timeline: RunRecording["timeline"]): Caveat[] {
+  const lost = timeline.find(({ event, object }) => event === "NotReady" && object === `node/${senderNode}`);
+  if (lost === undefined || !timeline.some(({ event, atMs }) => event === "endpoints removed" && atMs >= lost.atMs)) {
+    return [];
+  }
+  const text =
+    `${senderNode} was cut off, but still sent ${name} to fresh endpoints. kube-proxy would have kept the old ones.`;
+  return [{ code: "routes-not-stale", text, inconclusive: [name] }];
 }
 
 function retryCaveat({ name, hidesLostPods }: TrafficRecording): Caveat[] {

@@ -86,12 +86,7 @@ Deno.test("a client must have succeeded before the last fault, and read after it
   expect(steps, [{ ...client, lastReadAtMs: 10_699 }], /printed no read.*<client>/);
 });
 
-Deno.test("a loss of power risks few writes if it is the only one and early, or if volumes keep them", () => {
-  const loss = (atMs: number) => fault({}, { cutsVolumePower: true, atMs });
-  expect([loss(9_000)], [], /few were at risk/);
-  expect([step("sleep"), loss(2_000)], [], /few were at risk/);
-  expect([step("sleep"), loss(2_001)], []);
-  expect([loss(0), loss(1)], []);
+Deno.test("a loss of power risks no writes if volumes keep them", () => {
   expect(
     [fault({ podsWithKeptWrites: ["a"] }), fault({ podsWithKeptWrites: [..."abc"] })],
     [],

@@ -1,6 +1,6 @@
 /** Combines the results of all runs into the report, which docs/experiment-reports.md describes. */
 import type { Assumption } from "../../objects/assumption.ts";
-import type { DoubtCode } from "../../report/doubts.ts";
+import { type DoubtCode, isOpen, openDoubts, type ReportedDoubt, reportedDoubts } from "../../report/doubts.ts";
 import {
   type Difference,
   mean,
@@ -13,8 +13,10 @@ import { checksRegisters, withProbes } from "../experiment_file/traffic.ts";
 import type { Expectations, Traffic } from "../experiment_file/types.ts";
 import type { RunGroup } from "../plan/runs.ts";
 import type { Setup } from "../recording/rows.ts";
+import type { Caveat } from "./caveats.ts";
 import { notesOf } from "./notes.ts";
 import type { RunResult, TrafficResult } from "./run_result.ts";
+import { caveatsOnChecks, touchesLimit } from "./touched_figures.ts";
 import { failedShareOf, windowOf } from "./window.ts";
 
 /** The record of what was run, and where. */
@@ -79,7 +81,7 @@ export interface ExpectationResult {
   readonly worst: number | null;
   /** Whether the limit held under faults that reached the application. */
   readonly ok: boolean;
-  /** It is `inconclusive` if the limit held, but a caveat says that the figure does not measure the fault. */
+  /** It is `inconclusive` if the limit held, but a doubt that touches it is not accepted. */
   readonly verdict: Exclude<ExperimentVerdict, "no expectations">;
   /** The caveats say what the runs of this variant did not test. */
   readonly caveats: readonly string[];
@@ -93,6 +95,8 @@ export interface ExperimentReport extends Provenance {
   readonly verdict: ExperimentVerdict;
   /** The caveats say what the runs did not test. `notes` begins with them too. */
   readonly caveats: readonly string[];
+  /** The caveats that can change the verdict, and touch a limit that held or a check. */
+  readonly doubts: readonly ReportedDoubt[];
   /** The time from the start of each run over which shares of failed requests are taken. It holds every failure. */
   readonly windowMs: number;
   readonly notes: readonly string[];
@@ -116,6 +120,12 @@ interface Measured extends TrafficResult {
 interface Runs {
   readonly runs: readonly RunResult[];
   readonly windowMs: number;
+  readonly accepted?: readonly string[] | undefined;
+}
+
+interface Judgement {
+  readonly result: ExpectationResult;
+  readonly doubts: readonly Caveat[];
 }
 
 /** The figures that each item of traffic has by itself. */
@@ -137,15 +147,21 @@ export function reportOf(
 ): ExperimentReport {
   const runs = finished.map(({ result }) => result).toSorted((a, b) => a.run - b.run);
   const windowMs = windowOf(runs);
-  const expectations = groups.flatMap((
-    group,
-  ) => [...verdictsOf(group, { runs, windowMs }), ...linearizabilityOf(group, runs)]);
+  const { accepted } = provenance;
+  const judgements = groups.flatMap((group) => judgementsOf(group, { runs, windowMs, accepted }));
+  const expectations = judgements.map(({ result }) => result);
+  const doubts = reportedDoubts(
+    [...judgements.flatMap(({ doubts }) => doubts), ...runs.flatMap(caveatsOnChecks)],
+    accepted,
+  );
   const isComplete = !provenance.interrupted && runs.length > 0 && runs.every(({ problems }) => problems.length === 0);
   const caveats = caveatsOfReport(groups, runs);
+  const verdict = isComplete ? worstVerdict(expectations, runs, doubts) : "red";
   return {
     ...provenance,
-    green: isComplete && expectations.every(({ ok }) => ok) && !runs.some(hasInconclusiveChecks),
-    verdict: isComplete ? worstVerdict(expectations, runs) : "red",
+    green: verdict === "green" || verdict === "no expectations",
+    verdict,
+    doubts,
     caveats,
     notes: [...caveats, ...notesOf(runs)],
     windowMs,
@@ -164,27 +180,22 @@ export function reportOf(
 
 /** Whether one run, judged by itself, has a problem or fails an expectation. */
 export function isRed(group: RunGroup, run: RunResult): boolean {
-  const expectations = [
-    ...verdictsOf(group, { runs: [run], windowMs: windowOf([run]) }),
-    ...linearizabilityOf(group, [run]),
-  ];
-  return run.problems.length > 0 || expectations.some(({ verdict }) => verdict === "red");
+  return run.problems.length > 0 ||
+    judgementsOf(group, { runs: [run], windowMs: windowOf([run]) }).some(({ result }) => result.verdict === "red");
 }
 
-function worstVerdict(expectations: readonly ExpectationResult[], runs: readonly RunResult[]): ExperimentVerdict {
-  const worstFirst = ["red", "inconclusive", "green"] as const;
+function worstVerdict(
+  expectations: readonly ExpectationResult[],
+  runs: readonly RunResult[],
+  doubts: readonly ReportedDoubt[],
+): ExperimentVerdict {
+  const verdicts = expectations.map(({ verdict }) => verdict);
+  if (verdicts.includes("red")) return "red";
+  if (verdicts.includes("inconclusive") || doubts.some(isOpen)) return "inconclusive";
   // A check of the user's is an expectation too, and one that failed is among its run's problems.
   // So are the checks of a control plane: its history, its recovery and its bystanders.
-  const ofChecks = runs.filter(({ checks, availability }) => checks.length > 0 || availability).map((run) =>
-    hasInconclusiveChecks(run) ? "inconclusive" : "green"
-  );
-  const verdicts = [...expectations.map(({ verdict }) => verdict), ...ofChecks];
-  return worstFirst.find((each) => verdicts.includes(each)) ?? "no expectations";
-}
-
-/** Whether checks have passed after a step that missed, or those of a control plane that was left down. */
-export function hasInconclusiveChecks({ checks, availability, caveats }: RunResult): boolean {
-  return (checks.length > 0 || availability !== undefined) && caveats.some(({ coversChecks }) => coversChecks);
+  const isJudged = verdicts.length > 0 || runs.some(({ checks, availability }) => checks.length > 0 || availability);
+  return isJudged ? "green" : "no expectations";
 }
 
 /** Each caveat names its variant, except one that all cases of a scenario share, such as a warning about the timers. */
@@ -264,31 +275,33 @@ function comparisonsOf(baseline: RunGroup, group: RunGroup, all: Runs): Comparis
   });
 }
 
+function judgementsOf(group: RunGroup, all: Runs): Judgement[] {
+  return [...verdictsOf(group, all), ...linearizabilityOf(group, all)];
+}
+
 /** The clients of registers share one history, and so one result. Its figure is 1 for a violation. */
-function linearizabilityOf(group: RunGroup, runs: readonly RunResult[]): ExpectationResult[] {
+function linearizabilityOf(group: RunGroup, { runs, windowMs, accepted = [] }: Runs): Judgement[] {
+  const figure = "linearizable";
   const limit = group.variant.expect.linearizable;
   if (limit === undefined) return [];
   const names = group.variant.traffic.filter(checksRegisters).map(({ name }) => name);
   const answers = runs.filter(({ variant }) => variant === group.name).map(({ linearizable }) => linearizable);
   const worst = answers.includes(false) ? 1 : answers.length > 0 && answers.every(Boolean) ? 0 : null;
-  const isUntested = caveatsOfGroup(group, runs).some(({ inconclusive, untestedData = "" }) =>
-    [...inconclusive, untestedData].some((name) => names.includes(name))
+  const doubts = caveatsOfGroup(group, runs).filter((caveat) =>
+    worst !== 1 && names.some((name) => touchesLimit(caveat, { name, figure, limit, worst: 0, windowMs }))
   );
-  const verdict = worst === 1 ? "red" : worst === null || isUntested ? "inconclusive" : "green";
+  const isUnknown = worst === null && !doubts.some(({ code }) => code === "history-undecided");
+  const verdict = worst === 1 ? "red" : isUnknown || openDoubts(doubts, accepted).length > 0 ? "inconclusive" : "green";
   const caveats = caveatTexts(group, runs);
+  const traffic = names.join(", ");
   return [{
-    variant: group.name,
-    traffic: names.join(", "),
-    figure: "linearizable",
-    limit,
-    worst,
-    ok: verdict === "green",
-    verdict,
-    caveats,
+    result: { variant: group.name, traffic, figure, limit, worst, ok: verdict === "green", verdict, caveats },
+    doubts,
   }];
 }
 
-function verdictsOf(group: RunGroup, all: Runs): ExpectationResult[] {
+function verdictsOf(group: RunGroup, all: Runs): Judgement[] {
+  const { windowMs, accepted = [] } = all;
   const { linearizable: _, ...ofTraffic } = group.variant.expect;
   const limits = Object.entries(ofTraffic) as [Figure, number][];
   const caveats = caveatTexts(group, all.runs);
@@ -314,30 +327,19 @@ function verdictsOf(group: RunGroup, all: Runs): ExpectationResult[] {
     const { name } = traffic;
     const results = [...resultsOf(group, name, all).values()];
     const losses = clientsOf(name).map(({ lost }) => lost ?? Infinity);
-    const isUntested = caveatsOfGroup(group, all.runs).some(({ inconclusive }) => inconclusive.includes(name));
-    const hasUntestedData = caveatsOfGroup(group, all.runs).some(({ untestedData }) => untestedData === name);
-    const unmeasuredMs = Math.max(
-      0,
-      ...caveatsOfGroup(group, all.runs).map(({ unmeasured }) =>
-        unmeasured?.traffic === name ? unmeasured.durationMs : 0
-      ),
-    );
     return limits.filter(([figure]) => isJudged(traffic, figure)).map(([figure, limit]) => {
-      // Clients behind a partition would have missed the limit, although the requests from outside met it.
-      const isMissedInside = figure !== "p99" && figure !== "lost" &&
-        (figure === "failed" ? unmeasuredMs / all.windowMs : unmeasuredMs) > limit;
       const values = figure === "lost" ? losses : results.map(figures[figure]);
       const worst = values.length === 0 || values.includes(Infinity) ? null : Math.max(...values);
       // An outage that has not ended has no length to be judged by.
       const isKnown = figure !== "outage" && figure !== "outageSum" ||
         results.every(({ hasRecovered }) => hasRecovered);
       const holds = isKnown && worst !== null && worst <= limit;
-      // An outage of a probe may have gone on through the time in which it was not observed.
-      const mayBeLonger = !group.variant.traffic.includes(traffic) && ["gap", "outage", "outageSum"].includes(figure) &&
-        unmeasuredMs > 0 && (worst ?? 0) + unmeasuredMs > limit;
-      const provesNothing = isUntested || isMissedInside || mayBeLonger || figure === "lost" && hasUntestedData;
-      const verdict = !holds ? "red" : provesNothing ? "inconclusive" : "green";
-      return { variant: group.name, traffic: name, figure, limit, worst, ok: verdict === "green", verdict, caveats };
+      const doubts = holds
+        ? caveatsOfGroup(group, all.runs).filter((each) => touchesLimit(each, { name, figure, limit, worst, windowMs }))
+        : [];
+      const verdict = !holds ? "red" : openDoubts(doubts, accepted).length > 0 ? "inconclusive" : "green";
+      const ok = verdict === "green";
+      return { result: { variant: group.name, traffic: name, figure, limit, worst, ok, verdict, caveats }, doubts };
     });
   });
 }

@@ -137,12 +137,6 @@ Deno.test("the page offers each log to its filter, and keeps a pod's late line a
   assert.match(page, /data-seconds="9.5">.*rollback/);
 });
 
-Deno.test("a loss of power that directly follows the write-back, and is the only one, gets a caveat", () => {
-  const kill = { atMs: 0, kind: "fault", line: 1, text: "kill", cutsVolumePower: true } as const;
-  const counts = [[kill], [kill, kill]].map((steps) => reportFor({}, [{ ...recordingOf(0), steps }]).caveats.length);
-  assert.deepEqual(counts, [1, 0]);
-});
-
 Deno.test("a client has seen a fault only by a read or an outage after it took effect", () => {
   const reach = { unaffected: [], sides: 1, sidesWithPods: 1, servingPods: 0, otherPods: 1 };
   const sound = recordingOf(-1);

@@ -68,7 +68,10 @@ Deno.test("time that was not measured makes a limit inconclusive if it could hav
   equal(outcomesOf(unmeasured("other", 9_000)), ["green", "green", "green"]);
   const traffic = ["a", "a/bind"].map((name) => trafficOf({ name, gapMs: 600 }));
   const ofProbe = (durationMs: number) =>
-    verdictsOf([{ ...api, probe: "bind" }], { gap: 1_000 }, { traffic, ...unmeasured("a/bind", durationMs) });
+    verdictsOf([{ ...api, probe: "bind" }], { gap: 1_000 }, {
+      traffic,
+      ...caveated({ unmeasured: { traffic: "a/bind", durationMs, prolongs: true } }),
+    });
   equal([ofProbe(400), ofProbe(401)], [["a gap green", "a/bind gap green"], [
     "a gap green",
     "a/bind gap inconclusive",

@@ -1,7 +1,8 @@
 /** Judges a client pod that has ended: whether it has passed, which writes are lost, and what that count leaves in doubt. */
-import type { Doubt, DoubtCode } from "../../report/doubts.ts";
+import type { DoubtCode } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { PodTraffic } from "../experiment_file/types.ts";
+import type { RunDoubt } from "../recording/rows.ts";
 import { batchMs, type ClientHistory } from "./client_lines.ts";
 import type { ClientEnd } from "./client_pod.ts";
 import { registerGrammar } from "./register_lines.ts";
@@ -17,7 +18,7 @@ export interface ClientOutcome {
   readonly duplicates: number;
   readonly refusedButPresent: number;
   readonly failure: string | undefined;
-  readonly caveats: readonly Doubt[];
+  readonly caveats: readonly RunDoubt[];
 }
 
 export interface OutcomeContext {
@@ -49,8 +50,9 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
       (isUnclear ? `it printed ${unclearText}` : undefined);
   const lost = hasOperations && !hasOnlyRegisters && failure === undefined ? acknowledged.difference(found) : null;
 
-  const caveats: Doubt[] = [];
-  const caveat = (code: DoubtCode, words: string) => caveats.push({ code, text: `${traffic.name} ${words}.` });
+  const caveats: RunDoubt[] = [];
+  const caveat = (code: DoubtCode, words: string, touches?: RunDoubt["touches"]) =>
+    caveats.push({ code, text: `${traffic.name} ${words}.`, ...touches && { touches } });
   if (unclear.count > 0 && !isUnclear) {
     caveat("client-output-unclear", `was judged by its exit code alone, but printed ${unclearText}`);
   }
@@ -63,7 +65,11 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
   if (
     (!hasOperations || hasOnlyRegisters) && failure === undefined && "atMs" in end && end.atMs < stepTimes.endedAtMs
   ) {
-    caveat("client-absent", "exited before the last step had ended, so it did not see all of the steps");
+    caveat(
+      "client-absent",
+      "exited before the last step had ended, so it did not see all of the steps",
+      hasOnlyRegisters ? "data" : "checks",
+    );
   }
   if ((operations[0]?.atMs ?? -Infinity) > stepTimes.beganAtMs) {
     caveat("client-began-late", "printed its first operation only after the first step had begun");
@@ -72,6 +78,7 @@ export function outcomeOf(history: ClientHistory, end: ClientEnd, context: Outco
     caveat(
       "early-read-back",
       "read back and exited before SIGTERM, so lost leaves out the writes that the database gave up later",
+      "data",
     );
   }
   if (lost !== null && lost.size > 0) {

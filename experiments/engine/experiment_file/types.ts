@@ -7,6 +7,7 @@ import type { Input, ManifestOptions } from "../../input/types.ts";
 import type { Assumption } from "../../objects/assumption.ts";
 import type { DoubtCode } from "../../report/doubts.ts";
 import type { ProgramFlags } from "../kubernetes/flags.ts";
+import type { RunDoubt } from "../recording/rows.ts";
 
 export interface Experiment {
   readonly file: string;
@@ -36,6 +37,8 @@ export interface Variant {
   /** The command for each NAME of `found/NAME`. */
   readonly finders?: ReadonlyMap<string, UserCommand>;
   readonly expect: Expectations;
+  /** The assumptions of its preparation that touch its figures. */
+  readonly doubts?: readonly RunDoubt[];
 }
 
 export interface FailureCase {

@@ -1,8 +1,7 @@
 /** Notices when the process that sends a live run's requests does not run, as on a busy machine or after Ctrl-Z. */
 import type { Platform, Timer } from "../../../platform/mod.ts";
-import type { Doubt } from "../../report/doubts.ts";
 import * as limits from "../limits.ts";
-import type { Span } from "../recording/rows.ts";
+import type { RunDoubt, Span } from "../recording/rows.ts";
 
 const tickMs = 20;
 /** A timer that is less late than this was only waiting for its turn. */
@@ -28,16 +27,18 @@ export class StallMonitor implements Disposable {
   }
 
   /** Returns a caveat if the process stalled for long between these monotonic times. */
-  caveats(originMs: number, endMs: number): Doubt[] {
+  caveats(originMs: number, endMs: number): RunDoubt[] {
     const lengthsMs = this.stalls.filter(({ fromMs, toMs }) => toMs - fromMs >= limits.reportedStallMs).map((
       { fromMs, toMs },
     ) => Math.min(toMs, endMs) - Math.max(fromMs, originMs))
       .filter((ms) => ms > shortestStallMs);
     if (lengthsMs.length === 0) return [];
     const often = lengthsMs.length === 1 ? "for" : `${lengthsMs.length} times, for up to`;
-    const seconds = (lengthsMs.reduce((a, b) => Math.max(a, b)) / 1_000).toFixed(1);
+    const longestMs = lengthsMs.reduce((a, b) => Math.max(a, b));
+    const seconds = (longestMs / 1_000).toFixed(1);
     return [{
-      code: "generator-stalled",
+      code: longestMs < limits.doubtedStallMs ? "generator-late" : "generator-stalled",
+      unmeasuredMs: longestMs,
       text:
         `The load generator itself stalled ${often} ${seconds} s. Gaps, latencies and timeouts of that time may not be ` +
         "the application's, and an outage may have been missed. Repeat the run on a quieter machine.",

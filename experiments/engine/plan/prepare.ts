@@ -1,6 +1,12 @@
 /** Completes a variant's manifests and nodes for the system that will run it. */
 import type { KubeObject } from "../../../api/meta.ts";
 import { complete, withoutWhatCannotRun } from "../../input/completion/complete.ts";
+import {
+  hasDefaultClass,
+  needsDefaultDisks,
+  withDefaultDisks,
+  withSharedClass,
+} from "../../input/completion/default_disks.ts";
 import type { CompletionTarget } from "../../input/completion/draft.ts";
 import { ignoredFieldsOf } from "../../input/completion/field_classes.ts";
 import { replaceNamesOfStep, withNodePools } from "../../input/completion/node_pools.ts";
@@ -9,15 +15,24 @@ import { suspendedJobsOf } from "../../input/completion/omissions.ts";
 import { containerAssumptionsOf } from "../../input/completion/simulated_containers.ts";
 import { withKeptFields } from "../../model/writes/updated_objects.ts";
 import type { Assumption } from "../../objects/assumption.ts";
-import { namespaceOf, ofKind } from "../../objects/objects.ts";
+import { isBuiltIn, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { chaosMeshAdvice, isChaosMesh } from "../experiment_file/chaos_mesh.ts";
 import { allStepsOf } from "../experiment_file/steps.ts";
 import type { ClusterDescription, Step, Variant } from "../experiment_file/types.ts";
+import { assumedDoubtsOf } from "./input_doubts.ts";
+
+export interface Preparation {
+  readonly isVirtual: boolean;
+  /** Whether the disks that stand in for a cloud's forget the writes that were not synced. */
+  readonly losesPower?: boolean;
+}
 
 /** The result's `cluster.assumptions` lists every change. A variant without a cluster of its own stays as it is. */
-export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVirtual: boolean }): Variant {
+export function prepareVariant(given: Variant, preparation: Preparation): Variant {
+  const variant = withDisks(given, preparation);
   if (variant.cluster === null || variant.cluster.subject !== "cluster") return variant;
-  const cluster = prepareCluster(variant.cluster, { isVirtual });
+  const { isVirtual } = preparation;
+  const cluster = prepareCluster(variant.cluster, preparation);
   const target = targetOf(cluster, isVirtual);
   let present = objectsOf([...cluster.restored, ...cluster.objects]);
   const assumptions = [...cluster.assumptions];
@@ -48,8 +63,39 @@ export function prepareVariant(variant: Variant, { isVirtual }: { readonly isVir
   return {
     ...variant,
     cluster: { ...cluster, assumptions, barePods },
+    doubts: assumedDoubtsOf(variant, assumptions),
     ...setup && { setup },
     steps: variant.steps.map((step) => prepared.get(step) ?? step),
+  };
+}
+
+/** Whether a variant counts lost writes or stale reads after a step that may cut a node's power. */
+export function testsPowerLoss({ traffic, steps }: Variant): boolean {
+  return traffic.some(({ kind }) => kind === "pod") &&
+    steps.some((step) => step.kind === "nemesis" || step.kind === "fault" && step.request.verb === "kill");
+}
+
+/** Gives the cluster a default class of disks, if a claim of the file or of an operator may need one. */
+function withDisks(variant: Variant, { isVirtual, losesPower = false }: Preparation): Variant {
+  const { cluster, setup, steps } = variant;
+  if (cluster?.subject !== "cluster") return variant;
+  const existing = objectsOf(cluster.restored);
+  const all = [cluster, ...new Set(allStepsOf(variant))].flatMap((each) =>
+    "objects" in each ? objectsOf(each.objects) : []
+  );
+  const mayMakeClaims = targetOf(cluster, isVirtual).runsContainers && !hasDefaultClass(all) &&
+    (!all.every(isBuiltIn) || setup?.some(({ kind }) => kind === "run"));
+  if (hasDefaultClass(existing) || !needsDefaultDisks(all) && !mayMakeClaims) return variant;
+  const changed = new Map<Step, Step>();
+  const stepOf = (step: Step) =>
+    step.kind === "apply"
+      ? changed.getOrInsertComputed(step, () => ({ ...step, objects: withSharedClass(step.objects, existing) }))
+      : step;
+  return {
+    ...variant,
+    cluster: { ...cluster, ...withDefaultDisks(cluster, { losesPower, existing }) },
+    ...setup && { setup: setup.map(stepOf) },
+    steps: steps.map(stepOf),
   };
 }
 
@@ -63,9 +109,9 @@ function whyMissed(given: readonly KubeObject[], kept: readonly KubeObject[]): {
 
 export function prepareCluster(
   cluster: ClusterDescription,
-  { isVirtual }: { readonly isVirtual: boolean },
+  { isVirtual, losesPower = false }: Preparation,
 ): ClusterDescription {
-  const target = targetOf(cluster, isVirtual);
+  const target = { ...targetOf(cluster, isVirtual), losesPower };
   const restored = objectsOf(cluster.restored);
   const { objects, assumptions } = complete(withKeptFields(cluster, restored), restored, target);
   const own = objectsOf(objects);

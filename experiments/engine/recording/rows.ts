@@ -186,8 +186,6 @@ export interface StepRow extends Pick<Step, "kind" | "line" | "text"> {
   readonly isCheckInFault?: true;
   /** Why an `apply` did not have its effect. */
   readonly missed?: string;
-  /** Whether a crash-test volume lost its power. */
-  readonly cutsVolumePower?: true;
   /** Says which pods it hit, if the client pods depend on none of them. */
   readonly unrelated?: string;
   /** The clients that connect to nothing that it hit, each with one of the pods or workloads that it hit. */
@@ -212,6 +210,16 @@ export interface StepReach {
   readonly separatesNothing?: true;
 }
 
+/** A doubt of a run touches every figure and check, and one of a traffic every figure of that, unless these fields narrow it. */
+export interface RunDoubt extends Doubt {
+  /** The names of the items of traffic that it touches, with their probes. */
+  readonly traffic?: readonly string[];
+  /** The data are the lost writes and stale reads of client pods. */
+  readonly touches?: "data" | "checks";
+  /** It touches only the limits that an outage of this length would break. */
+  readonly unmeasuredMs?: number;
+}
+
 export interface TrafficRecording {
   readonly name: string;
   readonly kind: Traffic["kind"];
@@ -223,6 +231,8 @@ export interface TrafficRecording {
   readonly isModelled?: boolean;
   /** Whether a pod sent the requests to the Service or Ingress. */
   readonly isInside?: boolean;
+  /** The node of that pod. */
+  readonly senderNode?: string;
   /** Why the requests are not all that the file asks for. */
   readonly problem?: string;
   readonly client?: ClientRecording;
@@ -243,7 +253,7 @@ export interface TrafficRecording {
   readonly isHeldByPod?: boolean;
   /** How the traffic treated its Service, and the settings of that Service which it did not test. */
   readonly notes?: readonly string[];
-  readonly caveats?: readonly Doubt[];
+  readonly caveats?: readonly RunDoubt[];
   /** Whether a userspace proxy relays the requests, and their timeout leaves it time to try another endpoint. */
   readonly hidesLostPods?: boolean;
   /** The nodes that a partition kept from every ready endpoint for longest, while requests from outside could reach one. */
@@ -405,8 +415,8 @@ export interface RunRecording {
   readonly nemesis?: Readonly<Record<string, number>>;
   /** For each `nemesis` step that began, ordinary steps that do what it did. */
   readonly nemesisSteps?: readonly (readonly WrittenStep[])[];
-  /** The doubts about the whole run. Unless its code is harmless, each one touches every figure and check. */
-  readonly caveats?: readonly Doubt[];
+  /** The doubts about the whole run. */
+  readonly caveats?: readonly RunDoubt[];
   /** A sentence for each reason why the dump of the run's cluster may lack pods, which would have taken room. */
   readonly missingPods?: readonly string[];
   /** A sentence for each fault that at some time could not follow its targets. */

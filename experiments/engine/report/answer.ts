@@ -8,6 +8,7 @@ import { findingsOf, verdictReason } from "./tables.ts";
 const lengthMax = 320;
 
 export function answerOf(report: ExperimentReport): string {
+  if (report.interrupted) return "The experiment was interrupted, so its figures are incomplete.";
   const bad = findingsOf(report).filter(([label]) => label === "FAILED");
   const more = bad.length > 1 ? ` (and ${counted(bad.length - 1, "more failure")})` : "";
   const clause = bad[0] !== undefined

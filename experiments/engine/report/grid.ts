@@ -2,8 +2,9 @@
 import { timeText } from "../../report/text.ts";
 import { type ProbeAvailability, type ProbeOutage, unexplainedMsOf } from "../analysis/availability.ts";
 import { harmText, isHarmed } from "../analysis/harm.ts";
-import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
+import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
+import { openOnChecks } from "../analysis/touched_figures.ts";
 import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
 
 export interface GridCell {
@@ -34,7 +35,8 @@ export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
   return runs.some((run) => run.availability !== undefined || run.case !== undefined);
 }
 
-export function gridOf({ runs, expectations, interrupted }: ExperimentReport): GridRow[] {
+export function gridOf(report: ExperimentReport): GridRow[] {
+  const { runs, expectations, interrupted } = report;
   const hasSauropod = runs.some(({ setup }) => setup.system !== "kubernetes");
   return [...Map.groupBy(runs, ({ variant }) => variant)].flatMap(([variant, own]) => {
     const withFigures = own.filter(hasFigures);
@@ -50,7 +52,7 @@ export function gridOf({ runs, expectations, interrupted }: ExperimentReport): G
     const harmed = own.find(({ bystanders }) => bystanders !== undefined && isHarmed(bystanders));
     const verdicts = expectations.filter((each) => each.variant === variant).map(({ verdict }) => verdict);
     const isFailed = own.some(hasProblems) || verdicts.includes("red");
-    const isUnsure = own.some(hasInconclusiveChecks) || verdicts.includes("inconclusive");
+    const isUnsure = own.some((run) => openOnChecks(run, report).length > 0) || verdicts.includes("inconclusive");
     const cellOf = (probe: ProbeName) => summaryOf(measured.flatMap(({ availability }) => availability?.[probe] ?? []));
     const failure = own[0]?.case;
     const isPeer = failure !== undefined && hasSauropod && own[0]?.setup.system === "kubernetes";

@@ -1,6 +1,7 @@
 import { createHash } from "node:crypto";
 import { junitSuite, type TestCase } from "../../report/formats.ts";
-import { type ExperimentReport, hasInconclusiveChecks } from "../analysis/report.ts";
+import type { ExperimentReport } from "../analysis/report.ts";
+import { openOnChecks } from "../analysis/touched_figures.ts";
 import { runTitle, verdictReason, verdictText } from "./tables.ts";
 
 /** The name of an experiment that was piped in, or passed by a program. */
@@ -18,13 +19,7 @@ export function experimentJunit(report: ExperimentReport): string {
       output: [...run.checks, ...new Set(run.caveats.map(({ text }) => text))],
       ...failureOf([
         ...run.problems,
-        ...hasInconclusiveChecks(run)
-          ? [
-            `inconclusive: ${
-              run.endsBroken ? "a probe was left down, or a step missed its aim" : "a step missed its aim"
-            }`,
-          ]
-          : [],
+        ...new Set(openOnChecks(run, report).map(({ code, text }) => `inconclusive: ${text} [${code}]`)),
       ]),
     })),
     ...report.expectations.map((each) => {

@@ -1,5 +1,6 @@
 /** The tables and sentences that the text and the HTML report share. The first row of a table is its head. */
 import { readTimer, timerNames, timersOf } from "../../../cluster/model/mod.ts";
+import { acceptanceHint, doubtText, isOpen } from "../../report/doubts.ts";
 import type { Difference } from "../../report/statistics.ts";
 import { counted, percentNumber, shareText, type Table, timeText } from "../../report/text.ts";
 import { timerText } from "../analysis/causes.ts";
@@ -155,7 +156,8 @@ const verdictReasons: Readonly<Record<ExperimentVerdict, string>> = {
 };
 
 /** Returns the sentence that follows the verdict. */
-export function verdictReason({ verdict, caveats, runs, expectations }: ExperimentReport): string {
+export function verdictReason({ verdict, caveats, runs, expectations, interrupted }: ExperimentReport): string {
+  if (interrupted) return "The experiment was interrupted.";
   if (verdict === "inconclusive" && runs.some(({ linearizable }) => linearizable === null)) {
     return "No expectation failed, but a history could not be judged.";
   }
@@ -267,6 +269,21 @@ function passedChecks({ runs }: ExperimentReport): string[] {
   );
 }
 
+/** The caveats that count towards the verdict come first, each with its code. */
+function caveatLines({ caveats, doubts, verdict }: ExperimentReport): string[] {
+  const { counting = [], others = [] } = Object.groupBy(
+    caveats.map((text) => ({ text, doubt: doubts.find((each) => text.endsWith(each.text)) })),
+    ({ doubt }) => doubt === undefined ? "others" : "counting",
+  );
+  const hint = verdict === "inconclusive" ? acceptanceHint(doubts.filter(isOpen)) : "";
+  return [
+    ...counting.flatMap(({ text, doubt }, i) =>
+      doubt ? `${doubtText({ ...doubt, text })} ${i === counting.length - 1 ? hint : ""}`.trim() : []
+    ),
+    ...others.map(({ text }) => text),
+  ];
+}
+
 const labelOrder: readonly FindingLabel[] = ["FAILED", "unsure", "caveat", "ok"];
 
 /** Returns a labelled line for each checked history, expectation, problem and caveat, the worst first. */
@@ -282,7 +299,7 @@ export function findingsOf(report: ExperimentReport): (readonly [label: FindingL
     ...histories.length > 0 ? [[sound.length === histories.length ? "ok" : "FAILED", checked] as const] : [],
     ...passedChecks(report).map((text) => ["ok", text] as const),
     ...report.expectations.map((each) => [labels[each.verdict], verdictText(each, report)] as const),
-    ...report.caveats.map((text) => ["caveat", text] as const),
+    ...caveatLines(report).map((text) => ["caveat", text] as const),
   ];
   return findings.sort(([a], [b]) => labelOrder.indexOf(a) - labelOrder.indexOf(b));
 }

@@ -32,6 +32,7 @@ export function reportWith(fields: Partial<ExperimentReport> = {}): ExperimentRe
     assumptions: [],
     green: true,
     verdict: "green",
+    doubts: [],
     caveats: [],
     windowMs: 10_000,
     notes: [],

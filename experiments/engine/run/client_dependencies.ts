@@ -98,6 +98,8 @@ export class ClientDependencies {
 
   /** Names what a step hit, for each client of whose database only the run's inference makes that a part. */
   inferenceOf(sides: readonly HitSide[]): Pick<StepRow, "inferred"> {
+    // Without any connection, a step has either hit the cluster's only application or missed.
+    if (this.#graph.closureOf(this.#clients.keys()).size <= this.#clients.size) return {};
     const inferred = [...this.#clients].flatMap(([uid, { name: client }]) => {
       const all = this.#graph.closureOf([uid]);
       const others = hitInVain(sides, this.#graph.nearestOf([uid]));

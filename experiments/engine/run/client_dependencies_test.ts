@@ -99,7 +99,7 @@ Deno.test("a caller of the database with its image and port is inferred to be a 
   });
   equal(needed, ["db-1", "db-2"]);
   equal(dependencies.inferenceOf(hit("db-1", "db-2")), {});
-  equal(dependencies.inferenceOf(hit("proxy", "db-2")), { inferred: [{ client: "client-db", object: "pod/db-2" }] });
+  equal(dependencies.inferenceOf(hit("proxy", "db-2")), {});
   match(dependencies.missesOf(hit("proxy", "db-backup")).unrelated ?? "", /^It hit only pod\/proxy and 1 more, /);
   equal(dependencies.missesOf([]), {});
 });

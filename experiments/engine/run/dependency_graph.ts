@@ -32,9 +32,13 @@ export class DependencyGraph {
     this.#listeningPorts.set(uid, ports.union(this.#listeningPorts.get(uid) ?? new Set()));
   }
 
-  /** Returns the objects and the pods that they call, with all that those need. */
+  /** Returns the objects and the pods that they call, with their replicas and all that those need. */
   nearestOf(uids: readonly string[]): Set<string> {
-    return this.#withNeeds(uids.flatMap((uid) => [uid, ...this.#callsOf(uid).map(([server]) => server)]));
+    const called = uids.flatMap((uid) => this.#callsOf(uid)).flatMap(([server, ports]) => [
+      server,
+      ...[...this.#callers.get(server) ?? []].filter((uid) => this.#couldReplace(uid, server, ports)),
+    ]);
+    return this.#withNeeds([...uids, ...called]);
   }
 
   /** Returns the objects, all that they need or call in turn, and the replicas of those. */

@@ -19,7 +19,6 @@ import { CliError, exitCode, notReadyError, usageError } from "../../../cluster/
 import { forceDetachMs } from "../../../controllers/limits.ts";
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { nameOf } from "../../objects/objects.ts";
-import type { Doubt, DoubtCode } from "../../report/doubts.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { ClientPodContext } from "../client_pods/client_pod.ts";
 import { removeAbandonedClients } from "../client_pods/client_records.ts";
@@ -32,6 +31,8 @@ import * as limits from "../limits.ts";
 import { BystanderWatch } from "../observers/bystanders.ts";
 import { ClusterView, dnsService } from "../observers/cluster_view.ts";
 import { ControlPlaneLog } from "../observers/control_plane_log.ts";
+import { MovedVolumes } from "../observers/moved_volumes.ts";
+import { OutsideFaults, outsideFaultsPeriodMs } from "../observers/outside_faults.ts";
 import { PeriodicWork } from "../observers/periodic.ts";
 import { withProbeKills } from "../observers/probe_kills.ts";
 import { awaitRecovery } from "../observers/recovery.ts";
@@ -40,7 +41,16 @@ import { SeenSecrets } from "../observers/seen_secrets.ts";
 import { StallMonitor } from "../observers/stalls.ts";
 import { Timeline } from "../observers/timeline.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
-import type { PodRow, RunRecording, Setup, Span, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import { unmodelledDoubtsOf } from "../plan/input_doubts.ts";
+import type {
+  PodRow,
+  RunDoubt,
+  RunRecording,
+  Setup,
+  Span,
+  TimelineEvent,
+  TrafficRecording,
+} from "../recording/rows.ts";
 import { awaitBarePods, awaitCustomResources, type InstallContext } from "../setup/installation.ts";
 import { restore } from "../setup/restore.ts";
 import { FoundTargets } from "../steps/found_targets.ts";
@@ -90,7 +100,12 @@ const secretsWaitMs = 5_000;
 const dnsDeployment = { resource: "deployments", namespace: dnsService.namespace, name: "coredns" } as const;
 
 /** @throws CliError if the cluster rejects the manifests */
-export function driveRun(subject: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
+export function driveRun(given: Subject, variant: Variant, options: RunOptions): Promise<RunRecording> {
+  // Only a cluster with a supervisor can be reached by another command.
+  const outside = given.directory === undefined
+    ? undefined
+    : new OutsideFaults(given.changeFaults, given.platform.clock);
+  const subject = outside === undefined ? given : { ...given, changeFaults: outside.changeFaults };
   return subject.drive(async () => {
     using view = new ClusterView(subject);
     using secrets = new SeenSecrets(subject);
@@ -105,7 +120,7 @@ export function driveRun(subject: Subject, variant: Variant, options: RunOptions
       await raceTimeout(subject.platform.timers, secretsWaitMs, secretsSynced, () => {});
     }
     view.faults = (await subject.changeFaults(null)).table;
-    const recording = await new Run(subject, view, variant, options, secrets).record()
+    const recording = await new Run(subject, view, variant, options, secrets, outside).record()
       .catch((error) => Promise.reject(secrets.maskError(error)));
     return secrets.maskRecording(recording);
   });
@@ -125,10 +140,11 @@ class Run {
   readonly #steps: StepRunner;
   readonly #logs: RunLogs;
   readonly #commands: UserCommands;
+  readonly #outside: OutsideFaults | undefined;
   readonly #found: FoundTargets;
   readonly #dependencies: ClientDependencies;
   readonly #stepTimes = { beganAtMs: Infinity, endedAtMs: Infinity };
-  readonly #caveats: Doubt[] = [];
+  readonly #caveats: RunDoubt[] = [];
   readonly #sources: TrafficSource[] = [];
   readonly #problems: string[] = [];
   readonly #tooLong = new AbortController();
@@ -148,8 +164,16 @@ class Run {
   #balancer: Balancer | undefined;
   #tookAllSteps = false;
 
-  constructor(subject: Subject, view: ClusterView, variant: Variant, options: RunOptions, secrets: SeenSecrets) {
+  constructor(
+    subject: Subject,
+    view: ClusterView,
+    variant: Variant,
+    options: RunOptions,
+    secrets: SeenSecrets,
+    outside?: OutsideFaults,
+  ) {
     this.#subject = subject;
+    this.#outside = outside;
     this.#view = view;
     this.#variant = variant;
     this.#options = {
@@ -225,10 +249,12 @@ class Run {
     if (this.#options.keepsLogs) this.#logs.followPods();
     const hasProbes = this.#variant.traffic.some(probesControlPlane);
     using balancer = this.#balancer = hasProbes ? await this.#subject.balancer?.() : undefined;
+    const volumes = cluster?.from === undefined ? new MovedVolumes(this.#view) : undefined;
     let endsBroken = false;
     let harm: Pick<RunRecording, "bystanders" | "harmedAtMs"> | undefined;
     try {
       await using sampling = new PeriodicWork(platform.timers);
+      if (this.#outside) sampling.every(outsideFaultsPeriodMs, async () => void await this.#subject.changeFaults(null));
       if (await this.#attempt("nothing was measured", () => this.#begin(sampling))) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
@@ -246,7 +272,9 @@ class Run {
       ofBalancer?.changes ?? [],
     );
     // The last heartbeat or renewal before a fault may precede the run.
-    const events = this.#timeline.events.filter(({ atMs }) => atMs <= end.atMs);
+    const events = (this.#outside?.withEndings(this.#timeline.events) ?? this.#timeline.events).filter(({ atMs }) =>
+      atMs <= end.atMs
+    );
     const timeline = (this.#subject.dial === null ? events : await withProbeKills(events, originMs, this.#subject))
       .map((event) => ({ ...event, atMs: event.atMs - originMs })).concat(controlPlane?.events ?? []).toSorted((a, b) =>
         a.atMs - b.atMs
@@ -268,12 +296,16 @@ class Run {
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
-        ...timerWarnings(this.#timers).map((warning): Doubt => ({
+        ...timerWarnings(this.#timers).map((warning): RunDoubt => ({
           code: "timers-too-short",
           text: `The timer ${warning}.`,
         })),
         ...this.#subject.doubts ?? [],
+        ...this.#variant.doubts ?? [],
+        ...unmodelledDoubtsOf(this.#variant, setup.system),
         ...caveats,
+        ...this.#outside?.caveats() ?? [],
+        ...await volumes?.caveats(client) ?? [],
         ...this.#caveats,
         ...this.#commands.caveats,
         ...this.#logs.caveats(),
@@ -292,8 +324,8 @@ class Run {
     };
   }
 
-  #doubt(code: DoubtCode, text: string): void {
-    this.#caveats.push({ code, text });
+  #doubt(code: RunDoubt["code"], text: string, fields: Pick<RunDoubt, "touches"> = {}): void {
+    this.#caveats.push({ code, text, ...fields });
   }
 
   /** Runs `work`, and records an expected error as a problem. @returns whether it succeeded */
@@ -327,6 +359,13 @@ class Run {
       if (each.kind === "pod") this.#dependencies.addClient(source.podUid ?? "", each);
       if (probesControlPlane(each)) await this.#deployBystanders(must(source.namespace, "it has a namespace"));
     }
+    // A real deployment was installed long before its first fault. The writes of the next seconds are at risk.
+    for (const name of await cluster.volumePower?.writeBack() ?? []) {
+      this.#doubt(
+        "strict-volume",
+        `An earlier release mounted the volume ${name}, so it is strict until its pod is created again.`,
+      );
+    }
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
     if (trouble !== null) throw notReadyError(`${trouble}, before the first step`);
@@ -346,13 +385,6 @@ class Run {
       // A longer nodeMonitorPeriod spans several heartbeats, which the seeds must cover too.
       const beats = Math.ceil(this.#timers.node.monitorPeriodMs / periodMs);
       if (beats > 1) await platform.timers.sleep(periodMs * (this.#options.seed % beats), this.#signal);
-    }
-    // A real deployment was installed long before its first fault.
-    for (const name of await cluster.volumePower?.writeBack() ?? []) {
-      this.#doubt(
-        "strict-volume",
-        `An earlier release mounted the volume ${name}, so it is strict until its pod is created again.`,
-      );
     }
     this.#originMs = this.#nowMs - limits.baselineMs;
     this.#timeline.events.length = 0;
@@ -410,11 +442,16 @@ class Run {
     if (cluster?.barePods?.length) this.#caveats.push(...await awaitBarePods(cluster.barePods, this.#installing));
   }
 
+  async #takeStep(step: Step): Promise<void> {
+    const take = async () => await this.#steps.run(await this.#found.inStep(step));
+    await (step.kind === "run" && this.#outside ? this.#outside.during(take) : take());
+  }
+
   async #takeSetupSteps(setup: readonly Step[]): Promise<void> {
     for (const step of setup) {
       try {
         if (step.kind === "apply") await this.#steps.apply(step.objects, 0, this.#installing);
-        else await this.#steps.run(await this.#found.inStep(step));
+        else await this.#takeStep(step);
       } catch (cause) {
         if (!isExpectedError(cause) || this.#signal.aborted) throw cause;
         throw notReadyError(`line ${step.line}: ${step.text}: ${errorMessage(cause)}`, { cause });
@@ -530,14 +567,13 @@ class Run {
 
   /** A request takes its timeout to fail, and a slow traffic needs some requests to meet a bad pod. */
   get #quietMs(): number {
-    // A file that ends with `settle` has said itself how long the cluster is watched after it has recovered.
-    const last = this.#variant.steps.at(-1);
-    if (last?.kind === "settle") return last.ms;
     const needs = this.#variant.traffic.map((each) => {
       const attempts = 1 + ("retries" in each ? each.retries ?? 0 : 0);
       return attempts * each.timeoutMs + Math.max(limits.quietMs, 50_000 / each.rate);
     });
-    return Math.max(limits.quietMs, ...needs);
+    // A file that ends with `settle` is watched for no longer than that after the cluster has recovered.
+    const last = this.#variant.steps.at(-1);
+    return Math.min(last?.kind === "settle" ? last.ms : Infinity, Math.max(limits.quietMs, ...needs));
   }
 
   async #takeSteps(): Promise<void> {
@@ -561,8 +597,7 @@ class Run {
     try {
       for (const step of this.#variant.steps) {
         if (step.kind === "fault" || step.kind === "drain") this.#podsBefore ??= this.#view.podRows();
-        const run = async () => await this.#steps.run(await this.#found.inStep(step));
-        const hasPassed = await this.#attempt(`line ${step.line}: ${step.text}`, run);
+        const hasPassed = await this.#attempt(`line ${step.line}: ${step.text}`, () => this.#takeStep(step));
         this.#stepTimes.endedAtMs = this.#nowMs;
         if (!hasPassed) return;
       }
@@ -598,6 +633,7 @@ class Run {
       this.#doubt(
         "bystanders-unknown",
         `The last changes of the bystanders could not be read: ${errorMessage(error)}.`,
+        { touches: "checks" },
       );
     });
     if (isBroken) {

@@ -16,12 +16,12 @@ interface PowerLossContext {
   readonly seed?: number;
 }
 
-/** @returns a function for when the faults are in effect, which adds the losses to the timeline and counts the volumes */
+/** @returns a function for when the faults are in effect, which adds the losses to the timeline */
 export async function preparePowerLoss(
   faults: readonly Fault[],
   stepIndex: number,
   { subject, view, timeline, seed = 1 }: PowerLossContext,
-): Promise<() => Promise<number>> {
+): Promise<() => Promise<void>> {
   const nodes = faults.flatMap(({ outages = [] }) => outages).filter(({ scope, state }) =>
     scope === "node" && state === "off"
   );
@@ -35,7 +35,6 @@ export async function preparePowerLoss(
       const object = pod === undefined ? `persistentvolume/${name}` : objectText("pod", pod.metadata);
       timeline.add("affected", object, lossText(files));
     }
-    return losses.length;
   };
 }
 

@@ -19,8 +19,8 @@ Deno.test("only nodes that are switched off lose data, and the timeline names th
   }));
   const fault: Fault = { owner: "run", verb: "kill", targets: [], lines: [], outages };
   const timeline = new Timeline(view, timersOf("fast"), time, { systemObjects: "none" });
-  const countLosses = await preparePowerLoss([fault], 0, { subject, view, timeline });
-  equal(await countLosses(), 2);
+  const noteLosses = await preparePowerLoss([fault], 0, { subject, view, timeline });
+  await noteLosses();
   equal(timeline.events.map(({ object, cause }) => `${object} ${cause}`), [
     'persistentvolume/busy lost unsynced data in "large" (9 B, up to 2.0 s old), "small" (1 B, up to 0.5 s old)',
   ]);

@@ -479,7 +479,7 @@ export class StepRunner {
     const isUnaware = (name: string) => reached.has(name) && !namesIn(table, "component").has(name);
     if (silent.some(isUnaware)) await this.#awaitAcknowledgement(isUnaware);
     if (subject.system !== "virtual") timeline.noteInEffect("fault", firstEvent);
-    if (await noteLosses() > 0) this.rows.push({ ...must(this.rows.pop(), "a step has begun"), cutsVolumePower: true });
+    await noteLosses();
     await awaitShutdowns(faults, { subject, view, timeline, signal });
     const forMs = request.options.for;
     if (typeof forMs !== "number") return;

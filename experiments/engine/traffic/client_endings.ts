@@ -1,9 +1,8 @@
 /** Ends the traffic that pods send: finds the moment at which the clients may read back, and cuts their rows to the run. */
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
-import type { Doubt } from "../../report/doubts.ts";
 import type { Traffic } from "../experiment_file/types.ts";
-import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
+import type { RequestRow, RunDoubt, TrafficRecording } from "../recording/rows.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
 /** A primary that was replaced during a partition hears of it within this time after the partition's end. */
@@ -27,11 +26,12 @@ export class WritingServers {
   }
 
   /** Waits until the clients write to one server again. @returns a caveat if that does not happen */
-  async awaitOne(platform: Platform, signal: AbortSignal): Promise<Doubt[]> {
+  async awaitOne(platform: Platform, signal: AbortSignal): Promise<RunDoubt[]> {
     const waiting = { timeoutMs: demotionMs, intervalMs: pollMs, signal };
     if (await poll(platform, waiting, () => this.#names.length <= this.#usualCount)) return [];
     return [{
       code: "early-read-back",
+      touches: "data",
       text: `The clients were still writing to ${this.#names.join(" and ")} when they read back, so lost leaves out ` +
         "the writes that one of those servers may yet give up.",
     }];

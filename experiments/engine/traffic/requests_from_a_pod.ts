@@ -46,6 +46,7 @@ export async function startInsideTraffic(
       return {
         requests: log.rows,
         isInside: true,
+        senderNode: client.node,
         hidesLostPods: hidesLostPods(traffic, context),
         notes: [`${traffic.name} was sent from a pod on ${client.node}.`],
         ...failure !== undefined && { problem: `its sender on ${client.node} failed: ${failure}` },

@@ -5,6 +5,7 @@ import { prng } from "../../../base/prng.ts";
 import { dialTimeoutMs } from "../../../proxy/mod.ts";
 import { isCommonPath } from "../../input/placeholders.ts";
 import { objectText } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { ApplicationTraffic, ObjectName, Traffic } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
@@ -160,7 +161,13 @@ export function startApplicationTraffic(
     // An Ingress controller chooses among the endpoints itself.
     if (service === undefined || traffic.kind === "ingress") return {};
     const shown = objectText("service", service.metadata);
-    const notes = ignoredSettingsOf(service, traffic);
+    const ignored = ignoredSettingsOf(service, traffic);
+    // With `via`, the user has chosen which clients to measure.
+    const notes = traffic.via === undefined ? [] : ignored;
+    const caveats = (traffic.via === undefined ? ignored : []).map((text): Doubt => ({
+      code: "traffic-policy-untested",
+      text,
+    }));
     if (service.spec?.clusterIP === "None") {
       notes.push(headlessNoteOf(shown, timerText(model.dnsTtlMs)));
     } else if (service.spec?.sessionAffinity === "ClientIP" && isModelled) {
@@ -169,9 +176,9 @@ export function startApplicationTraffic(
     } else if (service.spec?.sessionAffinity === "ClientIP") {
       const text =
         `${shown} has sessionAffinity, and all requests came from one address, so they met one pod at a time.`;
-      return { notes, caveats: [{ code: "one-client-address", text }] };
+      caveats.push({ code: "one-client-address", text });
     }
-    return { notes };
+    return { notes, caveats };
   }
 
   const loop = startOpenLoop(

@@ -158,7 +158,9 @@ export async function startWindowedTraffic(
         audit.compare();
         const text = `${traffic.name}: The counts of requests, the outages and the gap are from a sample of one ` +
           `request in ${log.stride}. The checks saw every operation.`;
-        const caveats = log.stride > 1 ? [{ code: "requests-sampled", text } as const] : [];
+        const caveats = log.stride > 1
+          ? [{ code: "requests-sampled", text, unmeasuredMs: 1_000 * log.stride / traffic.rate } as const]
+          : [];
         return { requests: log.rows, windows: checks(), caveats };
       } finally {
         for (const watch of watches) watch.stop();

@@ -9,6 +9,8 @@ import type { Input } from "../types.ts";
 export interface CompletionTarget {
   /** Real containers run, so an operator or a Job among the manifests does its work. By default pods are simulated. */
   readonly runsContainers: boolean;
+  /** The disks of a stand-in class forget the writes that were not synced. */
+  readonly losesPower: boolean;
   /** The names of the scheduler's profiles, besides the default one. */
   readonly schedulerNames: readonly string[];
   /** The pods are those of a dump, so one that waits for another scheduler or for a gate goes on waiting. */
@@ -38,6 +40,7 @@ export class Draft {
   constructor({ objects, assumptions }: Input, cluster: readonly KubeObject[], target: Partial<CompletionTarget>) {
     this.target = {
       runsContainers: false,
+      losesPower: false,
       schedulerNames: [],
       keepsPodFields: false,
       keepsStorage: false,

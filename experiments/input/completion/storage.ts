@@ -3,6 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, StorageClass } from "../.
 import { diskClasses } from "../../../api/local_classes.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
+  crashTestParameter,
   defaultStorageClass,
   localProvisioner,
   storageClassNameOf,
@@ -10,6 +11,7 @@ import {
 } from "../../../api/volume_binding.ts";
 import { noProvisioner, sharedProvisioners } from "../../objects/attachment.ts";
 import { claimsOf, nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+import { isShared } from "./default_disks.ts";
 import type { Draft } from "./draft.ts";
 
 type Claim = ReturnType<typeof claimsOf>[number];
@@ -21,7 +23,6 @@ export function completeStorage(draft: Draft): void {
   const volumes = ofKind<PersistentVolume>([...draft.objects, ...draft.cluster], "PersistentVolume");
   const classesWithVolumes = new Set(volumes.map((each) => storageClassNameOf(each) ?? ""));
   const claims = draft.objects.flatMap((object) => claimsOf(object).map((claim) => ({ object, claim })));
-  const isShared = ({ spec }: Claim) => spec?.accessModes?.some((mode) => mode.endsWith("Many")) ?? false;
   const sharedClasses = new Set(
     claims.filter(({ claim }) => isShared(claim)).map(({ claim }) => storageClassNameOf(claim)),
   );
@@ -37,7 +38,7 @@ export function completeStorage(draft: Draft): void {
     // A cluster with containers has the class itself, and a simulated one has only the default class.
     if (builtIn !== undefined && draft.target.runsContainers) continue;
     const disks = builtIn === undefined
-      ? disksOf({ isShared: sharedClasses.has(name) })
+      ? disksOf({ ...draft.target, isShared: sharedClasses.has(name) })
       : { fields: builtIn, text: "Simulated pods use each volume on one node at a time, and write nothing to it." };
     const storageClass = { apiVersion: "storage.k8s.io/v1", kind: "StorageClass", ...disks.fields, metadata: { name } };
     draft.addStandIn(storageClass, object, `A stand-in is created. ${disks.text}`);
@@ -69,13 +70,15 @@ function hasDrivers(volumes: readonly PersistentVolume[], name: string | undefin
   return volumes.some((each) => storageClassNameOf(each) === name && each.spec?.claimRef?.uid !== undefined);
 }
 
-function disksOf({ isShared }: { readonly isShared: boolean }): { fields: StorageClass; text: string } {
+function disksOf(
+  { isShared, losesPower }: { readonly isShared: boolean; readonly losesPower?: boolean },
+): { fields: StorageClass; text: string } {
   return {
     fields: {
       provisioner: localProvisioner,
       // A claim that waits for its first pod draws the pods that arrive meanwhile to the same node.
       ...!isShared && { volumeBindingMode: "WaitForFirstConsumer" },
-      parameters: isShared ? {} : { [zonalParameter]: "true" },
+      parameters: isShared ? {} : { [zonalParameter]: "true", ...losesPower && { [crashTestParameter]: "true" } },
     },
     text: isShared
       ? "Every node can use its volumes."

@@ -7,7 +7,9 @@ export const ofInput = {
     meaning: "A webhook on objects that the run writes was left out, since its pods are simulated.",
   },
   "extension-left-out": { meaning: "A custom resource, CRD or APIService of an `apply` step was left out." },
-  "network-policy-ignored": { meaning: "An `apply` step has a NetworkPolicy, which blocks no modelled request." },
+  "network-policy-ignored": {
+    meaning: "A NetworkPolicy of a step, or one that admits nobody, did not apply to the requests.",
+  },
   "gates-opened": { meaning: "The scheduling or readiness gates of a measured workload count as passed." },
   "scheduler-replaced": { meaning: "The default scheduler placed a measured workload that names another one." },
   "object-refused": { meaning: "An object of the dump was left out, because this version of Kubernetes refuses it." },

@@ -6,7 +6,6 @@ import { redactedAssignments } from "../../input/option_values.ts";
 import { dumpText, standardInput } from "../../input/portable.ts";
 import type { Remark } from "../../model/remark.ts";
 import type { Fields } from "./application.ts";
-import { defaultClassFile, defaultDisks } from "./default_disks.ts";
 
 /** Something that the verdict says nothing about, in a few words for the text and in a sentence for the page. */
 export interface Omission {
@@ -54,7 +53,7 @@ const standInFile = "input/stand-in-workloads.yaml";
 
 export function experimentInputOf(
   { paths, streams, read, options = {}, fields, source, dump, deleted = [], pathOf }: ReadInput,
-  { hasDefaultDisks, standIns }: { readonly hasDefaultDisks: boolean; readonly standIns: readonly ManifestObject[] },
+  standIns: readonly ManifestObject[],
 ): ExperimentInput {
   const isPiped = (path: string) => path === standardInput.path || streams?.has(path) === true;
   const from = source &&
@@ -66,7 +65,6 @@ export function experimentInputOf(
   const repeated = paths.flatMap((path) => path === lastPiped ? [pipedCopy] : isPiped(path) ? [] : [pathOf(path)]);
   // `chaos run` completes the manifests as the survey did, so an experiment needs no copy of them.
   const listed = [
-    ...hasDefaultDisks ? [defaultClassFile] : [],
     ...isCopied ? [renderedCopy] : repeated,
     ...standIns.length > 0 ? [standInFile] : [],
   ];
@@ -83,7 +81,6 @@ export function experimentInputOf(
       ...!isCopied && lastPiped !== undefined &&
         { [pipedCopy]: dumpText(piped.map(({ object }) => object)) },
       ...from === clusterCopy && { [clusterCopy]: dumpText(dump?.objects.map(({ object }) => object) ?? [], dump) },
-      ...hasDefaultDisks && { [defaultClassFile]: dumpText([defaultDisks]) },
       ...standIns.length > 0 && { [standInFile]: dumpText(standIns.map(({ object }) => object)) },
     },
   };

@@ -7,6 +7,7 @@ import { maxSimWorkers } from "../../../cluster/sim/limits.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
 import { prepareCluster } from "../../engine/plan/prepare.ts";
+import { needsDefaultDisks, withDefaultDisks } from "../../input/completion/default_disks.ts";
 import {
   type RestoredCluster,
   restoredCluster,
@@ -21,7 +22,6 @@ import { assumption } from "../../objects/assumption.ts";
 import { isBuiltIn, ofKind, ownerNameOf } from "../../objects/objects.ts";
 import { type Application, named } from "./application.ts";
 import { standInWorkloadsOf } from "./custom_workloads.ts";
-import { needsDefaultDisks, withDefaultDisks } from "./default_disks.ts";
 import { withoutDeletedHooks } from "./deleted_hooks.ts";
 import { type ExperimentInput, experimentInputOf, type ReadInput } from "./experiment_input.ts";
 import { installedApplicationOf } from "./installed_application.ts";
@@ -79,9 +79,9 @@ export function surveyInputOf(input: ReadInput): SurveyInput {
     ],
     assumptions: [...read.assumptions, ...standIns.assumptions],
   };
-  const hasDefaultDisks = source === undefined && needsDefaultDisks(whole);
+  const hasDefaultDisks = source === undefined && needsDefaultDisks(whole.objects.map(({ object }) => object));
   // The experiments get the Services as they were read, so their files are made first.
-  const forExperiments = experimentInputOf(input, { hasDefaultDisks, standIns: standIns.objects });
+  const forExperiments = experimentInputOf(input, standIns.objects);
   const prepared = isRunning && source && dump
     ? runningSubjectOf(input, dump, source)
     : installedSubjectOf(input, hasDefaultDisks ? withDefaultDisks(whole) : whole, given);

@@ -14,7 +14,6 @@ import {
   updateInputOf,
   webhook,
 } from "../testing.ts";
-import { defaultClassFile } from "./default_disks.ts";
 import { experimentInputOf, type ReadInput } from "./experiment_input.ts";
 
 Deno.test("manifests are judged at their autoscaler's minimum, and the kinds that are not applied are named", async () => {
@@ -32,10 +31,13 @@ Deno.test("a dump knows its budgets only if it has one, and one without pods is 
 });
 
 Deno.test("only claims for one node get the default disks", async () => {
-  const filesFor = async (claims: object[]) => Object.keys((await manifestInputOf([app(), claims])).files);
-  assert.deepEqual(await filesFor(disk()), [defaultClassFile]);
-  assert.deepEqual(await filesFor(disk("ReadWriteMany")), []);
-  assert.deepEqual(await filesFor([]), []);
+  const hasDisks = async (claims: object[]) =>
+    (await manifestInputOf([app(), claims])).cluster.objects.some(({ object }) => object.kind === "StorageClass");
+  assert.deepEqual([await hasDisks(disk()), await hasDisks(disk("ReadWriteMany")), await hasDisks([])], [
+    true,
+    false,
+    false,
+  ]);
 });
 
 Deno.test("only the clients of a headless Service avoid the unready pods that it publishes", async () => {

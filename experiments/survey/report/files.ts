@@ -1,7 +1,7 @@
 /** The survey's report as files. */
 import { cliInvocation, withOwnCommand } from "../../../cluster/system/mod.ts";
 import { setupText } from "../../engine/report/tables.ts";
-import { junitSuite, type TestCase } from "../../report/formats.ts";
+import { doubtCases, junitSuite, type TestCase } from "../../report/formats.ts";
 import { isFailing, type SurveyReport } from "../survey.ts";
 import { surveyHtml } from "./html.ts";
 import { surveyMarkdown } from "./markdown.ts";
@@ -45,5 +45,9 @@ function surveyJunit(report: SurveyReport, out: string): string {
     ...!isComplete && { failure: { message: interrupted ? "interrupted" : "incomplete", text: "" } },
   };
   const cluster = setup === null ? "" : `${setupText(setup)}, `;
-  return junitSuite(`survey ${words.inputText(report)} (${cluster}seed ${seed})`, [whole, ...cases]);
+  return junitSuite(`survey ${words.inputText(report)} (${cluster}seed ${seed})`, [
+    whole,
+    ...doubtCases(report.doubts),
+    ...cases,
+  ]);
 }

@@ -3,10 +3,11 @@ import { shownWord } from "../../../base/shell.ts";
 import { modelNote, virtualNote } from "../../engine/analysis/notes.ts";
 import { setupText } from "../../engine/report/tables.ts";
 import { placeOf, standardInput } from "../../input/portable.ts";
+import { acceptanceHint, doubtText, isOpen } from "../../report/doubts.ts";
 import { counted, timeText } from "../../report/text.ts";
 import { causeNamed } from "../causes/mod.ts";
 import type { Effect } from "../findings.ts";
-import type { Finding, Patch, SurveyReport } from "../survey.ts";
+import { type Finding, isFailing, type Patch, type SurveyReport } from "../survey.ts";
 import type { Severity } from "../weakness.ts";
 import type { ReportedImpact } from "./rows.ts";
 
@@ -202,6 +203,7 @@ export interface SurveyCaveat {
 export function caveatsOf(report: SurveyReport): SurveyCaveat[] {
   const { coverage, excuses } = report;
   return [
+    { title: "Doubts", items: report.doubts.map(doubtText) },
     { title: "Accepted", items: acceptedLines(report) },
     { title: "Not judged", items: coverage.unjudged },
     { title: "Not covered", items: coverage.notCovered },
@@ -238,8 +240,28 @@ export function incompleteLines({ whyIncomplete = [] }: SurveyReport): string[] 
   return whyIncomplete.slice(0, 1).map((reason) => `Incomplete: ${reason}`);
 }
 
-export function outcomeOf({ green, interrupted }: SurveyReport): string {
-  return green ? "Passed" : interrupted ? "Interrupted" : "Failed";
+/** Whether only doubts keep the survey from passing. */
+export function isInconclusive({ green, isComplete, findings, failOn }: SurveyReport): boolean {
+  return !green && isComplete && !findings.some((each) => isFailing(each, failOn));
+}
+
+export function outcomeOf(report: SurveyReport): string {
+  return report.green
+    ? "Passed"
+    : report.interrupted
+    ? "Interrupted"
+    : isInconclusive(report)
+    ? "Inconclusive"
+    : "Failed";
+}
+
+/** Returns the first open doubt of each code, and how to accept them, if nothing else fails the survey. */
+export function doubtLines(report: SurveyReport): string[] {
+  const open = isInconclusive(report) ? report.doubts.filter(isOpen) : [];
+  const lines = [...Map.groupBy(open, ({ code }) => code).values()].flatMap(([first, ...others]) =>
+    first === undefined ? [] : doubtText(first) + (others.length > 0 ? ` The same code has ${others.length} more.` : "")
+  );
+  return lines.length === 0 ? [] : [...lines.slice(0, -1), `${lines.at(-1)} ${acceptanceHint(open)}`];
 }
 
 /** Returns the last line of the log, which scripts read. */
@@ -253,7 +275,8 @@ export function budgetsCaveatOf({ drainedWithoutBudgets }: SurveyReport): string
     : "";
 }
 
-export function verdictOf({ findings, coverage, interrupted, isComplete, failOn }: SurveyReport): string {
+export function verdictOf(report: SurveyReport): string {
+  const { findings, coverage, interrupted, isComplete, failOn, doubts } = report;
   const count = (severity: string) =>
     findings.filter((each) => each.accepted === null && each.severity === severity).length;
   const accepted = findings.filter((each) => each.accepted !== null).length;
@@ -268,5 +291,6 @@ export function verdictOf({ findings, coverage, interrupted, isComplete, failOn 
       findings.length === 0 ? "No verdict" : found
     }: the survey is incomplete, for a reason that it lists as not covered.`;
   }
+  if (isInconclusive(report)) return `${found}, and ${counted(doubts.filter(isOpen).length, "open doubt")}.`;
   return `${found}${failOn === "warning" && count("warning") > 0 ? ", which --fail-on warning counts" : ""}.`;
 }

@@ -27,6 +27,7 @@ export function report(fields: Partial<SurveyReport> = {}): SurveyReport {
     interrupted: false,
     isComplete: true,
     failOn: "error",
+    doubts: [],
     green: true,
     findings: [],
     checks: [],

@@ -42,7 +42,7 @@ function risksData(finding: Finding, { overview }: Report): boolean {
 
 /** An error already fails the survey, whereas "Passed" alone would suggest that the manifests can be applied. */
 function doubtText(report: Report, shown: readonly Finding[]): string {
-  if (!report.green) return "";
+  if (!report.green && !words.isInconclusive(report)) return "";
   if (shown.some((each) => risksData(each, report))) return " The update may fail or lose data.";
   return shown.some(({ cause }) => cause === updateIncomplete.name) ? " The manifests may not apply as given." : "";
 }
@@ -84,6 +84,7 @@ function textOf(
     .map((own) => `${own[0]?.cause} in ${fewOf(own.map(({ object }) => object), 1)} (${own[0]?.severity})`);
   causes.push(...labelled("More findings", named.length > 0 ? `${named.join("; ")}.` : ""));
   const rest = [
+    ...words.doubtLines(report).flatMap((text) => labelled("Doubt", text)),
     ...labelled("Nodes", nodesText(report.nodes)),
     ...labelled("Accepted", acceptedText(report)),
     ...labelled("Not judged", listText(report.coverage.unjudged)),

@@ -4,10 +4,10 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { omitUndefined } from "../../../base/objects.ts";
 import { preStopLength } from "../../../kubelet/portable.ts";
 import type { ClusterDescription } from "../../engine/experiment_file/types.ts";
+import { defaultDisks } from "../../input/completion/default_disks.ts";
 import { lossTolerationOf, unreachableKey } from "../../model/placement/hung_nodes.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { namedOfKind, type SurveyedService, type Workload } from "../input/application.ts";
-import { defaultDisks } from "../input/default_disks.ts";
 import type { SurveySubject } from "../input/input.ts";
 import { servingContainer } from "../input/workloads.ts";
 

@@ -86,11 +86,14 @@ export class Runner {
     const { traffic: results, notes } = resultOf({ run: 0, variant: "", seed }, ofServices);
     const recorded = { loss, run, results, losesControlPlane: losesControlPlane(loss, this.#scene.subject) };
     const evidence = run.durationMs === 0 ? [] : workloads.flatMap((each) => evidenceInRun(each, recorded) ?? []);
+    const caveats = [...loss.isWorstPlacement ? [] : [run], ...ofServices.traffic].flatMap(({ caveats = [] }) =>
+      caveats
+    );
     const seen = new Set(evidence.map(({ workload }) => workload));
     return {
       evidence,
       missed: workloads.filter((each) => !seen.has(each)),
-      notes: [...loss.isWorstPlacement ? [] : run.caveats?.map(({ text }) => text) ?? [], ...notes],
+      notes: [...caveats.map(({ text }) => text), ...notes],
       problem: run.problems[0]?.replace(/^line \d+: /, ""),
     };
   }
