@@ -8,12 +8,17 @@ import { capacityText } from "../experiments/capacity/report/text.ts";
 import { ResultSaver } from "../experiments/report/output_files.ts";
 import { defaultTextWidth, oneLine } from "../experiments/report/text.ts";
 import { runInterruptible } from "./interruptible.ts";
+import { offerCleanUp } from "./killed_runs.ts";
 import { ok, print, printFailure, printNote, progressLine } from "./output.ts";
 import { terminalWidth } from "./terminal_width.ts";
 
 /** @return the exit code */
-export function bench(options: BenchOptions, output: "text" | "json"): Promise<number> {
-  return runInterruptible(async (signal) => {
+export async function bench(
+  { cleanUp, ...options }: BenchOptions & { readonly cleanUp?: boolean },
+  output: "text" | "json",
+): Promise<number> {
+  await offerCleanUp(options.subject, cleanUp);
+  return await runInterruptible(async (signal) => {
     const progress = progressLine();
     const saver = new ResultSaver();
     const report = await runBench(options, {

@@ -23,6 +23,7 @@ import { ResultSaver } from "../experiments/report/output_files.ts";
 import { defaultTextWidth, oneLine, timeText } from "../experiments/report/text.ts";
 import { reexecInOwnNetwork } from "./chaos_machines.ts";
 import { runInterruptible } from "./interruptible.ts";
+import { offerCleanUp } from "./killed_runs.ts";
 import { ok, print, printFailure, printNote, printProgress } from "./output.ts";
 import { terminalWidth } from "./terminal_width.ts";
 import { fetchImages } from "./up.ts";
@@ -39,6 +40,7 @@ export interface ChaosExperimentOptions
     Pick<PipelineOptions, "subject" | "virtual" | "fullSimulation" | "against" | "name">,
     ManifestOptions,
     OutputOptions {
+  readonly cleanUp: boolean;
   /** They replace the file's. */
   readonly seed: number | undefined;
   readonly repeat: number | undefined;
@@ -61,6 +63,7 @@ export async function chaosExperiment(path: string, options: ChaosExperimentOpti
   if (repeat * read.variants.length > maxRuns) throw usageError(`Too many runs: the limit is ${maxRuns}`);
   // The process that runs on machines takes the end of its input for the end of its parent.
   if (path === "-" && needsMachines(read)) throw usageError("An experiment on machines must be in a file");
+  await offerCleanUp(subject, options.cleanUp);
   return await runAndReport(
     { ...read, seed, repeat },
     { subject, virtual, fullSimulation, against, name, out },

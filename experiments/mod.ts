@@ -2,6 +2,7 @@
 import * as shape from "../base/validation/shapes.ts";
 import type { ExperimentReport } from "./engine/analysis/report.ts";
 import { reportOfVerb } from "./engine/run_cli.ts";
+import type { SubjectChoice } from "./engine/subjects/choice.ts";
 
 export type { ExperimentReport };
 export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/api.ts";
@@ -9,7 +10,9 @@ export { type BenchmarkOptions, type BenchReport, runBenchmark } from "./bench/a
 /** The flags of `chaos run FILE`. */
 export interface ExperimentOptions {
   /** The system on which the experiment runs. Defaults to `sauropod`. */
-  readonly subject?: "sauropod" | "kubernetes";
+  readonly subject?: SubjectChoice;
+  /** With `context/NAME`, first removes what killed runs have left there. By default it is kept. */
+  readonly cleanUp?: boolean;
   /** Runs in virtual time, on a simulated cluster. By default the run is live. */
   readonly virtual?: boolean;
   /** With `virtual`, runs the full simulation. By default the abridged one runs where it can. */
@@ -31,7 +34,8 @@ export interface ExperimentOptions {
 }
 
 const optionsShape = shape.objectOf<ExperimentOptions>({}, {
-  subject: shape.oneOf(["sauropod", "kubernetes"]),
+  subject: shape.satisfying("a string", (value): value is SubjectChoice => typeof value === "string"),
+  cleanUp: shape.boolean,
   virtual: shape.boolean,
   fullSimulation: shape.boolean,
   against: shape.oneOf(["kubernetes"]),
@@ -61,9 +65,10 @@ export async function runExperiment(
 ): Promise<ExperimentReport> {
   const problem = shape.problemOf(optionsShape, options);
   if (problem !== null) throw new TypeError(`Invalid options of runExperiment: ${problem}`);
-  const { signal, virtual, fullSimulation, accept = [], ...values } = options;
+  const { signal, virtual, fullSimulation, cleanUp, accept = [], ...values } = options;
   const flags = Object.entries(values).flatMap(([name, value]) => value === undefined ? [] : [`--${name}=${value}`]);
   flags.push(...accept.map((code) => `--accept=${code}`));
+  if (cleanUp) flags.push("--clean-up");
   if (fullSimulation) flags.push("--full-simulation");
   const isFile = typeof experiment === "string";
   // A bare word could be the name of a built-in scenario.

@@ -26,6 +26,7 @@ import {
   positiveIntegerParser,
 } from "../flags.ts";
 import { manifestFlagNames, manifestFlags, releaseFlags } from "../manifest_flags.ts";
+import { cleanUpFlag, subjectFlag } from "../subject_flag.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Returns the parser of a flag that may be repeated. */
@@ -60,6 +61,8 @@ export const bench = defineVerb({
     },
   },
   flags: {
+    subject: subjectFlag,
+    cleanUp: cleanUpFlag,
     virtual: { help: "simulate the scheduler on a virtual clock, instead of starting a cluster" },
     add: {
       value: "<path>",
@@ -263,7 +266,7 @@ export const bench = defineVerb({
   },
   reports: { except: "record" },
   flagGroups: {
-    "Common": ["virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "accept", "out", "output"],
+    "Common": ["subject", "virtual", "policy", "nodes", "nodeShape", "repeat", "seed", "accept", "out", "output"],
     "Latency": ["rates", "nodeCounts", "slo", "against"],
     "Questions about your cluster": ["add", "withoutNodes", "fewestNodes", "kubeconfig", "context"],
     "Charts and manifests": [...manifestFlagNames, "setString", "releaseName", "resetValues"],
@@ -282,7 +285,7 @@ export const bench = defineVerb({
       "labels",
     ],
     "Your own scheduler": ["schedulerConfig", "schedulerCommand", "schedulerFile", "schedulerName"],
-    "The cluster": ["zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
+    "The cluster": ["cleanUp", "zones", "kubernetesVersion", "controlPlanes", "allInOne", "warmUp"],
     "bench record": ["for"],
   },
   examples: [

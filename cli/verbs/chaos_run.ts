@@ -4,12 +4,13 @@ import { rateMax } from "../../experiments/engine/clients/limits.ts";
 import { failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
 import { scenarios } from "../../experiments/chaos/scenarios.ts";
 import { controlPlaneLoad, maxRounds } from "../../experiments/engine/limits.ts";
+import { contextOf } from "../../experiments/engine/subjects/choice.ts";
 import { injectableStoreBugs } from "../../cluster/model/mod.ts";
 import { mayExist, requireWritableFile, usageError } from "../../cluster/system/mod.ts";
 import { acceptFlag } from "../accept_flag.ts";
 import { duration, outputFlag, parseWholeNumber, path, positiveIntegerParser } from "../flags.ts";
 import { manifestFlagNames, manifestFlags } from "../manifest_flags.ts";
-import { subjectFlag } from "../subject_flag.ts";
+import { cleanUpFlag, subjectFlag } from "../subject_flag.ts";
 import { defineVerb } from "../verb.ts";
 
 /** Parses `200` or `200rps` as operations per second. */
@@ -36,6 +37,7 @@ export const chaosRun = defineVerb({
   takes: { scenario: { help: `an experiment file, or one of ${builtIn.join(", ")}`, parse: path, suggests: builtIn } },
   flags: {
     subject: subjectFlag,
+    cleanUp: cleanUpFlag,
     virtual: { help: "simulate the cluster on a virtual clock, which is much faster; no container runs" },
     fullSimulation: { help: "with --virtual: simulate every apiserver, message and disk, which is slower" },
     out: { value: "<directory>", help: "write the report as HTML, JSON, JUnit and CSV", parse: path },
@@ -112,6 +114,7 @@ export const chaosRun = defineVerb({
   flagGroups: {
     "Common": [
       "subject",
+      "cleanUp",
       "virtual",
       "fullSimulation",
       "out",
@@ -157,6 +160,14 @@ export const chaosRun = defineVerb({
     }
     const stray = manifestFlagNames.find((flag) => sources.has(flag));
     if (stray !== undefined) throw usageError(`--${stray} is for an experiment file; a scenario has no manifests`);
+    if (given.cleanUp || contextOf(given.subject) !== undefined) {
+      throw usageError(
+        "--subject context/NAME and --clean-up need an experiment file, since a scenario injects faults",
+        {
+          hint: "examples/experiments/your-cluster.yaml has the probes, and a command in the place of the fault",
+        },
+      );
+    }
     if (scenario === "control-plane") {
       const ifGiven = <T>(flag: string, value: T) => sources.has(flag) ? value : undefined;
       return (await import("../chaos_control_plane.ts")).chaosControlPlane({

@@ -1,6 +1,7 @@
 /** Scheduling benchmarks for programs. */
 import { kebabCase } from "../../base/values/mod.ts";
 import { reportOfVerb } from "../engine/run_cli.ts";
+import type { SubjectChoice } from "../engine/subjects/choice.ts";
 import type { BenchReport } from "./report/types.ts";
 
 export type { BenchReport };
@@ -16,6 +17,8 @@ export interface BenchmarkOptions {
   readonly add?: Names;
   readonly withoutNodes?: Names;
   readonly fewestNodes?: boolean;
+  readonly subject?: SubjectChoice;
+  readonly cleanUp?: boolean;
   readonly virtual?: boolean;
   readonly policy?: Names;
   readonly schedulerConfig?: Names;

@@ -6,16 +6,19 @@ import { createClock } from "../../platform/deno/clock.ts";
 import { createUserModules } from "../../platform/deno/user_modules.ts";
 import type { UserPluginSettings } from "../../scheduler/mod.ts";
 import { loadPlugins } from "../../scheduler/replay/evaluator.ts";
+import type { SubjectChoice } from "../engine/subjects/choice.ts";
 import { type Contender, hasQueue, hasUserPlugins } from "./contenders.ts";
 import type { InputOptions } from "./input/options.ts";
 import type { LiveOptions } from "./live/run.ts";
 import { needsVirtualArrivals, parsePolicy } from "./policy_names.ts";
 import { isQueuePolicy } from "./queue/policies.ts";
+import { kubernetesContender, subjectContender } from "./subject_contender.ts";
 
 export interface ContenderOptions
   extends
     Pick<InputOptions, "virtual" | "policy">,
-    Omit<LiveOptions, "signal" | "onStatus" | "followsJobs" | "concurrency" | "namespace"> {
+    Omit<LiveOptions, "signal" | "onStatus" | "followsJobs" | "concurrency" | "namespace" | "createsNodes"> {
+  readonly subject?: SubjectChoice | undefined;
   readonly against?: "kubernetes" | undefined;
   readonly schedulerConfig?: readonly string[] | undefined;
   readonly schedulerCommand?: readonly string[] | undefined;
@@ -50,6 +53,7 @@ export async function contendersOf(
   notes: string[],
 ): Promise<Contender[]> {
   const { virtual, policy = [], schedulerConfig = [], schedulerCommand = [], schedulerFile = [] } = options;
+  if ((options.subject ?? "sauropod") !== "sauropod") return [await subjectContender(options, virtualFlag)];
   const liveOnly = (["schedulerCommand", "schedulerFile", "against", "controlPlanes", "allInOne", "warmUp"] as const)
     .find((name) => options[name] !== undefined && options[name] !== false);
   if (virtual && liveOnly) {
@@ -104,11 +108,7 @@ export async function contendersOf(
     contenders.push({ name, file, definition, schedulerName, ...periodMs !== undefined && { periodMs } });
   }
   if (contenders.length === 0) contenders.push({ name: "default", policy: "default" });
-  if (options.against !== undefined) {
-    const { kubernetesPrograms } = await import("./live/kubernetes.ts");
-    await (await import("../engine/kubernetes/programs.ts")).requirePrograms(kubernetesPrograms);
-    contenders.push({ name: "kubernetes", isKubernetes: true });
-  }
+  if (options.against !== undefined) contenders.push(await kubernetesContender());
   const names = numberRepeats(contenders.map(({ name }) => name));
   const labels = numberRepeats(contenders.map(({ name, label }) => label ?? name));
   return contenders.map(({ label: _label, ...each }, i) => {

@@ -22,8 +22,10 @@ export interface Contender {
   /** The path of a scheduler file, and its content, which is not published. */
   readonly file?: string;
   readonly definition?: SchedulerFile;
-  /** Whether it is Kubernetes's own control plane, in place of Sauropod's. */
+  /** Whether it is another control plane than Sauropod's: Kubernetes's own programs, or those of `context`. */
   readonly isKubernetes?: boolean;
+  /** The kubeconfig context of an existing cluster. */
+  readonly context?: string;
   /** The time between the scheduler's cycles, if its file states one. */
   readonly periodMs?: number;
   /** Whether it runs in virtual time, although the others run live. */

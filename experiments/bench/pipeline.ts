@@ -29,6 +29,7 @@ import {
   needsJobsError,
   virtualDepsOf,
 } from "./setup.ts";
+import { asksForNodes } from "./subject_contender.ts";
 import { jobsEnd, jobStepOf } from "./virtual/jobs.ts";
 import { runVirtually, virtualProblem } from "./virtual/run.ts";
 
@@ -76,6 +77,7 @@ export async function measure(input: CurveInput, setup: BenchSetup, hooks: Bench
         (await import("./live/run.ts")).runLive(workload, contender, seed, {
           ...options,
           followsJobs,
+          createsNodes: asksForNodes(options),
           signal,
           onStatus,
         }),
@@ -129,7 +131,7 @@ function runnableCases(
 }
 
 function isRunAsJobs(workload: BenchWorkload, { options, contenders, versionSettings }: BenchSetup): boolean {
-  const lacksPodGroups = options.against !== undefined || !canServePodGroups(versionSettings);
+  const lacksPodGroups = contenders.some(({ isKubernetes }) => isKubernetes) || !canServePodGroups(versionSettings);
   return contenders.some((each) => needsJobs(each, workload, curveFlagOf(options) !== undefined)) ||
     consistsOfJobs(workload) ||
     // Only a run of jobs can submit a gang's pods without its PodGroup.

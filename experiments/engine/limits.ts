@@ -66,3 +66,5 @@ export const maxFollowedContainers = 200;
 
 /** The times of simulated containers, unless a file sets them. */
 export const defaultContainerTimes = { startMs: 1_000, stopMs: 0 } as const;
+/** How long a run whose control plane has recovered waits for the probes to be in time again. */
+export const lateProbesMs = 10_000;

@@ -29,7 +29,9 @@ import { nemesisFileOf } from "./report/nemesis_file.ts";
 import { driveRun } from "./run/run.ts";
 import { runAllVirtually } from "./run/virtual_runs.ts";
 import { etcdSubject } from "./subjects/etcd.ts";
-import type { SubjectChoice } from "./subjects/choice.ts";
+import { contextOf, type SubjectChoice } from "./subjects/choice.ts";
+import { contextSubject } from "./subjects/context.ts";
+import { contextProblems } from "./subjects/context_limits.ts";
 import { kubernetesSubject } from "./subjects/kubernetes.ts";
 import { kubernetesProblems, requireKubernetesHost } from "./subjects/kubernetes_limits.ts";
 import { existingSubject, temporarySubject } from "./subjects/live.ts";
@@ -90,6 +92,8 @@ export async function runPipeline(
   const tooLarge = sizeProblems(given);
   if (tooLarge.length > 0) throw experimentError(given.file, tooLarge);
   const systems = systemsOf(options);
+  const refused = systems.includes("context") ? contextProblems(given.variants) : [];
+  if (refused.length > 0) throw experimentError(given.file, refused);
   const existing = await chooseExisting(given, options);
   const variants = await Promise.all(
     given.variants.map(async (each) =>
@@ -144,7 +148,7 @@ export async function runPipeline(
   async function runOnNewSubject(queue: PlannedRun[]): Promise<void> {
     const { group, seed } = must(queue[0], "a run is left");
     if (group.system === "live") await fetchImages(group.variant.cluster?.images ?? []);
-    await using subject = await liveSubjectOf(group, existing, { name: options.name, signal });
+    await using subject = await liveSubjectOf(group, existing, { ...options, signal });
     if (!experiment.reusesCluster) return await runLive(must(queue.shift(), "a run is left"), subject);
     const reused = { ...subject, isShared: true };
     while (queue[0]?.group.system === group.system && queue[0].seed === seed && !signal.aborted) {
@@ -156,7 +160,7 @@ export async function runPipeline(
   async function runLive(each: PlannedRun, subject: Subject): Promise<void> {
     const { run, seed, group: { name: variant, variant: description, system } } = each;
     // Only the running cluster shows which runtime and proxy it has.
-    const problems = await problemsOf(description, subject.cluster, system);
+    const problems = system === "context" ? [] : await problemsOf(description, subject.cluster, system);
     if (problems.length > 0) throw experimentError(experiment.file, problems);
     onProgress({ kind: "started", run, runs: planned.length, variant, seed, cluster: subject.cluster.spec.name });
     await finish(
@@ -220,12 +224,12 @@ async function hasCrashTests(variant: Variant): Promise<boolean> {
 /** Returns the cluster that a file without `cluster` runs on, or null if each run creates one. */
 async function chooseExisting(
   { file, variants }: Experiment,
-  { subject, virtual, against, name }: PipelineOptions,
+  { subject = "sauropod", virtual, against, name }: PipelineOptions,
 ): Promise<ClusterSpec | null> {
   const isDescribed = variants.every(({ cluster }) => cluster !== null);
   if (virtual && name !== undefined) throw usageError("--virtual simulates the file's cluster: leave out --name");
   if (against !== undefined && !isDescribed) throw usageError(`--against ${against} needs a cluster in ${file}`);
-  if (virtual || subject === "kubernetes") return null;
+  if (virtual || subject !== "sauropod") return null;
   requireUnix("A live experiment");
   if (isDescribed && name === undefined) return null;
   const spec = await readSpec(checkClusterName(name ?? "default"));
@@ -239,7 +243,7 @@ async function chooseExisting(
 export async function requireSound({ file }: Pick<Experiment, "file">, groups: readonly RunGroup[]): Promise<void> {
   const problems: string[] = [];
   for (const { variant, system } of groups) {
-    if (variant.cluster === null) continue;
+    if (variant.cluster === null || system === "context") continue;
     const { line, request } = variant.cluster;
     const unfit = { live: () => [], virtual: virtualProblems, kubernetes: kubernetesProblems }[system](variant.cluster);
     if (system !== "virtual" && request.workers > maxWorkers) {
@@ -252,13 +256,15 @@ export async function requireSound({ file }: Pick<Experiment, "file">, groups: r
 }
 
 function liveSubjectOf(
-  { variant: { cluster }, system }: RunGroup,
+  { variant, variant: { cluster }, system }: RunGroup,
   existing: ClusterSpec | null,
-  { name, signal }: { readonly name: string | undefined; readonly signal: AbortSignal },
+  { subject, name, signal }: PipelineOptions & { readonly signal: AbortSignal },
 ): Promise<Subject> {
   const platform = cliPlatform();
   if (cluster === null) return existingSubject(must(existing, "a variant has a cluster, or one exists"), platform);
   const expected = expectedCluster(cluster.request, system);
+  const context = contextOf(subject);
+  if (context !== undefined) return contextSubject(context, expected, variant, platform);
   if (system === "kubernetes") return kubernetesSubject(expected, cluster, signal, platform);
   if (cluster.subject === "etcd") return etcdSubject(expected, platform);
   if (cluster.subject === "machines") return machinesSubject(expected, signal, platform);

@@ -27,7 +27,11 @@ Deno.test("all nodes that lose power stop before the fault is published, and run
     delayLapse: () => undefined,
   };
   const enforcer = new ProcessFaultEnforcer(
-    { pool: { statuses: () => [], hold: async () => {} }, directory: "", nodes: async () => nodes },
+    {
+      pool: { statuses: () => [], hold: async () => {}, exitedNames: () => [] },
+      directory: "",
+      nodes: async () => nodes,
+    },
     createDenoPlatform({ component: "test" }),
   );
   try {
@@ -54,7 +58,11 @@ Deno.test("no node waits for another to be switched off", async () => {
     delayLapse: () => undefined,
   };
   await new ProcessFaultEnforcer(
-    { pool: { statuses: () => [], hold: async () => {} }, directory: "", nodes: async () => nodes },
+    {
+      pool: { statuses: () => [], hold: async () => {}, exitedNames: () => [] },
+      directory: "",
+      nodes: async () => nodes,
+    },
     createDenoPlatform({ component: "test" }),
   ).enforce(table);
   assert.deepEqual(events, ["begun", "begun", "ended", "ended"]);

@@ -41,6 +41,7 @@ function enforcerTest(name: string, body: (scene: Scene) => Promise<void>): void
     const pool = {
       statuses: () => [componentOf("store-0", { pid: 10 }), componentOf("proxy", { pid: 11 })],
       hold: async () => {},
+      exitedNames: () => [],
     };
     const enforcer = new ProcessFaultEnforcer({ pool, directory: home.path, nodes: async () => control }, {
       timers: time,

@@ -1,10 +1,12 @@
 /** Measures one workload on a running cluster. Every live scheduling benchmark goes through this function. */
+import type { Node } from "../../../api/gen/types.ts";
 import type { Features } from "../../../api/versions/mod.ts";
 import { createRestClient, type RestClient, type Transport } from "../../../client/mod.ts";
 import type { ClusterSpec } from "../../../cluster/model/mod.ts";
 import type { ApiAccess } from "../../engine/subjects/subject.ts";
 import { addPaths, benchUserAgent } from "../analysis/pod_paths.ts";
 import type { BenchWorkload } from "../input/workload.ts";
+import { PodLog } from "../pod_log.ts";
 import type { CpuUse, SchedulerSteps } from "../report/latency_types.ts";
 import { CpuMeter, totalOf } from "./cpu_meter.ts";
 import type { JobRecording } from "./job_run.ts";
@@ -20,6 +22,8 @@ export { totalOf };
 /** Any Kubernetes API that has a scheduler. */
 export interface MeasuredCluster extends Pick<ApiAccess, "client"> {
   readonly platform: LiveTarget["platform"];
+  /** The nodes that the run has not created, but that take its pods. */
+  readonly existingNodes?: readonly Node[] | undefined;
   /** Defaults to those of the default version. */
   readonly features?: Features | undefined;
   /** The cluster whose built-in schedulers are asked for the stages of each pod. Without it, only `create` is timed. */
@@ -54,7 +58,8 @@ export interface Measurement extends LiveRecording, Partial<Pick<JobRecording, "
 }
 
 export async function measureWorkload(
-  { client, platform, features, timedBy, pathTiming, schedulerMetrics, cpuSeconds }: MeasuredCluster,
+  { client, platform, features, timedBy, pathTiming, schedulerMetrics, cpuSeconds, existingNodes = [] }:
+    MeasuredCluster,
   workload: BenchWorkload,
   { factory = new ObjectFactory(client, features), asJobs, ...options }: MeasureOptions,
 ): Promise<Measurement> {
@@ -72,8 +77,10 @@ export async function measureWorkload(
     afterSetUp: schedulerMetrics && (async () => void (totals.before = await readTotals(schedulerMetrics))),
     onMeasuring: (isOn) => meter.set(isOn),
   };
+  const emptyLog = new PodLog(workload);
+  for (const node of existingNodes) emptyLog.addNode(node);
   const recording: LiveRecording & Pick<Measurement, "warnings"> = asJobs === undefined
-    ? await new WorkloadRun(target, workload).perform()
+    ? await new WorkloadRun(target, workload, emptyLog).perform()
     : await runJobs(target, workload, asJobs, features);
   await timings?.addTo(recording);
   const { log, rows, originMs } = recording;

@@ -9,6 +9,7 @@ import { type Contender, hasBuiltInScheduler, schedulerNameOf } from "../contend
 import type { BenchWorkload } from "../input/workload.ts";
 import * as limits from "../limits.ts";
 import { type BenchRecording, PodLog } from "../pod_log.ts";
+import { type ContextCluster, openContextCluster } from "./context_cluster.ts";
 import { type FileScheduler, startFileScheduler } from "./file_scheduler.ts";
 import { type KubernetesCluster, startKubernetes } from "./kubernetes.ts";
 import { type MeasuredCluster, measureWorkload, totalOf } from "./measure.ts";
@@ -21,6 +22,8 @@ import { warmUpCluster, type WarmUpOptions } from "./warm_up.ts";
 export interface LiveOptions extends ClusterOptions, WarmUpOptions {
   /** The number of calls in flight where the workload has no rate. */
   readonly concurrency?: number | undefined;
+  /** Whether an existing cluster gets simulated Nodes. */
+  readonly createsNodes?: boolean | undefined;
   readonly signal: AbortSignal;
 }
 
@@ -31,12 +34,13 @@ export async function runLive(
   options: LiveOptions,
 ): Promise<BenchRecording> {
   const { controlPlanes = 1, allInOne, followsJobs, concurrency = limits.concurrency, onStatus } = options;
-  const { command, definition } = contender;
+  const { command, definition, context } = contender;
   await using stack = new AsyncDisposableStack();
   const ownPauses: Pause[] = [];
   const platform = stack.use(await recordPauses(cliPlatform(), (pause) => ownPauses.push(pause)));
   let sauropod: OwnCluster | undefined;
   let kubernetes: KubernetesCluster | undefined;
+  let existing: ContextCluster | undefined;
   let scheduler: FileScheduler | undefined;
   let own: OwnScheduler | undefined;
   let isWarm = false;
@@ -44,7 +48,11 @@ export async function runLive(
   try {
     onStatus("starting a cluster");
     const { featureGates } = workload;
-    const started: MeasuredCluster = contender.isKubernetes
+    const started: MeasuredCluster = context !== undefined
+      ? existing = stack.use(
+        await openContextCluster({ context, createsNodes: !!options.createsNodes }, workload, platform),
+      )
+      : contender.isKubernetes
       ? kubernetes = stack.use(
         await startKubernetes({ etcdMembers: controlPlanes, featureGates, signal: options.signal }, platform),
       )
@@ -69,7 +77,8 @@ export async function runLive(
     const target = { client, platform, seed, signal, concurrency, schedulerName: schedulerNameOf(contender) };
     // The scheduler of a file need not place plain pods, so a run of jobs warms it up with jobs.
     const runsFileJobs = scheduler !== undefined && followsJobs;
-    const warmUp = runsFileJobs
+    // An existing cluster is warm, and a warm-up would need Nodes.
+    const warmUp = runsFileJobs || existing !== undefined
       ? { pods: options.warmUp ?? 0, isLevel: false }
       : await warmUpCluster(target, () => totalOf(cpuSeconds()), {
         ...options,
@@ -80,7 +89,7 @@ export async function runLive(
     const timedBy = own === undefined ? sauropod?.spec : undefined;
     const measurement = await measureWorkload(
       { ...started, timedBy, schedulerMetrics: scheduler?.metrics, cpuSeconds },
-      workload,
+      existing?.workload ?? workload,
       {
         ...target,
         onProgress: (bound) => onStatus(`${bound} pods are bound`),
@@ -99,7 +108,11 @@ export async function runLive(
     return {
       log,
       jobs,
-      notes: [...notes, ...kubernetes ? [kubernetesNote(contender, kubernetes, controlPlanes)] : []],
+      notes: [
+        ...notes,
+        ...existing ? [existing.note] : [],
+        ...kubernetes ? [kubernetesNote(contender, kubernetes, controlPlanes)] : [],
+      ],
       warnings,
       steps,
       spentSeconds,

@@ -18,7 +18,9 @@ export function harmText({ nodesNotReady, podsUnready, podsEvicted }: Bystanders
 }
 
 /** Returns whether all harm began during a loss of the quorum, or as long after one as its consequences can take. */
-function isHarmExcused({ harmedAtMs = [], controlPlane, setup: { timersMs } }: RunRecording): boolean {
+function isHarmExcused({ harmedAtMs = [], controlPlane, setup: { system, timersMs } }: RunRecording): boolean {
+  // The run cannot know what the user's commands were aimed at, so `bystanderCaveats` leaves that to the user.
+  if (system === "context") return true;
   const afterMs = timersMs.leaseDuration + timersMs.nodeMonitorGrace + timersMs.podEviction;
   return harmedAtMs.every((atMs) =>
     controlPlane?.withoutQuorum.some(({ fromMs, toMs }) => fromMs <= atMs && atMs <= toMs + afterMs)
@@ -39,6 +41,10 @@ export function lostQuorum({ controlPlane }: RunRecording): boolean {
 export function bystanderCaveats(recording: RunRecording): Caveat[] {
   const { bystanders } = recording;
   if (bystanders === undefined || !isHarmed(bystanders) || !isHarmExcused(recording)) return [];
+  if (recording.setup.system === "context") {
+    const text = `The cluster was harmed, and only you know whether your commands meant that: ${harmText(bystanders)}.`;
+    return [{ code: "harm-unjudged", text, inconclusive: [], coversChecks: true }];
+  }
   const text = `Bystanders were harmed, which is not judged after a loss of the quorum: ${harmText(bystanders)}.`;
   return [{ code: "harm-without-quorum", text, inconclusive: [] }];
 }

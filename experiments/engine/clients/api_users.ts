@@ -6,6 +6,7 @@ import { type ClosableTransport, createTransport, isNotFound, type RestClient } 
 import { apiServerUrls, balancerUrl, type ClusterSpec, isRootless } from "../../../cluster/model/mod.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
+import type { GuestRules } from "./guest_rules.ts";
 import { apiRegisters } from "./api_registers.ts";
 import {
   balancedConnections,
@@ -30,13 +31,33 @@ export function apiUsers(urls: readonly string[], tls: Partial<TlsIdentity>, pla
   return usersOver(connect(urls, tls, platform), platform, { leavesObjects: false });
 }
 
-/**
- * Returns users that know only the balancer, as those of a kubeconfig do.
- * @param options.leavesObjects saves the wait for the namespace's deletion, in a cluster that is about to be removed
- */
+/** Returns users of somebody's cluster, which has one address. */
+export function guestUsers(
+  connect: (options: { requestTimeoutMs: number }) => ClosableTransport,
+  guest: GuestRules,
+  platform: Platform,
+): RegisterUsers {
+  const transport = connect({ requestTimeoutMs: limits.requestTimeoutMs });
+  const client = restClientOver(transport);
+  const clients = {
+    clients: [client],
+    pinned: [client],
+    connections: singleConnection(client),
+    close: transport.close,
+  };
+  return usersOver(clients, platform, { leavesObjects: true, guest });
+}
+
+interface NamespaceOptions {
+  /** Saves the wait for the namespace's deletion, if the subject's disposal removes it. */
+  readonly leavesObjects: boolean;
+  readonly guest?: GuestRules | undefined;
+}
+
+/** Returns users that know only the balancer, as those of a kubeconfig do. */
 export async function balancedUsers(
   connect: () => ClosableTransport,
-  { apiServers, leavesObjects }: { readonly apiServers: number; readonly leavesObjects: boolean },
+  { apiServers, ...options }: NamespaceOptions & { readonly apiServers: number },
   platform: Platform,
 ): Promise<RegisterUsers> {
   const connectOnce = () => withoutOverflow(connect(), platform);
@@ -44,20 +65,20 @@ export async function balancedUsers(
   // The load has connections of its own, because a heavy one would use up the streams that the probes need.
   const ofLoad = await balancedConnections(connectOnce, apiServers);
   const close = () => [connections, ofLoad].forEach((each) => each[Symbol.dispose]());
-  return usersOver({ clients: ofLoad.kept, pinned: connections.kept, connections, close }, platform, { leavesObjects });
+  return usersOver({ clients: ofLoad.kept, pinned: connections.kept, connections, close }, platform, options);
 }
 
 function usersOver(
   { clients, pinned, connections, close }: ApiClients,
   platform: Platform,
-  { leavesObjects }: { readonly leavesObjects: boolean },
+  { leavesObjects, guest }: NamespaceOptions,
 ): RegisterUsers {
   const namespace = `chaos-${platform.random.uuid().slice(0, 8)}`;
   const admin = must(connections.kept[0], "there is a connection");
   return {
     clients: clients.map((client) => apiRegisters(client, namespace)),
     async watchers() {
-      await admin.create<KubeObject>(namespaces, { metadata: { name: namespace } });
+      await admin.create<KubeObject>(namespaces, { metadata: { ...guest?.metadata, name: namespace } });
       const from = (await admin.list(configMaps, { namespace })).metadata.resourceVersion ?? "";
       return pinned.map((client) => ({ from, ...watchConfigMaps(client, namespace) }));
     },

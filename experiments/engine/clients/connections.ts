@@ -29,9 +29,10 @@ export function singleConnection(client: RestClient): Connections {
  * probe measures when the cluster moves its clients, and not when our own client would give up.
  */
 export function passiveTransport(url: string, tls: Partial<TlsIdentity>, platform: Platform): ClosableTransport {
-  const timeouts = { requestTimeoutMs: limits.requestTimeoutMs, probeTimeoutMs: limits.silentConnectionMs };
-  return createTransport({ endpoints: [url], tls, http2: "only", ...timeouts }, platform);
+  return createTransport({ endpoints: [url], tls, http2: "only", ...passiveTimeouts }, platform);
 }
+
+export const passiveTimeouts = { requestTimeoutMs: limits.requestTimeoutMs, probeTimeoutMs: limits.silentConnectionMs };
 
 /**
  * Returns a transport whose requests wait for a free stream of its connection. An HTTP/2 client would open a second

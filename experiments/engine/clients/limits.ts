@@ -46,6 +46,8 @@ export const probeRequestsPerConnection = maxStreamsPerConnection - 10;
 export const turnsPerNewConnection = 10;
 /** The connections that are opened for each apiserver, at most, until one has reached it. */
 export const triesPerApiServer = 10;
+/** The connections that probes keep to a cluster whose number of apiservers is unknown. */
+export const connectionsToUnknownServers = 3;
 /** The time after a fault at which a slow load sends extra writes. A killed process has closed its connections by then. */
 export const afterFaultMs = 10;
 export const cleanUpMs = 20_000;

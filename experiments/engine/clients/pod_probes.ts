@@ -1,9 +1,10 @@
 /** The probes of the scheduler and the controller manager. No container is started for either. */
-import type { Pod } from "../../../api/gen/types.ts";
+import type { Node, Pod, PodSpec } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { namespaces, nodes, pods, replicaSets } from "../../../api/resources.ts";
 import { formatTime } from "../../../api/time.ts";
 import type { RestClient } from "../../../client/types.ts";
+import { isReady } from "../../../cluster/model/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
 import { errorTextOf } from "./api_registers.ts";
 import type { Connections } from "./connections.ts";
@@ -17,6 +18,8 @@ export interface PodProbeConfig {
   /** The namespace of the pods. The Node that they are bound to has the same name. */
   readonly namespace: string;
   readonly intervalMs: number;
+  /** If this is given, no Node is created, and such pods go to the cluster's own nodes. */
+  readonly idlePod?: PodSpec | undefined;
 }
 
 interface Time {
@@ -38,7 +41,7 @@ export function isProbeObject({ metadata }: Readonly<KubeObject>): boolean {
  * first connection whose watch shows that ends the operation. Pods are bound to a temporary Node without a kubelet.
  */
 export async function startPodProbe(
-  { kind, namespace, intervalMs }: PodProbeConfig,
+  { kind, namespace, intervalMs, idlePod }: PodProbeConfig,
   connections: Connections,
   time: Time,
 ): Promise<Probe> {
@@ -47,7 +50,10 @@ export async function startPodProbe(
   const awaited = new Map<string, ProbeRecord>();
   const finished: string[] = [];
   const inBackground = new Set<Promise<unknown>>();
-  if (kind === "bind") await connections.use(0, (client) => createNode(namespace, client, clock));
+  const hasOwnNode = kind === "bind" && idlePod === undefined;
+  // A pod that stayed on a real node would run there.
+  const keptCount = kind === "bind" && !hasOwnNode ? 0 : limits.keptProbeObjects;
+  if (hasOwnNode) await connections.use(0, (client) => createNode(namespace, client, clock));
 
   function runInBackground(work: Promise<unknown>): void {
     const quiet = work.catch(() => {}).finally(() => inBackground.delete(quiet));
@@ -60,7 +66,7 @@ export async function startPodProbe(
     if (record === undefined || kind === "bind" && !spec?.nodeName) return;
     awaited.delete(name);
     endOperation(record, null, clock);
-    const oldest = finished.push(name) > limits.keptProbeObjects ? finished.shift() : undefined;
+    const oldest = finished.push(name) > keptCount ? finished.shift() : undefined;
     if (oldest === undefined) return;
     runInBackground(
       kind === "bind"
@@ -90,15 +96,15 @@ export async function startPodProbe(
 
   function create(client: RestClient, name: string): Promise<unknown> {
     const labels = { [probeLabel]: kind, probe: name };
-    const spec = {
+    const spec = idlePod ?? {
       // The Node may be tainted as unreachable during a fault, which must not look like an outage of the scheduler.
       tolerations: [{ operator: "Exists" }],
       containers: [{ name: "none", image: "none" }],
       terminationGracePeriodSeconds: 0,
     };
     if (kind === "bind") {
-      const nodeSelector = { [probeLabel]: namespace };
-      return client.create<Pod>(pods, { metadata: { name, namespace, labels }, spec: { ...spec, nodeSelector } });
+      const placement = hasOwnNode ? { nodeSelector: { [probeLabel]: namespace } } : {};
+      return client.create<Pod>(pods, { metadata: { name, namespace, labels }, spec: { ...spec, ...placement } });
     }
     // No scheduler has this name, so the ReplicaSet's pod costs none of them any work.
     const template = { metadata: { labels }, spec: { ...spec, schedulerName: "sauropod-chaos-none" } };
@@ -115,7 +121,7 @@ export async function startPodProbe(
     awaited.set(name, record);
     return connections.use(turn, async (client) => {
       await create(client, name).catch((error) => endOperation(record, errorTextOf(error), clock));
-      if (kind !== "bind" || turn % turnsPerHeartbeat !== 0) return;
+      if (!hasOwnNode || turn % turnsPerHeartbeat !== 0) return;
       await sendHeartbeat(namespace, client, clock).catch(() => {});
     });
   }, time);
@@ -153,4 +159,10 @@ async function createNode(name: string, client: RestClient, clock: Clock): Promi
 async function sendHeartbeat(name: string, client: RestClient, clock: Clock): Promise<void> {
   const status = { conditions: [readyCondition(clock)] };
   await client.patch(nodes, { name, subresource: "status" }, "merge", { status });
+}
+
+/** Whether a pod without tolerations can be scheduled there. */
+export function takesPods(node: Readonly<Node>): boolean {
+  return isReady(node) && !node.spec?.unschedulable &&
+    !node.spec?.taints?.some(({ effect }) => effect !== "PreferNoSchedule");
 }

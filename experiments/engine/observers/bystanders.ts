@@ -4,7 +4,7 @@ import { isPodReady } from "../../../api/pods.ts";
 import { deployments } from "../../../api/resources.ts";
 import { isReady } from "../../../cluster/model/mod.ts";
 import type { Clock } from "../../../platform/mod.ts";
-import { isProbeObject } from "../clients/pod_probes.ts";
+import { isProbeObject, takesPods } from "../clients/pod_probes.ts";
 import type { ObjectName } from "../experiment_file/types.ts";
 import type { RunRecording } from "../recording/rows.ts";
 import type { Subject } from "../subjects/subject.ts";
@@ -32,11 +32,8 @@ export class BystanderWatch {
   }
 
   /** Creates the application, with its pods on different nodes if that is possible. */
-  async deploy({ client }: Subject, namespace: string): Promise<void> {
-    const nodes = this.#view.nodes.list().filter((node) =>
-      isReady(node) && !node.spec?.unschedulable && !isProbeObject(node) &&
-      !node.spec?.taints?.some(({ effect }) => effect !== "PreferNoSchedule")
-    );
+  async deploy({ client, guest }: Subject, namespace: string): Promise<void> {
+    const nodes = this.#view.nodes.list().filter((node) => takesPods(node) && !isProbeObject(node));
     if (nodes.length === 0) return;
     const selector = { matchLabels: labels };
     const spread = { maxSkew: 1, topologyKey: "kubernetes.io/hostname", whenUnsatisfiable: "ScheduleAnyway" } as const;
@@ -44,6 +41,7 @@ export class BystanderWatch {
       containers: [{ name, image: "sauropod.dev/echo:1" }],
       topologySpreadConstraints: [{ ...spread, labelSelector: selector }],
       terminationGracePeriodSeconds: 1,
+      ...guest?.idlePod,
     };
     await client.create<Deployment>(deployments, {
       metadata: { name, namespace },

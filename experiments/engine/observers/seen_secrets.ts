@@ -33,7 +33,8 @@ export class SeenSecrets extends SecretMask implements Disposable {
       return rest;
     };
     // A simulation runs no program that could print a value.
-    const isNeeded = system !== "virtual" && !cluster.spec.storeOnly;
+    // The Secrets of somebody's cluster are none of a run's business.
+    const isNeeded = system !== "virtual" && system !== "context" && !cluster.spec.storeOnly;
     this.#informer = isNeeded ? createInformer<Secret>(client, secretResource, { transform }, platform) : null;
   }
 

@@ -29,12 +29,14 @@ export function systemsOf({ subject = "sauropod", virtual, against, name }: Syst
   if (subject === "sauropod") return [virtual ? "virtual" : "live", ...against ? [against] : []];
   const stray = virtual ? "--virtual" : against ? "--against" : name !== undefined ? "--name" : null;
   if (stray !== null) throw usageError(`${stray} is for the subject sauropod: leave it out, or --subject ${subject}`);
-  return [subject];
+  return [subject === "kubernetes" ? subject : "context"];
 }
 
-/** Kubernetes by itself keeps its own timers, unless the file chooses a profile. */
+/** Kubernetes by itself keeps its own timers, unless the file chooses a profile. Those also pace the probes of a context. */
 export function withTimersOf(subject: SubjectChoice | undefined, cluster: ClusterDescription): ClusterDescription {
-  if (subject !== "kubernetes" || cluster.given.includes("timers")) return cluster;
+  if ((subject ?? "sauropod") === "sauropod" || subject === "kubernetes" && cluster.given.includes("timers")) {
+    return cluster;
+  }
   return { ...cluster, request: { ...cluster.request, timers: "upstream" } };
 }
 

@@ -9,7 +9,7 @@ import type { WatchedEvent, WatchRecord } from "../clients/watchers.ts";
 import type { Step, Traffic } from "../experiment_file/types.ts";
 
 /** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
-export type System = "live" | "virtual" | "kubernetes";
+export type System = "live" | "virtual" | "kubernetes" | "context";
 
 export interface RequestRow {
   readonly dueMs: number;

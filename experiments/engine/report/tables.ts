@@ -17,6 +17,9 @@ import type { Setup, TimelineEvent } from "../recording/rows.ts";
 export function setupText(
   { controlPlanes, workers, hollowNodes, zones, runtime, timerProfile, timersMs, ...rest }: Setup,
 ): string {
+  if (rest.system === "context") {
+    return `${rest.subject}: Kubernetes ${rest.kubernetesVersion}, ${counted(workers, "node")}`;
+  }
   const changed = timerNames.filter((name) => timersMs[name] !== readTimer(timersOf(timerProfile), name));
   return [
     ...rest.system === "kubernetes" ? [`Kubernetes ${rest.kubernetesVersion}`] : [],

@@ -61,7 +61,7 @@ import { figuresOfPod, rowsFrom, WritingServers } from "../traffic/client_ending
 import { dnsTtlMsOf } from "../traffic/dns_ttl.ts";
 import { startLeaseTraffic } from "../traffic/lease_samples.ts";
 import { startPodTraffic } from "../traffic/own_client.ts";
-import { probeRows, probeTroubleOf, unobservedMsOf } from "../traffic/probe_rows.ts";
+import { isLate, probeRows, probeTroubleOf, unobservedMsOf } from "../traffic/probe_rows.ts";
 import { startWorkloadTraffic } from "../traffic/ready_pod_samples.ts";
 import { startRegisterTraffic } from "../traffic/register_traffic.ts";
 import { startInsideTraffic } from "../traffic/requests_from_a_pod.ts";
@@ -411,7 +411,14 @@ class Run {
   async #deployBystanders(namespace: string): Promise<void> {
     const watch = this.#bystanders = new BystanderWatch(this.#view, this.#subject.platform.clock);
     await watch.deploy(this.#subject, namespace);
-    if (watch.application !== undefined) return await this.#steps.awaitReady([watch.application], settleMs);
+    if (watch.application !== undefined) {
+      return await this.#steps.awaitReady([watch.application], settleMs).catch((error) => {
+        // Somebody's cluster may be unable to pull the image, and its probes are worth having all the same.
+        if (this.#subject.guest === undefined || !(error instanceof CliError)) throw error;
+        watch.application = undefined;
+        this.#doubt("bystanders-unknown", `Harm to pods is unknown, because ${error.message}.`);
+      });
+    }
     this.#doubt(
       "no-bystanders",
       "No node takes pods, so no application ran beside the probes, and harm to pods is unknown.",
@@ -627,6 +634,10 @@ class Run {
     const bystanders = this.#bystanders;
     if (bystanders === undefined) return;
     if (trouble !== null && !isBroken) throw notReadyError(`the control plane is not back: ${trouble}`);
+    // A probe that is still late has recovered, but the end of its outage would go unmeasured.
+    const isInTime = () => this.#sources.every(({ probes = [] }) => probes.every((each) => !isLate(each, this.#nowMs)));
+    const waiting = { timeoutMs: isBroken ? 0 : limits.lateProbesMs, intervalMs: pollMs, signal: this.#signal };
+    await poll(this.#subject.platform, waiting, isInTime);
     // The counts are complete only if the run's own watches have caught up, which may have hung with an apiserver.
     const { nodes, pods } = this.#view;
     await Promise.all([nodes.caughtUp(), pods.caughtUp()]).catch((error) => {

@@ -17,6 +17,7 @@ import { TargetObjectCache } from "../../../cluster/operations/control/portable.
 import type { Command } from "../../../cluster/system/mod.ts";
 import type { ByteConnection, Platform, WebSocketChannel } from "../../../platform/mod.ts";
 import type { Doubt } from "../../report/doubts.ts";
+import type { GuestRules } from "../clients/guest_rules.ts";
 import type { StoreConnections } from "../clients/store_users.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import type { ApplicationTraffic } from "../experiment_file/types.ts";
@@ -26,7 +27,7 @@ export type Dial = (host: string, port: number, signal: AbortSignal) => Promise<
 
 /** The user's own commands reach a cluster through these. */
 export interface CommandAccess {
-  /** The path of a kubeconfig with the rights of an administrator. */
+  /** The value of KUBECONFIG that leads to the cluster. */
   readonly kubeconfig: string;
   /** Returns the variables that a command on this machine inherits. */
   readonly environment: () => Record<string, string>;
@@ -73,6 +74,8 @@ export interface ApiAccess {
   /** These two must not be used if the cluster's spec is `storeOnly`. */
   readonly client: RestClient;
   readonly transport: Transport;
+  /** Only the subject `context/NAME` has them. */
+  readonly guest?: GuestRules;
   /** Returns new clients for traffic to the API or the store. */
   registers(kind: "api" | "store"): RegisterUsers;
   /** Returns the balancer in front of the apiservers. A store alone and a cluster on machines have none. */

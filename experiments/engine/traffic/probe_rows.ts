@@ -35,6 +35,12 @@ export function probeTroubleOf({ records, timeoutMs }: RunningProbe, sinceMs: nu
   return recent.some(({ doneAt }) => doneAt !== null) ? null : "no response";
 }
 
+/** Whether one of the latest operations of a control plane's probe was late, or is by now. */
+export function isLate({ records, ofControlPlane: pace }: RunningProbe, nowMs: number): boolean {
+  const recent = records.slice(records.findLastIndex(({ dueAt }) => dueAt < nowMs - probeTroubleMs) + 1);
+  return pace !== undefined && recent.some(({ dueAt, doneAt }) => (doneAt ?? nowMs) - dueAt > pace.lateMs);
+}
+
 /**
  * @param endMs when the wait for the last operations ended
  * @param stalls the periods in which this process did not run, in their order. They make no operation late

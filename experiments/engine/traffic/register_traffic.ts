@@ -37,8 +37,10 @@ export async function startRegisterTraffic(
   const { platform } = subject;
   const users = traffic.probesControlPlane && balancer
     ? await balancedUsers(balancer.connect, {
-      apiServers: subject.cluster.instances.filter(({ kind }) => kind === "apiserver").length,
-      leavesObjects: !subject.isShared,
+      apiServers: subject.cluster.instances.filter(({ kind }) => kind === "apiserver").length ||
+        limits.connectionsToUnknownServers,
+      leavesObjects: !subject.isShared || subject.guest !== undefined,
+      guest: subject.guest,
     }, platform)
     : subject.registers(traffic.kind);
   const closeAndReject = (error: unknown) => users.close().then(() => Promise.reject(error));
@@ -112,13 +114,13 @@ export async function startRegisterTraffic(
 /** Starts the probes that an item of traffic asks for. */
 async function startProbes(
   traffic: RegisterTraffic,
-  { platform, cluster, system }: Subject,
+  { platform, cluster, system, guest }: Subject,
   { users, load, watchers }: { users: RegisterUsers; load: Load; watchers: readonly Watcher[] },
 ): Promise<(RunningProbe & Pick<Probe, "stop">)[]> {
   if (traffic.probe === undefined && !traffic.probesControlPlane) return [];
   const { namespace, connections } = must(users.probing, "only traffic to the API has probes");
   const startPods = (kind: PodProbeKind, intervalMs: number) =>
-    startPodProbe({ kind, namespace, intervalMs }, connections, platform);
+    startPodProbe({ kind, namespace, intervalMs, idlePod: guest?.idlePod }, connections, platform);
   if (traffic.probe !== undefined) {
     const { probePeriodMs: intervalMs } = limits;
     const name = probeTrafficName(traffic, traffic.probe);

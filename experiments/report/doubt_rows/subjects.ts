@@ -7,4 +7,5 @@ export const ofSubjects = {
     meaning: "Without FUSE, a loss of power keeps what etcd has not synced.",
     harmless: "etcd syncs a write before it acknowledges it.",
   },
+  "harm-unjudged": { meaning: "Nodes or pods of your cluster were harmed, perhaps as your commands intended." },
 } as const satisfies DoubtRows;
