@@ -117,6 +117,7 @@ export function coverageOf(
     ...examination.unfinished.map(({ workload, sentence }) => notJudged(sentence)(workload.name)),
     ...inconclusive.map(notJudged("It lacks pods or is in a rollout, so its scaling was not judged.")),
     ...drains.map(({ workload }) => workload.name).map(notJudged("An admission policy may deny its eviction.")),
+    ...examination.doubts.map(({ code, text }) => ({ code, object: "", text })),
     ...ofLosses.flatMap(({ code, sentence: text }) => code === undefined ? [] : { code, object: "", text }),
   ];
   const omitted: Omission[] = [

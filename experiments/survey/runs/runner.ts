@@ -5,6 +5,7 @@ import type { ClusterDescription, Step } from "../../engine/experiment_file/type
 import type { Setup } from "../../engine/recording/rows.ts";
 import type { VirtualPool } from "../../engine/run/virtual_pool.ts";
 import { nameOf } from "../../objects/objects.ts";
+import type { Doubt } from "../../report/doubts.ts";
 import type { Fields, SurveyedService, Workload } from "../input/application.ts";
 import { followsRecovery, losesControlPlane, type Loss, lossSteps, targetOf } from "../losses.ts";
 import type { Scene } from "../scene.ts";
@@ -61,6 +62,8 @@ export class Runner {
   readonly #options: LossRunOptions & { readonly pool: VirtualPool };
   /** The number of simulations so far, and the settings of one of them. */
   runs = 0;
+  /** The doubts about the runs so far. The survey judges the settings of Services by causes of its own. */
+  readonly doubts: Doubt[] = [];
   setup: Setup | undefined;
 
   constructor(scene: Scene, options: LossRunOptions & { readonly pool: VirtualPool }) {
@@ -89,6 +92,7 @@ export class Runner {
     const caveats = [...loss.isWorstPlacement ? [] : [run], ...ofServices.traffic].flatMap(({ caveats = [] }) =>
       caveats
     );
+    if (!loss.isWorstPlacement) this.doubts.push(...run.caveats ?? []);
     const seen = new Set(evidence.map(({ workload }) => workload));
     return {
       evidence,

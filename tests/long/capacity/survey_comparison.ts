@@ -4,7 +4,7 @@ import type { Finding, SurveyReport } from "../../../experiments/survey/survey.t
 import type { Outcome, WorkloadOutcome } from "./real_disruption.ts";
 
 /** The fields of report.json that are compared. */
-export type Report = Pick<SurveyReport, "green" | "findings" | "nodes" | "coverage" | "triedLosses">;
+export type Report = Pick<SurveyReport, "green" | "doubts" | "findings" | "nodes" | "coverage" | "triedLosses">;
 
 export const differenceKinds = [
   "passes although damaged",
@@ -60,11 +60,12 @@ export function differencesOf(report: Report, outcome: Outcome): Difference[] {
   const worst = new Set(report.triedLosses.filter((each) => each.isWorstPlacement).map(({ name }) => name));
   const present = report.findings.filter(({ losses }) => !worst.has(losses[0] ?? ""));
   const errors = present.filter(isError);
-  if (report.green === report.findings.some(isError)) add("inconsistent report", `green is ${report.green}`);
+  const isFailing = report.findings.some(isError) || report.doubts.length > 0;
+  if (report.green === isFailing) add("inconsistent report", `green is ${report.green}`);
   if (report.findings.filter(isError).length > errors.length) {
     add("inconsistent report", "a worst placement is an error");
   }
-  const missed = report.green ? "passes although damaged" : "damage without its finding";
+  const missed = !report.findings.some(isError) ? "passes although damaged" : "damage without its finding";
   if (outcome.blockedBy.length > 0 && !errors.some((each) => isAboutRefusal(each, outcome))) {
     add(missed, `the drain is blocked by ${outcome.blockedBy}`);
   }

@@ -113,7 +113,7 @@ Deno.test("the clients of a headless Service cache its addresses for the TTL, an
   assert.ok(staleMs > 4_000 && staleMs < 5_500, JSON.stringify(headless));
   assert.match(
     notes.join("\n"),
-    /TTL of 5s.*service\/sticky has internalTrafficPolicy: Local, which was not measured/s,
+    /service\/sticky has internalTrafficPolicy: Local, which was not measured.*TTL of 5s/s,
   );
 });
 

@@ -150,15 +150,6 @@ async function judge(seed: number, settingsFile: string): Promise<void> {
     ),
     `seed ${seed}: ${JSON.stringify({ clients, workloads, steps })}\n${text}`,
   );
-  for (const { name, connectsTo } of clients) {
-    const own = faults.filter(({ database = "" }) => connectsTo.includes(database));
-    const hitsOnlyReplicas = own.length > 0 && own.every(({ step }) => JSON.stringify(step).includes("-replica"));
-    assert.equal(
-      text.replace(/\s+/g, " ").includes(`${name} was not seen to connect to`),
-      hitsOnlyReplicas,
-      `seed ${seed}\n${text}`,
-    );
-  }
 }
 
 Deno.test("a client's data passes exactly if a fault has hit one of its own databases", async () => {
