@@ -302,11 +302,11 @@ export const bench = defineVerb({
   ],
   notes:
     "Exit code 4: a run measured nothing, a scheduler failed, generated pods never got a node, no rate met --slo, a doubt was not accepted, or the answer to a question is not that all fits.",
-  async run({ output, kubeconfig, context, for: forMs = 0, ...given }, sources) {
+  async run({ output, kubeconfig, context, for: forMs = 0, subject, cleanUp, ...given }, sources) {
     const isRecord = given.input === "record";
     const stray = [...sources.keys()].find((name) => isRecord ? !recordFlags.includes(name) : name === "for");
     if (stray !== undefined) throw usageError(`--${kebabCase(stray)} is ${isRecord ? "not" : "only"} for bench record`);
-    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined({ ...given, kubeconfig, context }), output);
+    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined({ ...given, kubeconfig, context, cleanUp, subject: sources.has("subject") ? subject : undefined }), output);
     return (await import("../bench_record.ts")).benchRecord({ kubeconfig, context, forMs, out: given.out ?? "trace" });
   },
 });

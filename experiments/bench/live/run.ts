@@ -4,6 +4,7 @@ import { ApiError, TransportError } from "../../../client/mod.ts";
 import { cliPlatform } from "../../../cluster/host/access/mod.ts";
 import { recordPauses } from "../../../platform/deno/mod.ts";
 import type { Pause } from "../../../platform/pauses.ts";
+import { doubtsOnEtcd } from "../../engine/kubernetes/etcd_version.ts";
 import { attributeSlowPods } from "../analysis/slow_pods.ts";
 import { type Contender, hasBuiltInScheduler, schedulerNameOf } from "../contenders.ts";
 import type { BenchWorkload } from "../input/workload.ts";
@@ -103,7 +104,8 @@ export async function runLive(
       log.slowPods = attributeSlowPods(log, performance.timeOrigin + originMs, pauses);
     }
     const measured = log.isMeasured.filter(Boolean).length;
-    const perPod = (seconds: number) => Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
+    // The processes of an existing cluster cannot be seen.
+    const perPod = (seconds: number) => existing === undefined && Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
     const sharesProcess = allInOne && hasBuiltInScheduler(contender);
     return {
       log,
@@ -113,7 +115,7 @@ export async function runLive(
         ...existing ? [existing.note] : [],
         ...kubernetes ? [kubernetesNote(contender, kubernetes, controlPlanes)] : [],
       ],
-      warnings,
+      warnings: [...warnings, ...kubernetes ? doubtsOnEtcd(kubernetes.etcdVersion) : []],
       steps,
       spentSeconds,
       isExternal: !hasBuiltInScheduler(contender) || own !== undefined,

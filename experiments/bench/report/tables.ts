@@ -44,13 +44,15 @@ export function runText(run: number, total: number | null): string {
 }
 
 export function provenanceText({ runs, version, kubernetesVersion, machine, options }: BenchReport): string {
+  // A note describes any other subject.
+  const isOwn = (options.subject ?? "sauropod") === "sauropod";
   const topology = options.allInOne ? "all in one" : counted(Number(options.controlPlanes ?? 1), "control plane");
-  const where = machine === null
-    ? ""
-    : `, ${topology}, on ${counted(machine.cores, "core")} at load ${machine.loadAverage}`;
-  return `${counted(runs.length, "run")} from seed ${
-    options.seed ?? 1
-  }; Sauropod ${version} as Kubernetes ${kubernetesVersion}${where}`;
+  const parts = [
+    `Sauropod ${version}${isOwn ? ` as Kubernetes ${kubernetesVersion}` : ""}`,
+    ...machine !== null && isOwn ? [topology] : [],
+    ...machine === null ? [] : [`on ${counted(machine.cores, "core")} at load ${machine.loadAverage}`],
+  ];
+  return `${counted(runs.length, "run")} from seed ${options.seed ?? 1}; ${parts.join(", ")}`;
 }
 
 /** Returns whether the run's times are made up, as those of `--inflate` are, and so are not worth showing. */

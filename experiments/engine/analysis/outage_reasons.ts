@@ -50,6 +50,11 @@ export function explain(outage: Outage, last: OutageEdge, probe: Probe, recordin
 function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Finding | null {
   const { fromMs, toMs } = outage;
   const { controlPlane, setup } = recording;
+  if (setup.system === "context") {
+    // The run sees nothing inside somebody's cluster, so it names only the command that the outage followed.
+    const step = recording.steps.findLast(({ kind, atMs }) => kind === "run" && atMs <= fromMs + resolutionOf(probe));
+    return step === undefined ? null : { reason: `unknown; it followed your command in line ${step.line}`, unexplainedMs: 0 };
+  }
   if (controlPlane === undefined) return null;
   // The last operation that hung ends with the outage, unless it has timed out later.
   const latestMs = toMs + edgeErrorMs(outage, probe);
