@@ -306,7 +306,18 @@ export const bench = defineVerb({
     const isRecord = given.input === "record";
     const stray = [...sources.keys()].find((name) => isRecord ? !recordFlags.includes(name) : name === "for");
     if (stray !== undefined) throw usageError(`--${kebabCase(stray)} is ${isRecord ? "not" : "only"} for bench record`);
-    if (!isRecord) return (await import("../bench.ts")).bench(omitUndefined({ ...given, kubeconfig, context, cleanUp, subject: sources.has("subject") ? subject : undefined }), output);
+    if (!isRecord) {
+      return (await import("../bench.ts")).bench(
+        omitUndefined({
+          ...given,
+          kubeconfig,
+          context,
+          cleanUp,
+          subject: sources.has("subject") ? subject : undefined,
+        }),
+        output,
+      );
+    }
     return (await import("../bench_record.ts")).benchRecord({ kubeconfig, context, forMs, out: given.out ?? "trace" });
   },
 });

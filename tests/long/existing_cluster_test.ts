@@ -15,7 +15,12 @@ Deno.test("--subject context/NAME measures a cluster, and leaves it as it was", 
   const writeFile = (steps: readonly object[]) =>
     Deno.writeTextFile(
       file,
-      JSON.stringify({ apiVersion: "sauropod.dev/v1alpha1", kind: "Experiment", traffic: [{ controlPlane: 2 }], steps }),
+      JSON.stringify({
+        apiVersion: "sauropod.dev/v1alpha1",
+        kind: "Experiment",
+        traffic: [{ controlPlane: 2 }],
+        steps,
+      }),
     );
 
   await t.step("the probes run, and a command gets the context although another is current", async () => {

@@ -5,29 +5,35 @@ import { testWith } from "../../platform/deno/test_tools.ts";
 import { succeeded, TestHome } from "../e2e/harness.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
-testWith([...upstreamPrograms(), "etcdctl"], "--subject kubernetes cuts a link, runs commands, and leaves nothing", async () => {
-  await using test = await TestHome.make();
-  const file = `${test.home}/experiment.json`;
-  const experiment = {
-    apiVersion: "sauropod.dev/v1alpha1",
-    kind: "Experiment",
-    cluster: { controlPlanes: 1, workers: 1 },
-    traffic: [{ api: "5rps", timeout: "2s" }],
-    steps: [
-      { partition: ["apiserver-0", "store-0"] },
-      { run: ["etcdctl", "--command-timeout=30s", "put", "key", "value"] },
-      { sleep: "4s" },
-      "heal",
-      { restart: "scheduler" },
-      { settle: "1s" },
-    ],
-  };
-  await Deno.writeTextFile(file, JSON.stringify(experiment));
-  const ran = await test.cluster(["chaos", "run", file, "--subject", "kubernetes", "-o", "json"], { timeoutMs: 480_000 });
-  succeeded(ran);
-  const { runs: [run] }: ExperimentReport = JSON.parse(ran.stdout);
-  assert.deepEqual([run?.setup.system, run?.setup.timerProfile], ["kubernetes", "upstream"]);
-  assert.ok((run?.traffic[0]?.gapMs ?? 0) >= 3_500, JSON.stringify(run?.traffic));
-  assert.ok(run?.timeline.some(({ object, cause }) => object === "scheduler-0" && cause.startsWith("exited")));
-  assert.deepEqual(await Array.fromAsync(Deno.readDir(test.env.SAUROPOD_HOME ?? "")), []);
-});
+testWith(
+  [...upstreamPrograms(), "etcdctl"],
+  "--subject kubernetes cuts a link, runs commands, and leaves nothing",
+  async () => {
+    await using test = await TestHome.make();
+    const file = `${test.home}/experiment.json`;
+    const experiment = {
+      apiVersion: "sauropod.dev/v1alpha1",
+      kind: "Experiment",
+      cluster: { controlPlanes: 1, workers: 1 },
+      traffic: [{ api: "5rps", timeout: "2s" }],
+      steps: [
+        { partition: ["apiserver-0", "store-0"] },
+        { run: ["etcdctl", "--command-timeout=30s", "put", "key", "value"] },
+        { sleep: "4s" },
+        "heal",
+        { restart: "scheduler" },
+        { settle: "1s" },
+      ],
+    };
+    await Deno.writeTextFile(file, JSON.stringify(experiment));
+    const ran = await test.cluster(["chaos", "run", file, "--subject", "kubernetes", "-o", "json"], {
+      timeoutMs: 480_000,
+    });
+    succeeded(ran);
+    const { runs: [run] }: ExperimentReport = JSON.parse(ran.stdout);
+    assert.deepEqual([run?.setup.system, run?.setup.timerProfile], ["kubernetes", "upstream"]);
+    assert.ok((run?.traffic[0]?.gapMs ?? 0) >= 3_500, JSON.stringify(run?.traffic));
+    assert.ok(run?.timeline.some(({ object, cause }) => object === "scheduler-0" && cause.startsWith("exited")));
+    assert.deepEqual(await Array.fromAsync(Deno.readDir(test.env.SAUROPOD_HOME ?? "")), []);
+  },
+);

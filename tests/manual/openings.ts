@@ -90,6 +90,7 @@ export const runWithOtherArguments: Readonly<Record<string, readonly [test: stri
   "rootless.md": ["tests/long/ordinary_user_test.ts", '"up", "--runtime", "container"'],
   "scheduling.md": ["tests/long/scheduling_test.ts", '"why"'],
   "several-machines.md": ["tests/long/pod_network_test.ts", '"--listen"'],
+  "subjects.md": ["tests/long/kubernetes_subject_test.ts", '"--subject", "kubernetes"'],
   "testing.md": ["tests/soak/operator_test.ts", '"envtest", "--"'],
   "typescript.md": ["tests/long/package_test.ts", "await Cluster.up("],
   "unattended.md": ["tests/long/backup_schedule_test.ts", '"schedule"'],

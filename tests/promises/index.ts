@@ -11,6 +11,11 @@ export const promises: Readonly<Record<string, string>> = {
     unless a container has edited it => kubelet/pod_files_test.ts => unless they have edited their file
     Images that were built or loaded stay => kubelet/runtime/container/images_test.ts => pins an image that no registry has
   `,
+  "subjects.md": `
+    A run writes only into a namespace that it creates => tests/soak/existing_cluster_test.ts => change and leave no object
+    It removes only what has its label => tests/long/existing_cluster_test.ts => leaves it as it was
+    is refused by name before anything starts => experiments/engine/subjects/kubernetes_limits_test.ts => refuses by name
+  `,
   "images.md": `
     even if it was also pushed and pulled => kubelet/runtime/container/images_test.ts => a pull of its copy leaves it pinned
     A secret is never in a layer or the cache => containers/build/run_test.ts => a secret has no name on the disk

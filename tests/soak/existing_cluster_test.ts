@@ -16,7 +16,12 @@ const runCount = Number(Deno.env.get("INTERRUPTED_RUNS") ?? 20);
 
 testWith(upstreamPrograms(), "interrupted runs change and leave no object of an existing cluster", async () => {
   const cluster = { timers: "upstream", controlPlanes: 1 };
-  const text = JSON.stringify({ ...experimentFormat, traffic: [{ controlPlane: true }], steps: [{ sleep: "1m" }], cluster });
+  const text = JSON.stringify({
+    ...experimentFormat,
+    traffic: [{ controlPlane: true }],
+    steps: [{ sleep: "1m" }],
+    cluster,
+  });
   const described = must((await readExperiment(text, "e")).variants[0]?.cluster ?? undefined, "the file has a cluster");
   const expected = expectedCluster(described.request, "kubernetes");
   await using existing = await kubernetesSubject(expected, described, new AbortController().signal, cliPlatform());
@@ -26,7 +31,9 @@ testWith(upstreamPrograms(), "interrupted runs change and leave no object of an 
   const subject = ["--subject", "context/upstream"];
   const commands = [["chaos", "run", file], ["bench", "--rate", "10"], ["bench", "--rate", "20", "--nodes", "20"]];
   // The controller manager creates some of its own objects only when it first needs them.
-  for (const command of commands) await interrupted(test, [...command, ...subject], { signal: "SIGINT", afterMs: 5_000 });
+  for (const command of commands) {
+    await interrupted(test, [...command, ...subject], { signal: "SIGINT", afterMs: 5_000 });
+  }
   const before = await objectsOf(test);
   const random = prng(1);
   for (let run = 0; run < runCount; run++) {
@@ -35,8 +42,9 @@ testWith(upstreamPrograms(), "interrupted runs change and leave no object of an 
     const afterMs = random.int(2) === 0 ? random.int(500) : random.int(6_000);
     const what = `${command.join(" ")}, with ${signal} after ${afterMs} ms`;
     const code = await interrupted(test, command, { signal, afterMs });
-    if (signal === "SIGKILL") await test.cluster(["bench", ...subject, "--pods", "1", "--clean-up"], { timeoutMs: 300_000 });
-    else assert.equal(code, 130, what);
+    if (signal === "SIGKILL") {
+      await test.cluster(["bench", ...subject, "--pods", "1", "--clean-up"], { timeoutMs: 300_000 });
+    } else assert.equal(code, 130, what);
     assert.deepEqual(await objectsOf(test), before, what);
     console.log(`${what}: all ${before.length} objects are as they were`);
   }

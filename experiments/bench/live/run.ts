@@ -105,7 +105,8 @@ export async function runLive(
     }
     const measured = log.isMeasured.filter(Boolean).length;
     // The processes of an existing cluster cannot be seen.
-    const perPod = (seconds: number) => existing === undefined && Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
+    const perPod = (seconds: number) =>
+      existing === undefined && Number.isFinite(seconds / measured) ? 1_000 * seconds / measured : null;
     const sharesProcess = allInOne && hasBuiltInScheduler(contender);
     return {
       log,

@@ -53,7 +53,9 @@ function endOf(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRec
   if (setup.system === "context") {
     // The run sees nothing inside somebody's cluster, so it names only the command that the outage followed.
     const step = recording.steps.findLast(({ kind, atMs }) => kind === "run" && atMs <= fromMs + resolutionOf(probe));
-    return step === undefined ? null : { reason: `unknown; it followed your command in line ${step.line}`, unexplainedMs: 0 };
+    return step === undefined
+      ? null
+      : { reason: `unknown; it followed your command in line ${step.line}`, unexplainedMs: 0 };
   }
   if (controlPlane === undefined) return null;
   // The last operation that hung ends with the outage, unless it has timed out later.

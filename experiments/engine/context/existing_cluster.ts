@@ -12,7 +12,7 @@ import {
 import type { Platform } from "../../../platform/mod.ts";
 import { accessFor, readFailure } from "../../input/kubeconfig.ts";
 import type { GuestRules } from "../clients/guest_rules.ts";
-import { findKilledRuns, type KilledRun, removeRunObjects, runMetadata } from "./run_objects.ts";
+import { findKilledRuns, type KilledRun, removeRunObjects, runLabel, runMetadata } from "./run_objects.ts";
 
 const userAgent = "sauropod-experiment";
 
@@ -38,7 +38,7 @@ export async function openExistingCluster(
   const read = async () => {
     for (const info of [resources.namespaces, ...listed]) await client.list(info, { limit: 1 });
     const response = await client.raw("/version");
-    const { items: nodes } = await client.list<Node>(resources.nodes);
+    const { items: nodes } = await client.list<Node>(resources.nodes, { labelSelector: `!${runLabel}` });
     return { nodes, isSauropod: response.headers.has(serverInstanceHeader), version: await response.json() };
   };
   const { nodes, isSauropod, version } = await read().catch((cause) => {

@@ -1,7 +1,6 @@
 /**
- * A balancer inside the run's own process, for the subjects that have none: the simulator, whose connections carry no
- * bytes to pass on, and Kubernetes. It has the live balancer's health checks, and chooses the apiserver of a connection
- * by the same code.
+ * A balancer inside the run's own process, for the simulator, whose connections carry no bytes to pass on. It has the
+ * live balancer's health checks, and chooses the apiserver of a connection by the same code.
  */
 import { must } from "../../../base/assert.ts";
 import { wasNotSent } from "../../../client/mod.ts";
