@@ -4,13 +4,14 @@
  */
 import { closeSync, openSync } from "node:fs";
 import { must } from "../../../base/assert.ts";
-import { type FaultTable, namesIn } from "../../../cluster/host/faults/mod.ts";
+import type { FaultTable } from "../../../cluster/host/faults/mod.ts";
 import { forwardPort, inOwnNetwork, wrapInNamespacesOf } from "../../../cluster/host/rootless/mod.ts";
 import { findNamespaceObstacle } from "../../../cluster/host/runtime/mod.ts";
+import type { Instance } from "../../../cluster/model/mod.ts";
 import { type Command, failedError } from "../../../cluster/system/mod.ts";
-import type { PacketDelay, PacketLoss } from "../../../containers/packet_faults/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import { type HostPort, loopbackHosts, type PortRole, type ProgramHosts, standardPorts } from "./hosts.ts";
+import { type PacketRules, packetRulesOf } from "./packet_rules.ts";
 import { ownCommand, Subprocess } from "./subprocess.ts";
 
 /** The programs that the namespaces need besides Kubernetes's own. */
@@ -20,10 +21,8 @@ export const networkPrograms = ["unshare", "nsenter", "ip", "hostname"];
 export const routerAddress = "192.0.2.1";
 const addressAt = (index: number) => `192.0.2.${10 + index}`;
 
-export interface PacketRules {
-  readonly losses: readonly PacketLoss[];
-  readonly delays: readonly PacketDelay[];
-}
+/** The ports that this process reaches, for its own clients and for the user's commands. */
+const reachedPorts: Readonly<Record<string, PortRole>> = { store: "client", apiserver: "api", balancer: "api" };
 
 export type RouterRequest =
   | {
@@ -56,29 +55,27 @@ export async function requireNamespaces(): Promise<void> {
   if (obstacle !== null) throw failedError("A run on Kubernetes needs a user namespace", { hint: obstacle });
 }
 
-/** @param ports the port of each program, by its name, that this process must reach */
 export async function startProgramNetwork(
-  ports: ReadonlyMap<string, PortRole | null>,
+  instances: readonly Pick<Instance, "name" | "kind" | "number">[],
   directory: string,
   platform: Platform,
 ): Promise<ProgramNetwork> {
   await using stack = new AsyncDisposableStack();
-  const addresses = new Map([...ports.keys()].map((name, i) => [name, addressAt(i)]));
+  const programs = new Map(
+    instances.map(({ name, kind, number }, i) => [name, { name, kind, number, address: addressAt(i) }]),
+  );
   const addressOf = (name: string, role: PortRole) => ({
-    host: must(addresses.get(name), "the program has a namespace"),
+    host: must(programs.get(name), "the program has a namespace").address,
     port: standardPorts[role],
   });
   const router = stack.use(
     new Subprocess<RouterRequest>(inOwnNetwork(ownCommand("router_main.ts"), null), directory, "Kubernetes's network"),
   );
-  const forwards = [...ports].flatMap(([name, role]) =>
-    role === null ? [] : [{ name, role, socket: `run/${name}.sock`, to: addressOf(name, role) }]
-  );
-  await router.request({
-    op: "connect",
-    hosts: [...addresses].map(([name, address]) => ({ name, address })),
-    forwards,
+  const forwards = instances.flatMap(({ name, kind }) => {
+    const role = reachedPorts[kind];
+    return role === undefined ? [] : [{ name, role, socket: `run/${name}.sock`, to: addressOf(name, role) }];
   });
+  await router.request({ op: "connect", hosts: [...programs.values()], forwards });
   // The path of a Unix socket holds 107 bytes, so the directory is named by a link in /proc.
   const descriptor = stack.adopt(openSync(directory, "r"), closeSync);
   const { localPortOf } = loopbackHosts();
@@ -98,33 +95,12 @@ export async function startProgramNetwork(
     commandOn: (name, { program, args }) =>
       commandInside({ program: "nsenter", args: [...namespaceFlags(name), program, ...args] }),
     async enforce(table) {
-      const rules = packetRulesOf(table, addresses);
+      const rules = packetRulesOf(table, [...programs.values()]);
       if (JSON.stringify(rules) === enforced) return;
       await router.request({ op: "break", ...rules });
       enforced = JSON.stringify(rules);
     },
     delayLapse: () => router.request({ op: "check" }).then(() => undefined, ({ message }: Error) => message),
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
-  };
-}
-
-/** Translates the faults of links into those of packets. A machine without power is silent to the router too. */
-export function packetRulesOf(table: FaultTable, addresses: ReadonlyMap<string, string>): PacketRules {
-  const rangesOf = (names: Iterable<string>) =>
-    [...names].flatMap((name) => addresses.get(name) ?? []).map((ip) => `${ip}/32`);
-  const links = table.links.filter(({ from, to }) => addresses.has(from) && addresses.has(to));
-  const paths = links.map(({ from, to, cut, lossRate, delayMs, jitterMs }) => ({
-    path: { from: rangesOf([from]), to: rangesOf([to]) },
-    share: cut ? 1 : lossRate,
-    delay: { delayMs, jitterMs },
-  }));
-  const off = rangesOf(namesIn(table, "component", "off"));
-  return {
-    losses: [
-      ...paths.filter(({ share }) => share > 0).map(({ path, share }) => ({ ...path, share })),
-      ...off.length === 0 ? [] : [{ from: off, to: null, share: 1 }, { from: null, to: off, share: 1 }],
-    ],
-    delays: paths.filter(({ share, delay }) => share < 1 && delay.delayMs + delay.jitterMs > 0)
-      .map(({ path, delay }) => ({ ...path, ...delay })),
   };
 }

@@ -1,13 +1,17 @@
 import assert from "node:assert/strict";
-import { addition, applyFaultChange, cutLink, noFaults } from "../../../cluster/host/faults/mod.ts";
+import { addition, applyFaultChange, cutLink, linksBetween, noFaults } from "../../../cluster/host/faults/mod.ts";
 import { findFuseProblem } from "../../../cluster/host/volumes/mod.ts";
 import { findNamespaceObstacle } from "../../../cluster/host/runtime/mod.ts";
 import { cliPlatform } from "../../../cluster/mod.ts";
+import { maxControlPlanes } from "../../../cluster/model/mod.ts";
 import { type Command, findOnPath } from "../../../cluster/system/mod.ts";
 import { skipIf } from "../../../platform/deno/test_tools.ts";
+import { defaultCluster } from "../experiment_file/read.ts";
+import { expectedCluster } from "../plan/check.ts";
 import { faultWith } from "../run/testing.ts";
 import { MemberDisks } from "./disks.ts";
 import { networkPrograms, startProgramNetwork } from "./network.ts";
+import { isProgramKind } from "./programs.ts";
 
 const hasPrograms = Deno.build.os === "linux" &&
   !(await Promise.all(networkPrograms.map((each) => findOnPath(each)))).includes(null);
@@ -21,11 +25,13 @@ async function outputOf({ program, args }: Command): Promise<string> {
   return new TextDecoder().decode((await new Deno.Command(program, { args: [...args] }).output()).stdout).trim();
 }
 
-async function scene(stack: AsyncDisposableStack) {
+const pair = ["a", "b"].map((name, number) => ({ name, kind: "store", number } as const));
+
+async function scene(stack: AsyncDisposableStack, instances: Parameters<typeof startProgramNetwork>[0] = pair) {
   const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
   await Deno.mkdir(`${directory}/run`);
   const platform = cliPlatform();
-  const network = stack.use(await startProgramNetwork(new Map([["a", null], ["b", null]]), directory, platform));
+  const network = stack.use(await startProgramNetwork(instances, directory, platform));
   return { directory, platform, network };
 }
 
@@ -79,5 +85,20 @@ Deno.test({
     await disks.dropUnsyncedWrites(tableOf({ outages: [{ scope: "component", name: "a", state: "off" }] }));
     assert.equal(await shell("cat data/synced"), "kept");
     assert.ok(Number(await shell("cat data/unsynced-* | wc -l")) < 60);
+  },
+});
+
+Deno.test({
+  ...skipIf(obstacle, "the kernel takes the rules for every link of the largest control plane at once"),
+  async fn() {
+    await using stack = new AsyncDisposableStack();
+    const request = { ...(await defaultCluster()).request, controlPlanes: maxControlPlanes };
+    const programs = expectedCluster(request, "kubernetes").instances.filter(({ kind }) =>
+      isProgramKind(kind) || kind === "balancer"
+    );
+    const { network } = await scene(stack, programs);
+    const all = (condition: typeof cutLink) => tableOf({ links: linksBetween([programs, programs], condition, true) });
+    await assert.doesNotReject(network.enforce(all(cutLink)));
+    await assert.doesNotReject(network.enforce(all({ cut: false, lossRate: 0.5, delayMs: 10, jitterMs: 10 })));
   },
 });

@@ -15,7 +15,6 @@ import { MemberDisks } from "../kubernetes/disks.ts";
 import { ProgramFaultEnforcer } from "../kubernetes/enforcer.ts";
 import { doubtsOnEtcd } from "../kubernetes/etcd_version.ts";
 import { flagsOfCluster } from "../kubernetes/flags.ts";
-import type { PortRole } from "../kubernetes/hosts.ts";
 import { launchKubernetes, makeProgramDirectory } from "../kubernetes/launcher.ts";
 import { startProgramNetwork } from "../kubernetes/network.ts";
 import { startNodes } from "../kubernetes/nodes.ts";
@@ -26,8 +25,6 @@ import { type BalancerChange, inProcessFaults, type Subject } from "./subject.ts
 import { simulatedCapacity } from "./virtual.ts";
 
 const nodesTimeoutMs = 300_000;
-/** The ports that this process reaches, for its own clients and for the user's commands. */
-const reachedPorts: Readonly<Record<string, PortRole>> = { store: "client", apiserver: "api", balancer: "api" };
 
 export async function kubernetesSubject(
   { spec, instances }: Pick<FaultableCluster, "spec" | "instances">,
@@ -39,8 +36,7 @@ export async function kubernetesSubject(
   const { path: directory } = stack.use(await makeProgramDirectory());
   const programs = instances.filter(({ kind }) => isProgramKind(kind) || kind === "balancer");
   const members = programs.filter(({ kind }) => kind === "store");
-  const ports = new Map(programs.map(({ name, kind }) => [name, reachedPorts[kind] ?? null]));
-  const network = stack.use(await startProgramNetwork(ports, directory, platform));
+  const network = stack.use(await startProgramNetwork(programs, directory, platform));
   const fuseProblem = await findFuseProblem();
   const mountPoints = new Map(fuseProblem === null ? members.map(({ name, number }) => [name, `etcd-${number}`]) : []);
   const disks = stack.use(new MemberDisks(mountPoints, directory, network, platform));
