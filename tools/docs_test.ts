@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import { dirname, join } from "node:path";
 import { oldestDeno, pinnedDeno } from "../cluster/system/deno_version.ts";
 import { repositoryRoot } from "./files.ts";
+import { capacityFile, withCodes } from "./gen_capacity_codes.ts";
 import { codesFile, codesPage } from "./gen_codes.ts";
 import { referenceFile, referencePage } from "./gen_reference.ts";
 
@@ -104,4 +105,9 @@ Deno.test("the manual uses `sauropod` rather than `deno task cluster`, and never
     among.filter((page) => pattern.test(Deno.readTextFileSync(page)));
   assert.deepEqual(matching(manual, /deno task (-\S+ )?cluster\b/), []);
   assert.deepEqual(matching(pages, /npx (-y )?sauropod|npm:sauropod/), []);
+});
+
+Deno.test("docs/capacity.md lists the present codes", () => {
+  const page = Deno.readTextFileSync(capacityFile);
+  assert.equal(page, withCodes(page), "run deno task gen");
 });

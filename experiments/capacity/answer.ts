@@ -2,7 +2,7 @@
 import type { Node } from "../../api/gen/types.ts";
 import { keyOf } from "../../client/cache.ts";
 import { missingPodsOf } from "../input/mod.ts";
-import { exceeds, requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
+import { requestsOf, resourcesOf, sumOf } from "../model/amounts.ts";
 import {
   type CapacityAnswer,
   type NodeResult,
@@ -13,19 +13,19 @@ import {
   type ResourceAmounts,
   type WorkloadResult,
 } from "../model/answer_types.ts";
+import type { ClusterPod } from "../model/contents.ts";
 import { unreadKindsOf } from "../model/installation/unread_kinds.ts";
 import { uncheckedAdmissionCodes } from "../model/installation/unmodelled_admission.ts";
 import { budgetResultsOf } from "../model/placement/budgets.ts";
 import type { CapacityScenario } from "../model/placement/scenario.ts";
-import type { Simulation } from "../model/placement/simulation.ts";
-import { losesData, objectsOf, type Overcount, type Remark, remarkOn } from "../model/remark.ts";
+import { losesData, objectsOf, type Remark, remarkAbout, remarkOn } from "../model/remark.ts";
 import { poolOf, zoneOf } from "../objects/nodes.ts";
-import { nameOf, namespaceOf } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
+import { openDoubts } from "../report/doubts.ts";
 import { counted } from "../report/text.ts";
 import { type JudgedPod, judgedPodsOf, outcomeOf, type Result } from "./outcomes.ts";
-import { sentenceOf } from "./report/sentences.ts";
-import { limitsFit, remarksOnResult } from "./result_remarks.ts";
+import { sentencesOf } from "./report/sentences.ts";
+import { remarksOnResult } from "./result_remarks.ts";
 
 function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
   // The cast is safe, because every outcome is mapped.
@@ -34,7 +34,8 @@ function countOutcomes(pods: readonly JudgedPod[]): OutcomeCounts {
   return counts;
 }
 
-export function answerOf(scenario: CapacityScenario, result: Result): CapacityAnswer {
+/** @param accepted the codes of `--accept` */
+export function answerOf(scenario: CapacityScenario, result: Result, accepted: readonly string[] = []): CapacityAnswer {
   const { contents } = scenario;
   const { simulation, nodeBefore, fewestNodes = null } = result;
   const pods = judgedPodsOf(result);
@@ -64,46 +65,27 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     pools: poolResultsOf(contents.nodes, nodes, result),
     nodes,
   };
-  const remarks = remarksOnResult(scenario, result, pods);
-  const isRefused = remarks.some(({ verdict }) => verdict === "does not fit");
-  const isUnfit = isRefused || counts.unfit + counts.lost > 0;
-  const overcounts = isUnfit && !isRefused ? overcountsIn(remarks, pods) : [];
-  const mayBeSpurious = overcounts.length > 0 && explainsFailures(overcounts, pods, contents.nodes, simulation);
-  const doubts = remarks.filter(({ verdict, doubtsRefusal, overcount }) =>
-    (doubtsRefusal === true || doubtsRefusal && !isRefused) && (isUnfit || verdict === "unknown") ||
-    mayBeSpurious && overcount && overcounts.includes(overcount)
+  const remarks = [...remarksOnResult(scenario, result, pods), ...remarksOnPods(scenario, result, pods)];
+  const refusals = remarks.filter(({ verdict }) => verdict === "does not fit");
+  const others = remarks.filter((each) => !refusals.includes(each));
+  const open = openDoubts(others, accepted);
+  const isUnfit = refusals.length + counts.unfit + counts.lost > 0;
+  // A failure is not certain either if it may be that of other objects than the cluster would have.
+  const doubting = (isUnfit ? others : open).filter(({ code, doubtsRefusal }) =>
+    !accepted.includes(code) && (doubtsRefusal === true || doubtsRefusal && refusals.length === 0)
   );
-  const textsOf = (verdict: Remark["verdict"], except = doubts) =>
-    remarks.flatMap((each) => each.verdict === verdict && !except.includes(each) ? sentenceOf(each) : []);
-  // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
-  const isEmpty = pods.length + contents.finished.length === 0 && scenario.removedNodes.size > 0 &&
-    contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
-  const scheduled = pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved");
-  const preemptors = new Set(simulation.victims.map(({ by }) => by.source));
-  const unread = [
-    ...missingPodsOf(contents),
-    ...unreadKindsOf(scenario, scheduled.map(({ source }) => source), preemptors),
-    ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
-  ];
-  const isUnknown = counts.unchecked + unread.length + textsOf("unknown").length > 0;
-  const unsized = withoutRequests(scenario, pods, fewestNodes !== null);
-  const uncheckedAdmission = remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)).map(sentenceOf);
-  const lostData = remarks.filter(losesData).map(sentenceOf);
-  const verdict = doubts.length > 0 ? "unknown" : isUnfit ? "does not fit" : isUnknown ? "unknown" : "fits";
-  // The text never leaves out the first sentence. A search keeps that place for its number of nodes.
-  const opening = verdict === "fits" && fewestNodes === null ? remarks.filter(limitsFit) : doubts;
-  // The summary begins with what limits or decides the verdict.
+  const verdict = doubting.length > 0 ? "unknown" : isUnfit ? "does not fit" : open.length > 0 ? "unknown" : "fits";
+  const textsOf = (some: readonly Remark[], ...except: readonly Remark[]) =>
+    some.filter((each) => !except.includes(each)).flatMap(sentencesOf);
+  const uncheckedAdmission = textsOf(remarks.filter(({ code }) => uncheckedAdmissionCodes.has(code)));
+  const lostData = textsOf(remarks.filter(losesData));
+  // The summary begins with what decides the verdict.
   const sentences = [
-    ...opening.map(sentenceOf),
-    ...textsOf("does not fit"),
+    ...textsOf([...doubting, ...refusals]),
     ...reasonsOf(scenario, counts),
-    ...textsOf("unknown"),
-    ...unread,
-    ...orderTextsOf(result),
+    ...textsOf(open, ...doubting),
     ...summaryOf(scenario, pods, details),
-    ...warningsOf(result),
-    ...unsized.texts,
-    ...textsOf("fits", opening),
+    ...textsOf(others, ...open, ...doubting),
   ];
   return {
     verdict,
@@ -111,85 +93,48 @@ export function answerOf(scenario: CapacityScenario, result: Result): CapacityAn
     sentences,
     ...uncheckedAdmission.length > 0 && { uncheckedAdmission },
     ...lostData.length > 0 && { lostData },
-    remarks: [...remarks, ...unsized.remarks].map((each) => ({
+    remarks: remarks.map((each) => ({
       code: each.code,
-      verdict: each.verdict,
+      verdict: each.verdict === "unknown" && accepted.includes(each.code) ? "fits" : each.verdict,
       objects: objectsOf(each),
     })),
     ...details,
   };
 }
 
-/** Returns the overcounts that may matter. Fewer replicas do not help a workload of which not even one has a node. */
-function overcountsIn(remarks: readonly Remark[], pods: readonly JudgedPod[]): Overcount[] {
-  return remarks.flatMap(({ overcount }) => overcount ?? [])
-    .filter((each) => each.keepsOnePod ? takesRoom(each, pods) : each.workloads.length > 0);
-}
-
-/** Returns whether a pod that may not exist has a node. */
-function takesRoom({ workloads, keepsOnePod }: Overcount, pods: readonly JudgedPod[]): boolean {
-  const names = new Set(workloads.map(nameOf));
-  return pods.some(({ source, node }) =>
-    node !== null && (keepsOnePod || source.isNew) && names.has(ownerText(source.owner))
-  );
-}
-
-/**
- * Returns whether each pod without a node belongs to one of the workloads, or may lack the quota or the room that they
- * take. If they take room, every preempted pod is excused, whoever has preempted it, because the preemptor may have
- * lacked only that room.
- */
-function explainsFailures(
-  overcounts: readonly Overcount[],
-  pods: readonly JudgedPod[],
-  nodes: readonly Node[],
-  simulation: Simulation,
-): boolean {
-  const workloads = overcounts.flatMap((each) => each.workloads);
-  const names = new Set(workloads.map(nameOf));
-  const namespaces = new Set(workloads.map(namespaceOf));
-  const isRoomTaken = overcounts.some((each) => takesRoom(each, pods));
-  const sizes = isRoomTaken ? nodes.map(resourcesOf) : [];
-  function isExplained({ source: { owner }, pod, heldBy }: JudgedPod): boolean {
-    if (names.has(ownerText(owner))) return true;
-    if (heldBy === "admission") return namespaces.has(owner.namespace);
-    const requests = requestsOf(pod);
-    return sizes.some((size) => !exceeds(requests, size));
-  }
-  const preempted = new Set(
-    simulation.victims.filter(({ node }) => isRoomTaken && simulation.nodes.has(node)).map(({ victim }) =>
-      victim.source
-    ),
-  );
-  return pods.filter(({ source }) => !preempted.has(source))
-    .every((each) => each.outcome === "unfit" ? isExplained(each) : each.outcome !== "lost");
-}
-
-/** Names the placed pods that request nothing, because the scheduler gives them a node however full it is. */
-function withoutRequests(
-  { added }: CapacityScenario,
-  pods: readonly JudgedPod[],
-  areAllPlaced: boolean,
-): { texts: string[]; remarks: Remark[] } {
-  const judged = pods.filter(({ source, outcome, node }) =>
-    node !== null && (areAllPlaced || outcome !== "unchanged" || added.has(source))
+/** A survey has findings of its own for these, so they are not among the remarks on a result. */
+function remarksOnPods(scenario: CapacityScenario, result: Result, pods: readonly JudgedPod[]): Remark[] {
+  const { contents, added, removedNodes, hasQuestion } = scenario;
+  const { simulation, orders, waitingForDeletion = [], fewestNodes } = result;
+  const ownersOf = (some: readonly ClusterPod[]) => new Set(some.map(({ owner }) => ownerText(owner)));
+  const sourcesOf = (some: readonly JudgedPod[]) => some.map(({ source }) => source);
+  // Nodes with a UID are from a real cluster, whose pods were left out of the dump.
+  const isEmpty = pods.length + contents.finished.length === 0 && removedNodes.size > 0 &&
+    contents.nodes.some(({ metadata }) => metadata?.uid !== undefined);
+  const scheduled = sourcesOf(pods.filter(({ outcome }) => outcome === "placed" || outcome === "moved"));
+  const onPods = [
+    ...missingPodsOf(contents),
+    ...isEmpty ? ["The input has no pod, so it cannot show what the nodes hold."] : [],
+  ];
+  const onKinds = [
+    ...unreadKindsOf(scenario, scheduled, new Set(simulation.victims.map(({ by }) => by.source))),
+    // Such a gap stands for several kinds, of which some can refuse any new pod.
+    ...hasQuestion && scheduled.length > 0 ? contents.gaps.flatMap(({ resource, text }) => resource ? [] : text) : [],
+  ];
+  const unchecked = sourcesOf(pods.filter(({ outcome }) => outcome === "unchecked"));
+  const placed = pods.filter(({ source, outcome, node }) =>
+    node !== null && (fewestNodes !== undefined || outcome !== "unchanged" || added.has(source))
   );
   // A pod that asks for a GPU needs room, whereas a little disk space hardly limits it.
   const limiting = ({ pods: _pods, "ephemeral-storage": _disk, ...others }: ResourceAmounts) => Object.values(others);
-  const bare = judged.filter(({ pod }) => limiting(requestsOf(pod)).every((amount) => amount === 0));
-  if (bare.length === 0) return { texts: [], remarks: [] };
-  const workloads = new Set(bare.map(({ source }) => ownerText(source.owner)));
-  const verb = bare.length === 1 ? "requests" : "request";
-  const remarks = remarkOn("fits", "no-requests", workloads);
-  const count = `${bare.length} of ${counted(judged.length, "placed pod")} ${verb} no CPU and no memory.`;
-  return { texts: [count, ...remarks.map(sentenceOf)], remarks };
-}
-
-function orderTextsOf({ orders }: Result): string[] {
-  if (orders === undefined || orders.failed === 0 || orders.failed === orders.tried) return [];
+  const bare = sourcesOf(placed.filter(({ pod }) => limiting(requestsOf(pod)).every((amount) => amount === 0)));
   return [
-    `The answer depends on the order in which the pods arrive: in ${orders.failed} of ${orders.tried} orders, ` +
-    "a pod finds no node.",
+    ...remarkOn("pods-unchecked", ownersOf(unchecked), { count: unchecked.length }),
+    ...onPods.length > 0 ? [remarkAbout("dump-lacks-pods", [], { sentences: onPods })] : [],
+    ...onKinds.length > 0 ? [remarkAbout("dump-incomplete", [], { sentences: onKinds })] : [],
+    ...orders && orders.failed > 0 && orders.failed < orders.tried ? [remarkAbout("order-matters", [], orders)] : [],
+    ...remarkOn("spread-counts-lost-nodes", ownersOf(waitingForDeletion)),
+    ...remarkOn("no-requests", ownersOf(bare), { count: bare.length, placed: placed.length }),
   ];
 }
 
@@ -250,11 +195,10 @@ function poolResultsOf(given: readonly Node[], nodes: readonly NodeResult[], { b
 }
 
 /** Says which pods keep the verdict from being `fits`. */
-function reasonsOf({ hasQuestion }: CapacityScenario, { unfit, lost, unchecked }: OutcomeCounts): string[] {
+function reasonsOf({ hasQuestion }: CapacityScenario, { unfit, lost }: OutcomeCounts): string[] {
   return [
     hasQuestion && unfit > 0 && `${counted(unfit, "pod")} ${unfit === 1 ? "does" : "do"} not fit.`,
     lost > 0 && `${counted(lost, "pod")} without a controller ${lost === 1 ? "is" : "are"} lost.`,
-    unchecked > 0 && `${counted(unchecked, "pod")} without a node could not be checked.`,
   ].filter((each) => each !== false);
 }
 
@@ -294,18 +238,4 @@ function summaryOf(
 
 function preemptedText(count: number): string {
   return count === 0 ? "No pod is preempted." : `${counted(count, "pod")} ${count === 1 ? "is" : "are"} preempted.`;
-}
-
-/** Says what may keep evicted pods from the nodes that the scheduler has given them. */
-function warningsOf({ waitingForDeletion = [] }: Result): string[] {
-  const workloads = waitingForDeletion.map(({ owner }) => ownerText(owner));
-  return workloads.length === 0 ? [] : [
-    "That holds once the Node objects are deleted. While they are only unreachable, as in an outage, a required " +
-    `spread still counts them, and evicted pods stay Pending: ${workloads.length} (${namesText(workloads)}).`,
-  ];
-}
-
-function namesText(names: readonly string[]): string {
-  const [first, ...others] = [...new Set(names)].sort();
-  return others.length === 0 ? `${first}` : `${first} and ${others.length} more`;
 }

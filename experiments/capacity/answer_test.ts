@@ -1,5 +1,4 @@
 import assert from "node:assert/strict";
-import type { PodSpec } from "../../api/gen/types.ts";
 import { node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { withMetadata } from "../model/helm/testing.ts";
@@ -28,24 +27,6 @@ Deno.test("the answer is unknown if a StatefulSet would make an evicted pod's te
   assert.equal(verdict, "unknown");
   assert.match(summary, /^These claims are being deleted, so their data is lost .*persistentvolumeclaim\/data-db-0/);
   assert.equal((await answerFor("Deployment")).verdict, "does not fit");
-});
-
-Deno.test("a stuck rollout names the terminating claim that removing its old pod would delete", async () => {
-  const specOf = (cpu: number) =>
-    requesting(cpu, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
-  const [claim = {}, volume = {}] = zonalClaim("data", "a");
-  const leaving = { ...claim, metadata: { name: "data", deletionTimestamp: "2026-01-01T00:00:00Z" } };
-  const running = [
-    { ...workload("Deployment", "db", 1, specOf(1)), status: { replicas: 1 } },
-    ...podsOf("Deployment", "db", ["n0"], specOf(1)),
-  ];
-  const summaryFor = async (spec: PodSpec) => {
-    const files = { "app.yaml": [workload("Deployment", "db", 1, spec)] };
-    const cluster = [...zonedNodes(1), ...running, leaving, volume];
-    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files)).summary;
-  };
-  assert.match(await summaryFor(requesting(8)), /their data is lost .*persistentvolumeclaim\/data.*may get stuck/);
-  assert.doesNotMatch(await summaryFor(requesting(2)), /their data is lost/);
 });
 
 Deno.test("the answer is unknown if pods request ephemeral storage, and no node states any", async () => {

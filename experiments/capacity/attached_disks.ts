@@ -30,7 +30,7 @@ export function attachedDiskRemarks(
     simulation.csiNodeOf(node)?.spec?.drivers?.some(({ allocatable }) => allocatable?.count !== undefined)
   );
   return [
-    ...remarkOn("unknown", "disk-still-attached", new Set(held.map(({ claim }) => nameOf(claim)))),
-    ...remarkOn("unknown", "preemption-keeps-disks", new Set(preempting.map(({ by }) => ownerText(by.source.owner)))),
+    ...remarkOn("disk-still-attached", new Set(held.map(({ claim }) => nameOf(claim)))),
+    ...remarkOn("preemption-keeps-disks", new Set(preempting.map(({ by }) => ownerText(by.source.owner)))),
   ];
 }

@@ -25,7 +25,9 @@ async function doubtedObjects(manifests: readonly KubeObject[], deleted?: KubeOb
     .map((each) => deleted && nameOf(each) === nameOf(deleted) ? withMetadata(each, ending) : each);
   const cluster = [node("a"), ...present, ...podsOf("Deployment", "web", ["a"], pod)];
   const outcome = await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests });
-  return answerIn(outcome).remarks.flatMap(({ verdict, objects }) => verdict === "unknown" ? objects : []);
+  return [
+    ...new Set(answerIn(outcome).remarks.flatMap(({ verdict, objects }) => verdict === "unknown" ? objects : [])),
+  ];
 }
 
 Deno.test("an object of the manifests is doubted if the cluster is deleting it", async () => {

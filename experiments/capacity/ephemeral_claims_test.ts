@@ -1,6 +1,5 @@
 /** `tests/soak/installation_test.ts` compares the case of a class without a provisioner with Kubernetes. */
 import assert from "node:assert/strict";
-import type { PodSpec } from "../../api/gen/types.ts";
 import { node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 
@@ -15,19 +14,6 @@ const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "own", { prov
 const status = { replicas: 1, updatedReplicas: 1 };
 const running = [{ ...workload("Deployment", "web", 1, spec), status }, ...podsOf("Deployment", "web", ["n0"], spec)];
 
-Deno.test("a rollout with an ephemeral volume is doubted, and neither an installation nor an unchanged workload is", async () => {
-  async function verdictFor(next: PodSpec, present: readonly object[] = [], replicas = 1): Promise<string> {
-    const files = { "app.yaml": [workload("Deployment", "web", replicas, next)] };
-    const cluster = [node("n0"), storageClass, ...present];
-    return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), files)).verdict;
-  }
-  const changed = { ...spec, containers: spec.containers.map((each) => ({ ...each, image: "next" })) };
-  assert.equal(await verdictFor(changed, running), "unknown");
-  assert.equal(await verdictFor(spec, running), "fits");
-  assert.equal(await verdictFor(changed, running, 0), "fits");
-  assert.equal(await verdictFor(changed), "fits");
-});
-
 Deno.test("the replacement of a removed node's pod needs the driver of its ephemeral volume's class", async () => {
   const csiNode = (name: string, ...drivers: string[]) =>
     objectOf("storage.k8s.io/v1", "CSINode", name, {
@@ -37,11 +23,13 @@ Deno.test("the replacement of a removed node's pod needs the driver of its ephem
     ...each,
     metadata: { ...each.metadata, ...each.kind === "Pod" && { uid: "1" } },
   }));
-  const verdictWith = async (...drivers: string[]) => {
+  const lacksDriverWith = async (...drivers: string[]) => {
     const cluster = [node("n0"), node("n1"), storageClass, ...dumped, csiNode("n0", driver), csiNode("n1", ...drivers)];
-    return answerIn(await benchOn(cluster, () => ({ withoutNodes: ["n0"] }))).verdict;
+    return answerIn(await benchOn(cluster, () => ({ withoutNodes: ["n0"] }))).remarks.some(({ code }) =>
+      code === "driver-may-be-missing"
+    );
   };
-  assert.deepEqual([await verdictWith(), await verdictWith(driver)], ["unknown", "fits"]);
+  assert.deepEqual([await lacksDriverWith(), await lacksDriverWith(driver)], [true, false]);
 });
 
 Deno.test("the replacement of a removed node's pod is doubted if the provisioner of its ephemeral volume is gone", async () => {

@@ -4,7 +4,7 @@ import type { KubeObject } from "../../api/meta.ts";
 import { bestVolume, isAccessibleFromNode, storageClassNameOf } from "../../api/volume_binding.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
-import { byKey, isStandIn, originalClassName, standInClass } from "../model/volumes.ts";
+import { byKey, isStandIn, originalClassName } from "../model/volumes.ts";
 import { driverOf, migratedDriverOf } from "../objects/csi_drivers.ts";
 import { ofKind } from "../objects/objects.ts";
 import type { ClaimStorage } from "./claim_storage.ts";
@@ -56,13 +56,6 @@ export class NodeDrivers {
     if (this.nodesWithout(this.#driverOfClass(storageClass)).some(counts)) return true;
     return !hasStandIn && this.#doubtedVolumesOf(originalClassName(storageClass)).entries()
       .some(([node, volumes]) => counts(node) && bestVolume(claim, volumes, null) !== undefined);
-  }
-
-  /** Returns whether neither a volume nor a class shows which driver a claim needs. */
-  isUnknown({ volume, hasStandIn, storageClass }: ClaimStorage): boolean {
-    if (volume !== undefined) return false;
-    if (!hasStandIn) return storageClass?.provisioner === standInClass.provisioner;
-    return storageClass === undefined || this.#driverOfClass(storageClass) === undefined;
   }
 
   /** A provisioner need not be a CSI driver. Its name decides only if its class has no volume that shows what it is. */

@@ -59,8 +59,11 @@ export async function answer(source: InputFile | null, given: BenchSetup, hooks:
     await results.add(finishedRun(identity, recording, { operations: [] }), recording, label);
   }
 
-  // The answer itself says where pods may be missing.
-  const notes = cluster.gaps?.filter(({ resource }) => resource !== "pods").map(({ text }) => text) ?? [];
+  // The answer itself names the gaps that can change it.
+  const notes =
+    cluster.gaps?.map(({ text }) => text).filter((text) =>
+      !capacity.some(({ sentences }) => sentences.includes(text))
+    ) ?? [];
   const createsPods = Boolean(options.add?.length || options.withoutNodes?.length);
   const unreadPolicies = createsPods && source?.format === "manifests" && unreadPoliciesOf(source.cluster);
   if (unreadPolicies) notes.push(unreadPolicies);

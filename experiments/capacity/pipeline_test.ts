@@ -38,7 +38,7 @@ async function reportFor(versions: string[], options: BenchOptions = {}, app: ob
 }
 
 Deno.test("a field that the kubelets' version disables is doubted, unless a flag names that version", async () => {
-  const fields = { resources: { requests: { cpu: "16" } }, resourceClaims: [{ name: "a", resourceClaimName: "a" }] };
+  const fields = { resources: { requests: { cpu: "16" } } };
   for (const [name, value] of Object.entries(fields)) {
     const spec = requesting(1, { [name]: value });
     for (const app of [workload("Deployment", "web", 1, spec), objectOf("v1", "Pod", "web", { spec })]) {

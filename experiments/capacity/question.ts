@@ -17,7 +17,6 @@ import { maxNodes } from "../input/limits.ts";
 import type { Assumption, Input } from "../input/mod.ts";
 import type { CapacityAnswer } from "../model/answer_types.ts";
 import { contentsOf } from "../model/contents.ts";
-import { doubtingDeletions } from "../model/helm/deletions.ts";
 import { install, type Installation, type QuestionSetup } from "../model/installation/installation.ts";
 import { type CapacityScenario, playScenario } from "../model/placement/scenario.ts";
 import type { Simulation, SimulationDeps } from "../model/placement/simulation.ts";
@@ -43,8 +42,6 @@ export interface Question {
 
 interface PreparedQuestion {
   readonly scenario: CapacityScenario;
-  /** The same upgrade if Helm deletes nothing, in which it must fit too. */
-  readonly withoutDeletions: CapacityScenario | undefined;
   readonly options: QuestionOptions;
   readonly workload: BenchWorkload;
 }
@@ -69,31 +66,25 @@ export async function readQuestion(
       decidingResources: new Set<string>(),
     }
     : await install(cluster, present, options, setup);
-  const scenarioOf = ({ contents, applied, rollouts, remarks, decidingResources }: Installation) => ({
-    contents,
-    remarks,
-    decidingResources,
+  const { contents } = installation;
+  const scenario = {
+    ...installation,
     added: new Set(contents.pods).difference(new Set(present.pods)),
-    applied,
-    rollouts,
     removedNodes,
     hasQuestion: add.length + withoutNodes.length > 0 || fewestNodes,
-  });
-  const { contents } = installation;
-  const keeping = await installation.withoutDeletions?.();
-  const scenarios = { scenario: scenarioOf(installation), withoutDeletions: keeping && scenarioOf(keeping) };
+  };
   if (fewestNodes && contents.pods.length === 0) throw usageError(`Cannot use ${name}: it has no pod and no workload`);
   const pods = { count: contents.pods.length, podAt: (i: number) => contents.pods[i]?.pod ?? {} };
   // The log and the packing policies look at a sample of the pods, to see which resources matter.
   const workload: BenchWorkload = { name, operations: [{ opcode: "createPods", namespace: "", pods }] };
   return {
     assumptions: contents.assumptions,
-    answer: (contender, seed, deps) => answerQuestion({ ...scenarios, options, workload }, contender, seed, deps),
+    answer: (contender, seed, deps) => answerQuestion({ scenario, options, workload }, contender, seed, deps),
   };
 }
 
 async function answerQuestion(
-  { scenario, withoutDeletions, options, workload }: PreparedQuestion,
+  { scenario, options, workload }: PreparedQuestion,
   contender: Contender,
   seed: number,
   deps: VirtualDeps,
@@ -112,17 +103,11 @@ async function answerQuestion(
       deps.signal.throwIfAborted();
     },
   };
-  const play = (each: CapacityScenario) =>
-    options.fewestNodes ? findFewestNodes(each, options.nodeShape, simulationDeps) : playScenario(each, simulationDeps);
   try {
-    const result = await play(scenario);
-    let answer = answerOf(scenario, result);
-    if (answer.verdict === "fits" && withoutDeletions !== undefined) {
-      const other = answerOf(withoutDeletions, await play(withoutDeletions));
-      if (other.verdict !== "fits" || (other.fewestNodes?.nodes ?? 0) > (answer.fewestNodes?.nodes ?? 0)) {
-        answer = answerOf({ ...scenario, remarks: doubtingDeletions(scenario.remarks) }, result);
-      }
-    }
+    const result = options.fewestNodes
+      ? await findFewestNodes(scenario, options.nodeShape, simulationDeps)
+      : await playScenario(scenario, simulationDeps);
+    const answer = answerOf(scenario, result, options.accept);
     // A plug-in that has failed no longer filters, so pods may be where they must not.
     const verdict = problems.size > 0 && answer.verdict === "fits" ? "unknown" : answer.verdict;
     return { answer: { ...answer, verdict }, log: logOf(result.simulation, workload), problems: [...problems] };

@@ -19,9 +19,9 @@ interface Disk extends Pick<ClaimStorage, "claim" | "volume"> {
 }
 
 /**
- * Doubts the ReadWriteOnce claims that a pod of the application may need on a second node, and names others that need one.
+ * Doubts the ReadWriteOnce claims that a pod of the application may need on a second node.
  * @param added the pods of the manifests, with those that take the place of an old pod
- * @param waiting the pods of the application that the cluster has already, and that have yet to start
+ * @param waiting the cluster's pods that the question concerns, and that have yet to start on their nodes
  */
 export function sharedDiskRemarks(
   scenario: CapacityScenario,
@@ -30,10 +30,10 @@ export function sharedDiskRemarks(
   waiting: readonly ClusterPod[],
 ): Remark[] {
   const { contents, rollouts: { successors } } = scenario;
-  const candidates = disksOf(contents);
+  const candidates = disksOf(contents).filter(({ attachment }) => attachment === "required");
   if (candidates.length === 0) return [];
   // The last pod of a workload stands for its template, and an added pod has the manifest's.
-  const created = byClaim([...waiting.filter(({ from }) => from === null), ...added]);
+  const created = byClaim([...waiting.filter(({ from, isNew }) => from === null && !isNew), ...added]);
   const awaited = byClaim(waiting);
   const present = byClaim(
     [...contents.pods, ...contents.replaced].filter((each) => each.from !== null && !isEnding(each)),
@@ -72,20 +72,12 @@ export function sharedDiskRemarks(
     const started = present.get(keyOf(claim))?.filter(({ pod }) => pod.status?.phase !== "Pending");
     return !areSeveral(started?.map(({ from }) => from));
   });
-  const { doubted = [], assumed = [], others = [] } = Object.groupBy(disks, (disk) => {
-    const { attachment, claim } = disk;
-    const mayWait = created.has(keyOf(claim))
+  const doubted = disks.filter((disk) =>
+    created.has(keyOf(disk.claim))
       ? isSpread(disk) || mayStartElsewhere(disk)
-      : awaited.has(keyOf(claim)) && isSpread(disk);
-    if (attachment === "none" || !mayWait) return "others";
-    return attachment === "required" ? "doubted" : "assumed";
-  });
-  const spread = others.filter((disk) => disk.claim.spec?.accessModes !== undefined && isSpread(disk));
-  return [
-    ...remarkOn("unknown", "disk-may-be-held", doubted.map(({ claim }) => nameOf(claim))),
-    ...remarkOn("fits", "disk-assumed-free", assumed.map(({ claim }) => nameOf(claim))),
-    ...remarkOn("fits", "disk-on-several-nodes", spread.map(({ claim }) => nameOf(claim))),
-  ];
+      : awaited.has(keyOf(disk.claim)) && isSpread(disk)
+  );
+  return remarkOn("disk-may-be-held", doubted.map(({ claim }) => nameOf(claim)));
 }
 
 function byClaim(pods: readonly ClusterPod[]): Map<string, ClusterPod[]> {
@@ -104,13 +96,12 @@ function keepsOldPods(deployment: Deployment): boolean {
   return strategy?.type !== "Recreate" && rolloutLimitsOf(deployment).unavailable < replicas;
 }
 
-/** Returns the ReadWriteOnce claims, and the stand-ins for claims whose access modes are unknown. */
+/** Returns the ReadWriteOnce claims. */
 function disksOf({ objects }: ClusterContents): Disk[] {
   const attachments = new Attachments(objects);
   return new Claims(objects).all().flatMap(({ claim, volume, hasStandIn, storageClass }): Disk[] => {
     const { accessModes } = claim.spec ?? {};
-    if (accessModes === undefined) return [{ claim, volume, attachment: "assumed-none" }];
-    if (accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
+    if (accessModes === undefined || accessModes.some((mode) => mode !== "ReadWriteOnce")) return [];
     if (volume !== undefined) return [{ claim, volume, attachment: attachments.ofVolume(volume) }];
     // Without a provisioner, nothing shows what kind of volume a claim is already bound to.
     if (hasStandIn && (storageClass?.provisioner ?? noProvisioner) === noProvisioner) {

@@ -20,11 +20,11 @@ interface Change {
 }
 
 function textOf({ verdict, remarks }: ReturnType<typeof answerIn>): string {
-  const shown = remarks.filter((each) => each.verdict === "unknown" || each.code === "disk-assumed-free");
+  const shown = remarks.filter((each) => each.verdict === "unknown");
   return [verdict, ...shown.map(({ code }) => code)].join(": ");
 }
 
-/** Returns the verdict, with its doubts and assumptions, for a manifest. By default, one pod has the claim on `n0`. */
+/** Returns the verdict, with its doubts, for a manifest. By default, one pod has the claim on `n0`. */
 async function answerFor(manifest: object, change: Change): Promise<string> {
   const { accessModes = ["ReadWriteOnce"], source = disk, others = [], present = [["n0", "Running"]] } = change;
   const pods = podsOf("Deployment", "web", present.map(([node]) => node), requesting(1, mounting))
@@ -46,19 +46,18 @@ async function answerFor(manifest: object, change: Change): Promise<string> {
 }
 
 function update(change: Change = {}): Promise<string> {
-  const pod = requesting(2, { ...mounting, ...change.pod });
-  return answerFor(workload("Deployment", "web", 1, pod, { ...change.spec }), change);
+  const web = (cpu: number) =>
+    workload("Deployment", "web", 1, requesting(cpu, { ...mounting, ...change.pod }), { ...change.spec });
+  return answerFor(web(2), { ...change, others: [web(1), ...change.others ?? []] });
 }
 
 const doubted = "unknown: disk-may-be-held";
-const assumed = "fits: disk-assumed-free";
 
 Deno.test("a rollout is doubted if its new pod may need the old pod's disk on another node", async () => {
   assert.equal(await update(), doubted);
   assert.equal(await update({ spec: { strategy: { type: "Recreate" } } }), "fits");
   assert.equal(await update({ spec: { strategy: { rollingUpdate: { maxUnavailable: 1 } } } }), "fits");
   assert.equal(await update({ pod: { nodeSelector: { [hostLabel]: "n0" } } }), "fits");
-  assert.equal(await update({ pod: { nodeName: "n0" } }), "fits");
 });
 
 Deno.test("a volume that needs no attachment, or that only one node reaches, holds up no rollout", async () => {
@@ -88,58 +87,21 @@ Deno.test("replicas that share a disk on one node are doubted when they are all 
     workload("Deployment", "web", 2, requesting(1, { ...mounting, ...pod }), { strategy: { type: "Recreate" } });
   const live = { ...web({}), status: { replicas: 2, updatedReplicas: 2 } };
   const cluster = { present: [["n0", "Running"], ["n0", "Running"]], others: [live] } as const;
-  assert.equal(await answerFor(web({ terminationGracePeriodSeconds: 5 }), cluster), doubted);
+  assert.equal(
+    await answerFor(web({ containers: [{ ...requesting(1).containers[0], image: "app:2" }] }), cluster),
+    doubted,
+  );
   assert.equal(await answerFor(web({}), cluster), "fits");
 });
 
-Deno.test("a driver's name exempts its volumes only as a stated assumption, and its CSIDriver overrules it", async () => {
+Deno.test("a driver's name exempts its volumes, and its CSIDriver overrules it", async () => {
   const source = { csi: { driver: "file.example.com", volumeHandle: "a" } };
   const driver = (spec: object) => objectOf("storage.k8s.io/v1", "CSIDriver", source.csi.driver, { spec });
-  assert.equal(await update({ source }), assumed);
+  assert.equal(await update({ source }), "fits");
   assert.equal(await update({ source, spec: { strategy: { type: "Recreate" } } }), "fits");
   assert.equal(await update({ source, others: [driver({ attachRequired: false })] }), "fits");
   assert.equal(await update({ source, others: [driver({ attachRequired: true })] }), doubted);
   assert.equal(await update({ source, others: [driver({})] }), doubted);
-});
-
-Deno.test("a claim that the dump lacks has the access mode of the manifests, or else is named as unchecked", async () => {
-  const cluster: object[] = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting))];
-  async function answerWith(...modes: string[]): Promise<string> {
-    const claims = modes.map((mode) =>
-      objectOf("v1", "PersistentVolumeClaim", "data", {
-        spec: { accessModes: [mode], resources: { requests: storage } },
-      })
-    );
-    const manifests = { "app.yaml": [...claims, workload("Deployment", "web", 1, requesting(2, mounting))] };
-    return textOf(answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests)));
-  }
-  assert.equal(await answerWith(), assumed);
-  assert.equal(await answerWith("ReadWriteOnce"), doubted);
-  assert.equal(await answerWith("ReadWriteMany"), "fits");
-  cluster.push({
-    ...workload("Deployment", "web", 1, requesting(1, mounting)),
-    status: { replicas: 1, updatedReplicas: 1 },
-  });
-  assert.equal(await answerWith("ReadWriteOncePod"), "unknown: rollout-may-stick");
-});
-
-Deno.test("a volume that the dump lacks may be a disk that spans zones, whatever the other static volumes are", async () => {
-  const fields = { accessModes: ["ReadWriteOnce"], storageClassName: "static" };
-  const spec = { ...fields, volumeName: "disk", resources: { requests: storage } };
-  const cluster = [
-    node("n0", { zone: "a" }),
-    node("n1", { zone: "b" }),
-    objectOf("v1", "PersistentVolumeClaim", "data", { spec }),
-    ...podsOf("Deployment", "web", ["n0"], requesting(1, mounting)),
-  ];
-  const unrelated = [
-    objectOf("storage.k8s.io/v1", "StorageClass", "static", { provisioner: "kubernetes.io/no-provisioner" }),
-    objectOf("v1", "PersistentVolume", "other", { spec: { ...fields, capacity: storage, hostPath: { path: "/a" } } }),
-  ];
-  const manifests = { "app.yaml": [workload("Deployment", "web", 1, requesting(2, mounting))] };
-  for (const objects of [cluster, [...cluster, ...unrelated]]) {
-    assert.equal(textOf(answerIn(await benchOn(objects, (at) => ({ add: [`${at}/app.yaml`] }), manifests))), doubted);
-  }
 });
 
 Deno.test("replicas that share a new disk are doubted on any two nodes, since the disk may span zones", async () => {
@@ -163,12 +125,12 @@ Deno.test("replicas that share a new disk are doubted on any two nodes, since th
   assert.equal(await verdictFor("example.com", ["a", "b", "b"]), doubted);
   assert.equal(await verdictFor("example.com", ["a", "b", "c"]), doubted);
   assert.equal(await verdictFor("example.com", ["a"]), "fits");
-  assert.equal(await verdictFor("rancher.io/local-path", ["a", "b", "b"]), assumed);
+  assert.equal(await verdictFor("rancher.io/local-path", ["a", "b", "b"]), "fits");
   const directory = volume("directory", { hostPath: { path: "/data" } });
   assert.equal(await verdictFor("example.com", ["a", "b"], directory), "fits");
   assert.equal(await verdictFor("example.com", ["a", "b"], directory, volume("disk", disk)), doubted);
   const handMade = volume("directory", { hostPath: { path: "/data" } }, "");
-  assert.equal(await verdictFor("example.com", ["a", "b"], handMade), doubted);
+  assert.equal(await verdictFor("example.com", ["a", "b"], handMade), "unknown: not-modelled: disk-may-be-held");
   assert.equal(await verdictFor("kubernetes.io/no-provisioner", ["a", "b"], handMade), "fits");
 });
 

@@ -1,17 +1,19 @@
 /** No storage driver runs in a simulation, so the answer names what it takes for granted about a real cluster's. */
-import type { Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
-import { bindingAnnotations, bindingRefusalOf, claimNameOf } from "../../api/volume_binding.ts";
+import type { CSIDriver, Node, PersistentVolume, Volume } from "../../api/gen/types.ts";
+import { bindingRefusalOf, claimNameOf } from "../../api/volume_binding.ts";
+import { deprecatedVolumeWarnings } from "../../api/warnings/pod_volumes.ts";
 import { keyOf } from "../../client/cache.ts";
 import type { ClusterContents, ClusterPod } from "../model/contents.ts";
 import type { Simulation } from "../model/placement/simulation.ts";
 import { type Mention, type Remark, remarkOn } from "../model/remark.ts";
 import { mayUse } from "../model/same_place.ts";
-import { inlineDriversOf } from "../objects/csi_drivers.ts";
-import { nameOf } from "../objects/objects.ts";
+import { byKey } from "../model/volumes.ts";
+import { noProvisioner } from "../objects/attachment.ts";
+import { inlineDriversOf, migratedDriverOf } from "../objects/csi_drivers.ts";
+import { nameOf, ofKind } from "../objects/objects.ts";
 import { ownerText } from "../objects/owners.ts";
 import { Claims, type ClaimStorage, type MountingPod } from "./claim_storage.ts";
 import { NodeDrivers } from "./node_drivers.ts";
-import { unmountableRemarks } from "./unmountable_volumes.ts";
 
 /** A kubelet makes these volumes by itself, from its node or from the API's objects. */
 const sourcesWithoutStorage: readonly string[] = [
@@ -49,26 +51,20 @@ export function volumeDriverRemarks(
   });
   const pods: MountingPod[] = [...started, ...replacements];
   // A pod that moves has run with its other volumes, so a kubelet mounts those.
-  const untried = [...started, ...replacements.map(({ owner, created }) => ({ pod: {}, owner, claims: created }))];
+  const untried = [...started.flatMap(({ claims }) => claims), ...replacements.flatMap(({ created }) => created)];
+  const drivers = byKey(ofKind<CSIDriver>(contents.objects, "CSIDriver"));
   const claims = [...new Set(pods.flatMap((each) => each.claims))];
   const inline = pods.filter(({ pod }) =>
     pod.spec?.volumes?.some((each) => needsStorage(each) && claimNameOf(pod, each) === undefined)
   );
   const assumed = [...claims.map(({ claim }) => nameOf(claim)), ...inline.map(({ owner }) => ownerText(owner))];
   return [
-    ...unmountableRemarks(contents, untried),
-    // If the input has no CSINode at all, the remark on the missing kinds says so for every volume.
+    ...remarkOn("volume-may-not-mount", untried.flatMap((each) => mountRefusalsOf(each, drivers))),
+    // If the input has no CSINode at all, every node is taken to have every driver.
     ...contents.listedKinds.has("CSINode") ? missingDriverRemarks(contents, simulation, pods) : [],
     // The pods of such a claim get no node, which decides the verdict.
-    ...remarkOn("fits", "volume-not-bound", claims.flatMap(refusedBindingOf)),
-    // The simulation holds a pod to its claim's selected node, but the finished volume may serve other nodes too.
-    ...remarkOn(
-      "unknown",
-      "provisioning-unfinished",
-      claims.filter(isBeingProvisioned).map(({ claim }) => nameOf(claim)),
-    )
-      .map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
-    ...remarkOn("fits", "storage-assumed", new Set(assumed)),
+    ...remarkOn("volume-not-bound", claims.flatMap(refusedBindingOf)),
+    ...remarkOn("storage-assumed", new Set(assumed)),
   ];
 }
 
@@ -94,17 +90,24 @@ function missingDriverRemarks(
   }
 
   const hasCsiNode = (node: Readonly<Node>) => simulation.csiNodeOf(keyOf(node)) !== undefined;
-  const unknown = pods.flatMap(({ claims }) => claims).filter((each) => drivers.isUnknown(each));
-  const assumed = [...needingDriverOn((node) => !hasCsiNode(node)), ...unknown.map(({ claim }) => nameOf(claim))];
-  return [
-    ...remarkOn("unknown", "driver-may-be-missing", new Set(needingDriverOn(hasCsiNode))),
-    ...remarkOn("fits", "driver-assumed", new Set(assumed)),
-  ];
+  return remarkOn("driver-may-be-missing", new Set(needingDriverOn(hasCsiNode)));
 }
 
-/** The scheduler has chosen a node for such a claim, and a dump does not show whether its provisioner is slow or stuck. */
-function isBeingProvisioned({ claim: { metadata, spec } }: ClaimStorage): boolean {
-  return !spec?.volumeName && metadata?.annotations?.[bindingAnnotations.selectedNode] !== undefined;
+/** The API and the scheduler accept some volumes that no node can mount. @see kubernetes pkg/volume/csi/csi_mounter.go */
+function mountRefusalsOf(
+  { claim, volume, hasStandIn, storageClass }: ClaimStorage,
+  drivers: ReadonlyMap<string, CSIDriver>,
+): Mention[] {
+  const { provisioner = noProvisioner } = volume === undefined && !hasStandIn && storageClass || {};
+  // The in-tree provisioners are either replaced by a CSI driver or gone.
+  const isRemoved = provisioner.startsWith("kubernetes.io/") && provisioner !== noProvisioner &&
+    !migratedDriverOf(provisioner);
+  const modes = drivers.get(volume?.spec?.csi?.driver ?? "")?.spec?.volumeLifecycleModes ?? ["Persistent"];
+  return [
+    ...deprecatedVolumeWarnings(volume?.spec ?? {}, "volume"),
+    ...isRemoved ? [`newer versions of Kubernetes lack the provisioner ${provisioner}`] : [],
+    ...modes.includes("Persistent") ? [] : ["its CSIDriver lacks the volume lifecycle mode Persistent"],
+  ].map((reason) => ({ object: nameOf(claim), reason }));
 }
 
 /** The scheduler says only that such a claim is unbound. */

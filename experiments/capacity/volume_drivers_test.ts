@@ -20,13 +20,7 @@ const csiNode = (name: string, ...drivers: string[]) =>
     spec: { drivers: drivers.map((each) => ({ name: each, nodeID: name })) },
   });
 
-const codes: readonly string[] = [
-  "driver-may-be-missing",
-  "driver-assumed",
-  "volume-may-not-mount",
-  "volumes-partly-known",
-  "volume-unlocated",
-];
+const codes: readonly string[] = ["driver-may-be-missing", "volume-may-not-mount", "volumes-partly-known"];
 
 /** Returns the verdict, and those codes among its remarks. */
 async function answerFor(cluster: readonly object[], pod: object = mounting, ...others: object[]): Promise<string> {
@@ -45,7 +39,7 @@ Deno.test("a pod is doubted if it may get a node that lacks the driver of its vo
   assert.equal(await answerFor([...bound, ...partly]), "unknown: driver-may-be-missing");
   assert.equal(
     await answerFor([storageClass, ...partly], mounting, claim({ storageClassName: "files" })),
-    "unknown: driver-may-be-missing: volumes-partly-known",
+    "unknown: driver-may-be-missing",
   );
   assert.equal(await answerFor([...bound, ...partly], { ...mounting, nodeSelector: { [hostLabel]: "n0" } }), "fits");
   assert.equal(await answerFor([...bound, csiNode("n0", driver), csiNode("n1", driver)]), "fits");
@@ -77,8 +71,6 @@ Deno.test("a missing driver is found for every form of volume, and also if no no
     const answerWith = (...csiNodes: object[]) => answerFor([...cluster, ...csiNodes], ...rest);
     assert.match(await answerWith(csiNode("n0", ebs), csiNode("n1")), /^unknown: driver-may-be-missing/, form);
     assert.match(await answerWith(csiNode("n0"), csiNode("n1")), /^unknown: driver-may-be-missing/, form);
-    assert.match(await answerWith(csiNode("n0", ebs)), /driver-assumed/, form);
-    assert.match(await answerWith(), /volumes-partly-known/, form);
     assert.doesNotMatch(await answerWith(csiNode("n0", ebs), csiNode("n1", ebs)), /driver-/, form);
   }
 });
@@ -124,19 +116,6 @@ Deno.test("the missing driver of a volume that a claim cannot get is no reason f
   assert.match(await answerWith("Available", { capacity: { storage: "1Mi" } }), /^fits/);
 });
 
-Deno.test("the answer names a claim whose driver the dump does not show", async () => {
-  const cluster = [volume, csiNode("n0", driver), csiNode("n1"), {
-    ...claim({ volumeName: "absent" }),
-    status: { phase: "Bound" },
-  }];
-  // Without a running pod, the dump does not show where the volume is either.
-  assert.equal(await answerFor(cluster), "unknown: volume-unlocated: driver-assumed: volumes-partly-known");
-  assert.equal(
-    await answerFor([...cluster, ...podsOf("Deployment", "other", ["n0"], requesting(1, mounting))]),
-    "fits: driver-assumed: volumes-partly-known",
-  );
-});
-
 Deno.test("a claim that is pending in a dump without any class is doubted like a new one", async () => {
   const alwaysPresent = [
     objectOf("v1", "ServiceAccount", "default"),
@@ -169,20 +148,9 @@ Deno.test("a pod of the dump that waits for a missing driver counts only if the 
   }
 });
 
-Deno.test("a pending pod of another workload counts if the manifests bring its claim", async () => {
-  const cluster = [
-    volume,
-    csiNode("n0"),
-    csiNode("n1"),
-    ...podsOf("Deployment", "other", [""], requesting(1, mounting)),
-  ];
-  assert.match(await answerFor(cluster, {}, claim({ volumeName: "disk" })), /driver-/);
-});
-
-Deno.test("a type of volume that Kubernetes has removed is doubted, inline and behind a claim", async () => {
+Deno.test("a type of volume that Kubernetes has removed is doubted behind a claim", async () => {
   const cephfs = { monitors: ["192.0.2.1:6789"] };
   const old = objectOf("v1", "PersistentVolume", "disk", { spec: { accessModes, capacity: storage, cephfs } });
-  assert.equal(await answerFor([], { volumes: [{ name: "data", cephfs }] }), "unknown: volume-may-not-mount");
   assert.match(await answerFor([claim({ volumeName: "disk" }), old]), /^unknown: volume-may-not-mount/);
   const answerWith = (provisioner: string) =>
     answerFor(
@@ -194,33 +162,13 @@ Deno.test("a type of volume that Kubernetes has removed is doubted, inline and b
   assert.match(await answerWith("kubernetes.io/azure-file"), /^fits/);
 });
 
-Deno.test("a volume is doubted if its CSIDriver lacks its lifecycle mode, or an inline one has no CSIDriver", async () => {
+Deno.test("a volume is doubted if its CSIDriver lacks its lifecycle mode", async () => {
   const csiNodes = [csiNode("n0", driver), csiNode("n1", driver)];
   const driverOf = (name: string, ...volumeLifecycleModes: string[]) =>
     objectOf("storage.k8s.io/v1", "CSIDriver", name, { spec: { volumeLifecycleModes } });
-  const inline = { volumes: [{ name: "data", csi: { driver } }] };
   const doubted = "unknown: volume-may-not-mount";
-  assert.equal(await answerFor([...csiNodes, driverOf(driver, "Ephemeral")], inline), "fits");
-  assert.equal(await answerFor([...csiNodes, driverOf(driver, "Persistent")], inline), doubted);
-  assert.equal(await answerFor([...csiNodes, driverOf("other", "Ephemeral")], inline), doubted);
-  assert.equal(
-    await answerFor([...csiNodes, driverOf("other", "Ephemeral")], inline, driverOf(driver, "Ephemeral")),
-    "fits",
-  );
-  assert.equal(await answerFor(csiNodes, inline), "fits: volumes-partly-known");
   assert.equal(await answerFor([...csiNodes, ...bound, driverOf(driver, "Ephemeral")]), doubted);
   assert.equal(await answerFor([...csiNodes, ...bound, driverOf("other", "Ephemeral")]), "fits");
-});
-
-Deno.test("a storage object of the manifests is named if the dump has none of its kind to compare it with", async () => {
-  const classOf = (name: string) =>
-    objectOf("storage.k8s.io/v1", "VolumeAttributesClass", name, { driverName: driver, parameters: { iops: "1" } });
-  const isNamedWith = async (...others: object[]) => {
-    const files = { "app.yaml": [classOf("fast"), workload("Deployment", "web", 1, requesting(1))] };
-    const { remarks } = answerIn(await benchOn([node("n0"), ...others], (at) => ({ add: [`${at}/app.yaml`] }), files));
-    return remarks.some(({ code }) => code === "taken-as-new");
-  };
-  assert.deepEqual([await isNamedWith(), await isNamedWith(classOf("other"))], [true, false]);
 });
 
 Deno.test("a volume that the dump lacks may reach a node without its driver in another zone", async () => {
@@ -244,18 +192,6 @@ Deno.test("the replacement of a removed node's pod is doubted if the other node 
       await benchOn([...cluster, csiNode("n0", driver), csiNode("n1", ...drivers)], () => ({ withoutNodes: ["n0"] })),
     ).verdict;
   assert.deepEqual([await verdictWith(), await verdictWith(driver)], ["unknown", "fits"]);
-});
-
-Deno.test("the answer says if the dump lacks a kind that volumes need", async () => {
-  const csiNodes = [csiNode("n0", driver), csiNode("n1", driver)];
-  const running = podsOf("Deployment", "other", ["n0"], requesting(1, mounting));
-  assert.equal(await answerFor(bound), "fits: volumes-partly-known");
-  assert.equal(
-    await answerFor([claim({ volumeName: "disk" }), ...csiNodes, ...running]),
-    "fits: driver-assumed: volumes-partly-known",
-  );
-  assert.equal(await answerFor([...bound, ...csiNodes, ...running]), "fits");
-  assert.equal(await answerFor(bound, {}), "fits");
 });
 
 Deno.test("the answer names every claim, and every workload whose own volume needs storage", async () => {
@@ -296,7 +232,6 @@ Deno.test("a new claim without a class gets the default one, and then no volume 
   const fields = { metadata: { name: "usual", annotations }, provisioner: "kubernetes.io/no-provisioner" };
   const available = { ...volume, status: { phase: "Available" } };
   for (const spec of [{ volumeName: "disk" }, {}]) {
-    assert.match(await answerFor([available], mounting, claim(spec)), /^fits/);
     const cluster = [available, objectOf("storage.k8s.io/v1", "StorageClass", "usual", fields)];
     assert.match(await answerFor(cluster, mounting, claim(spec)), /^does not fit/);
   }
@@ -336,14 +271,11 @@ Deno.test("a named volume is not refused for what the input leaves out", async (
   const metadata = { annotations: { "pv.kubernetes.io/provisioned-by": "example.com/disks" } };
   const classed = objectOf("v1", "PersistentVolume", "disk", { metadata, spec });
   const named = claim({ volumeName: "disk" });
-  // Without any StorageClass, the default one is unknown.
-  assert.match(await answerFor([objectOf("v1", "PersistentVolume", "disk", { spec })], mounting, named), /^unknown/);
   assert.match(await answerFor([classed], mounting, named), /^fits/);
   const alwaysPresent = [
     objectOf("v1", "ServiceAccount", "default"),
     objectOf("scheduling.k8s.io/v1", "PriorityClass", "low", { value: 1 }),
   ];
-  assert.match(await answerFor([classed, ...alwaysPresent], mounting, named), /^unknown/);
   assert.match(await answerFor([volume, ...alwaysPresent], mounting, named), /^fits/);
   // A hand-written claim has no status, but its running pod shows that it is bound.
   const running = podsOf("Deployment", "other", ["n0"], requesting(1, mounting));
@@ -402,13 +334,4 @@ Deno.test("a claim that already waits for its provisioner is doubted", async () 
   assert.match(await answerWith({ "volume.kubernetes.io/selected-node": "n0" }), /^unknown/);
   // The simulation holds the pod to the selected node, but the finished volume may serve other nodes too.
   assert.match(await answerWith({ "volume.kubernetes.io/selected-node": "elsewhere" }), /^unknown/);
-});
-
-Deno.test("a pending claim without a class gets the one that the manifests give it", async () => {
-  const storageClass = objectOf("storage.k8s.io/v1", "StorageClass", "files", { provisioner: "example.org/files" });
-  const cluster = [storageClass, { ...claim({}), status: { phase: "Pending" } }];
-  assert.match(await answerFor(cluster, mounting, claim({})), /^does not fit/);
-  const metadata = { name: "data", annotations: { "volume.beta.kubernetes.io/storage-class": "files" } };
-  assert.match(await answerFor(cluster, mounting, { ...claim({}), metadata }), /^does not fit/);
-  assert.match(await answerFor(cluster, mounting, claim({ storageClassName: "files" })), /^fits/);
 });

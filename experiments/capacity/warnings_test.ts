@@ -3,7 +3,7 @@ import { node, objectOf, podsOf, requesting } from "../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../bench/test_cluster.ts";
 import { capacityText } from "./report/text.ts";
 
-Deno.test("an answer warns of a claim whose pods are newly apart, unless the claim may be shared", async () => {
+Deno.test("an answer is unknown if the pods of a claim are newly apart, unless the claim may be shared", async () => {
   async function warns(accessModes: readonly string[], from: readonly string[]): Promise<boolean> {
     const spec = requesting(5, { volumes: [{ name: "data", persistentVolumeClaim: { claimName: "data" } }] });
     const storage = { storage: "1Gi" };
@@ -19,8 +19,8 @@ Deno.test("an answer warns of a claim whose pods are newly apart, unless the cla
         status: { phase: "Bound" },
       }),
     ];
-    const { sentences } = answerIn(await benchOn(cluster, { withoutNodes: ["n0"] }));
-    return sentences.some((each) => each.includes("ReadWriteOnce claims whose pods are now on several nodes"));
+    const { remarks } = answerIn(await benchOn(cluster, { withoutNodes: ["n0"] }));
+    return remarks.some(({ code }) => code === "disk-may-be-held");
   }
   assert.equal(await warns(["ReadWriteOnce"], ["n0", "n0"]), true);
   assert.equal(await warns(["ReadWriteOnce", "ReadWriteMany"], ["n0", "n0"]), false);

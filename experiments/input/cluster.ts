@@ -9,7 +9,6 @@ import { configuredCluster, isConfiguration } from "./configured_cluster.ts";
 import { gapsOfObjects, someDefinitionsGap } from "./dumps/gaps.ts";
 import { type DumpSource, readDump } from "./dumps/mod.ts";
 import { inKubectlOrder } from "./dumps/order.ts";
-import { mayHideEdits } from "./field_origins.ts";
 import { GeneratedNames } from "./generated_names.ts";
 import { listKubeconfig } from "./kubeconfig.ts";
 import { kubeconfigNameOf } from "./kubeconfig_source.ts";
@@ -36,7 +35,6 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   const redactor = new Redactor();
   const byName = new Map<string, ManifestObject>();
   const valueHashes = new Map<string, ValueHashes>();
-  const unrecorded = new Set<string>();
   const unknownFields = new Map<string, { readonly first: Assumption; others: number }>();
   const problems: string[] = [];
   const skipped: Assumption[] = [];
@@ -51,7 +49,6 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
         !storageKinds.includes(object.kind ?? "");
       const hashes = isDerived ? undefined : valueHashesOf(object);
       if (hashes !== undefined) valueHashes.set(nameOf(object), hashes);
-      if (mayHideEdits(object)) unrecorded.add(nameOf(object));
       redactor.redact(object);
       // `kubectl get all,pods` prints each pod twice.
       byName.set(`${groupOf(object)} ${nameOf(object)}`, { ...given, object });
@@ -104,9 +101,7 @@ export async function readCluster(source: ClusterSource, options: ManifestOption
   }));
   const assumptions = [...lacks, ...read.assumptions, ...finished?.assumptions ?? [], ...skipped, ...unknown];
   const { isListed = false, arePoliciesListed = false } = finished ?? {};
-  // The API lists objects with their managed fields, so a dump that was written from that list has marked every edit.
-  const edits = isListed ? {} : { mayHideEdits: unrecorded };
-  return { objects, gaps, isListed, arePoliciesListed, assumptions, valueHashes, ...edits };
+  return { objects, gaps, isListed, arePoliciesListed, assumptions, valueHashes };
 }
 
 async function sourceObjectsOf(source: ClusterSource, options: ManifestOptions): Promise<SourceObjects> {

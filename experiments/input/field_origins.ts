@@ -1,17 +1,15 @@
 /** Keeps some facts of an object's managed fields and last applied manifest, both of which the reader removes. */
 import {
   difference,
-  emptySet,
   type FieldSet,
   type FieldsV1,
   fromFieldsV1,
   intersection,
-  isEmpty,
   toFieldsV1,
   union,
 } from "../../api/apply/field_set.ts";
 import { fieldSetOf } from "../../api/apply/mod.ts";
-import { asRecord, getPath, isRecord, items } from "../../api/json_value.ts";
+import { asRecord, getPath, items } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { tryParseJson } from "../../base/json.ts";
 import { ValueError } from "../../base/values/mod.ts";
@@ -23,9 +21,6 @@ import { markPodEdits } from "./pod_edits.ts";
 const classAnnotation = "sauropod.dev/class-origin";
 const replicasAnnotation = "sauropod.dev/replicas-origin";
 const pinAnnotation = "sauropod.dev/pinned-by-creator";
-/** No field of a pod lies deeper, whereas the JSON in an annotation may be deep enough to overflow the stack. */
-const maxSpecDepth = 32;
-const statedAnnotation = "sauropod.dev/stated-fields";
 const lastAppliedAnnotation = "kubectl.kubernetes.io/last-applied-configuration";
 export const editsAnnotation = "sauropod.dev/edited-fields";
 /** The API assigns these fields or `kubectl rollout restart` sets them, so they are no sign of an edit. */
@@ -62,18 +57,11 @@ export function isPinnedByCreator({ metadata }: KubeObject): boolean {
   return metadata?.annotations?.[pinAnnotation] === "true";
 }
 
-/** Returns whether the dump shows that a bare pod's last manifest had a field of the spec which this one lacks. */
-export function dropsStatedField(manifest: KubeObject, pod: KubeObject): boolean {
-  const stated = fromFieldsV1(tryParseJson(pod.metadata?.annotations?.[statedAnnotation] ?? "{}")) ?? emptySet();
-  return !isEmpty(difference(stated, statedFieldsOf(getPath(manifest, "spec"), manifest)));
-}
-
 /** Annotates an object of a cluster for the functions above, in place. */
 export function markFieldOrigins(object: KubeObject): void {
   if (object.kind === "PersistentVolumeClaim") markClassOrigin(object);
   if (object.kind === "Deployment" || object.kind === "StatefulSet") markReplicasOrigin(object);
   if (object.kind === "Pod") markPodEdits(object);
-  if (object.kind === "Pod" && !object.metadata?.ownerReferences?.length) markStatedFields(object);
   const { metadata = {} } = object;
   const setsNode = (entry: unknown) =>
     !getPath(entry, "subresource") && getPath(entry, "fieldsV1", "f:spec", "f:nodeName") !== undefined;
@@ -91,14 +79,6 @@ export function followsManifest(object: KubeObject): boolean {
   return /^(Deployment|StatefulSet|DaemonSet|ReplicaSet|Service|PodDisruptionBudget|ResourceQuota)$/.test(
     object.kind ?? "",
   ) && isBuiltIn(object);
-}
-
-/** Returns whether an object of a cluster may have been edited, and has no record that would show it. */
-export function mayHideEdits(object: KubeObject): boolean {
-  const { uid, generation, managedFields, annotations = {} } = object.metadata ?? {};
-  const hasRecord = items(managedFields).length > 0 || lastAppliedAnnotation in annotations ||
-    editsAnnotation in annotations;
-  return uid !== undefined && generation !== 1 && !hasRecord && hasSpecOfManifest(object);
 }
 
 /** Whether only manifests, edits and defaults make the spec, whereas controllers fill in that of a claim or a Job. */
@@ -132,32 +112,6 @@ function markEdits(object: KubeObject): void {
   if (fields.length === 0) return;
   const isApplied = own.some(isApply);
   metadata.annotations = { ...metadata.annotations, [editsAnnotation]: publishableText({ isApplied, fields }) };
-}
-
-function markStatedFields(pod: KubeObject): void {
-  const { metadata = {} } = pod;
-  const spec = lastAppliedSpecOf(pod);
-  const sets = items(metadata.managedFields).filter((each) => getPath(each, "operation") === "Apply")
-    .flatMap((each) => getPath(each, "fieldsV1", "f:spec") ?? []).flatMap((each) =>
-      fromFieldsV1({ "f:spec": each }) ?? []
-    );
-  if (spec !== undefined) sets.push(statedFieldsOf(spec, pod));
-  if (sets.length === 0) return;
-  metadata.annotations = {
-    ...metadata.annotations,
-    [statedAnnotation]: publishableText(toFieldsV1(sets.reduce(union))),
-  };
-}
-
-/** A field set omits an empty list, but kubectl removes that field, with what admission has added, once it is left out. */
-function statedFieldsOf(spec: unknown, pod: KubeObject): FieldSet {
-  const withNulls = (value: unknown, depth = 0): unknown => {
-    if (depth > maxSpecDepth) return null;
-    if (Array.isArray(value)) return value.length === 0 ? null : value.map((item) => withNulls(item, depth + 1));
-    if (!isRecord(value)) return value;
-    return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, withNulls(inner, depth + 1)]));
-  };
-  return fieldSetOf({ spec: withNulls(spec) }, defaultRules().applyTypeOf(pod));
 }
 
 /** A published dump must not show the names of the annotations that it leaves out. */

@@ -25,8 +25,6 @@ export interface Input {
   readonly arePoliciesListed?: boolean;
   /** Only a cluster has these, for each Job, volume and storage class, and each workload or pod without an owner. */
   readonly valueHashes?: ReadonlyMap<string, ValueHashes>;
-  /** Only a cluster has these names, of the objects that may have been edited although the dump has no record of that. */
-  readonly mayHideEdits?: ReadonlySet<string>;
 }
 
 /** These facts about a cluster cannot be told from its objects, so a written dump states them. */

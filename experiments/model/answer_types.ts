@@ -100,7 +100,7 @@ export interface FewestNodes {
 
 /** The answer for one scheduler and one seed. */
 export interface CapacityAnswer {
-  /** It is `unknown` if nothing failed, but some pods were not checked, or etcd may have lost its quorum. */
+  /** It is `unknown` if a doubt that the user has not accepted can change the answer. */
   readonly verdict: "fits" | "does not fit" | "unknown";
   /** The `sentences`, as one paragraph. */
   readonly summary: string;

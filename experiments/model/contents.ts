@@ -22,7 +22,7 @@ import { withoutAttachmentsOf } from "./attachments.ts";
 import { requestsOf, resourcesOf } from "./amounts.ts";
 import type { HookPhase } from "./helm/hooks.ts";
 import { unstatedTolerationsOf } from "./unedited_pods.ts";
-import { type KnownObjects, standInsForStorage, type VolumeGuess } from "./volumes.ts";
+import { type KnownObjects, standInsForStorage } from "./volumes.ts";
 
 export interface ClusterPod {
   readonly pod: Readonly<Pod>;
@@ -48,7 +48,6 @@ export interface ClusterContents extends KnownObjects {
   readonly finished: readonly ClusterPod[];
   /** The gaps of the input include the kinds that its reader was not allowed to list. */
   readonly gaps: readonly Gap[];
-  readonly volumeGuesses: readonly VolumeGuess[];
   readonly assumptions: readonly Assumption[];
 }
 
@@ -101,7 +100,6 @@ export function contentsOf(input: Input): ClusterContents {
     objects: [...given, ...classes, ...owners.standInsFor(active), ...storage.objects],
     listedKinds,
     gaps: input.gaps ?? [],
-    volumeGuesses: storage.guesses,
     assumptions,
   };
 }

@@ -95,12 +95,12 @@ export function injectionRemarks(given: readonly KubeObject[], running: readonly
   const copied = new Set(where(({ injected }) => injected !== undefined));
   const doubtsRefusal = changed.some((name) => copied.has(name)) && "of pods" as const;
   return [
-    ...remarkOn("unknown", "injection-changed", changed).map((each) => ({
+    ...remarkOn("injection-changed", changed).map((each) => ({
       ...each,
       doubtsRefusal,
     })),
-    ...remarkOn("unknown", "injection-mixed", mixed),
-    ...remarkOn("fits", "injection-copied", copied),
+    ...remarkOn("injection-mixed", mixed),
+    ...remarkOn("injection-copied", copied),
   ];
 }
 
@@ -145,7 +145,7 @@ export function injectedFieldRemarks(running: readonly ClusterPod[], created: re
       !explained.has(field) && others.every((fields) => fields.includes(field))
     );
   });
-  return remarkOn("unknown", "injection-of-fields", doubted.map(([name]) => name));
+  return remarkOn("injection-of-fields", doubted.map(([name]) => name));
 }
 
 export interface InjectedOwners {
@@ -185,7 +185,7 @@ export function replacedInjectionRemarks(
   const named = new Set(others.filter(({ code }) => code === "injection-copied").flatMap(objectsOf));
   const doubtsRefusal = !namesOf(changed).isDisjointFrom(namesOf(copied));
   return [
-    ...remarkOn("unknown", "injection-changed", namesOf(changed)).map((each) => ({ ...each, doubtsRefusal })),
-    ...remarkOn("fits", "injection-copied", namesOf(copied).difference(named)),
+    ...remarkOn("injection-changed", namesOf(changed)).map((each) => ({ ...each, doubtsRefusal })),
+    ...remarkOn("injection-copied", namesOf(copied).difference(named)),
   ];
 }

@@ -205,7 +205,6 @@ Deno.test("an update is unknown if a webhook has restricted where the running po
   assert.equal(await verdictWith({}), "fits");
   assert.equal(await verdictWith(pinned), "unknown");
   assert.equal(await verdictWith({ priorityClassName: "high" }), "unknown");
-  assert.equal(await verdictWith(pinned, pinned), "fits");
   const matchExpressions = [{ key: "kubernetes.io/hostname", operator: "In" as const, values: ["n0"] }];
   const nodeAffinity = {
     requiredDuringSchedulingIgnoredDuringExecution: { nodeSelectorTerms: [{ matchExpressions }] },

@@ -10,6 +10,8 @@ export interface QuestionOptions extends ManifestOptions {
   readonly resetValues?: boolean | undefined;
   /** Label selectors, or lists of names. */
   readonly withoutNodes?: readonly string[] | undefined;
+  /** The codes of the doubts that do not make the answer unknown. */
+  readonly accept?: readonly string[] | undefined;
   readonly fewestNodes?: boolean | undefined;
   /** The resources of a generated node, or of each worker in the search for the fewest nodes. */
   readonly nodeShape?: Partial<Amounts> | undefined;

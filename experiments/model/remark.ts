@@ -2,9 +2,9 @@
  * A remark is what the model has to say besides the fate of the pods.
  * `experiments/capacity/report/sentences.ts` puts it into words.
  */
-import type { KubeObject } from "../../api/meta.ts";
+import { canChangeAnswer } from "../report/doubts.ts";
 import type { CapacityAnswer } from "./answer_types.ts";
-import type { FactsByCode, PlainCode } from "./remark_codes.ts";
+import { type FactsByCode, type PlainCode, refusalCodes } from "./remark_codes.ts";
 
 /** One of the objects that a remark is about. */
 export interface Mention {
@@ -16,19 +16,10 @@ export interface Mention {
   readonly reason?: string;
   /** The name of the workload that owns or needs the object. */
   readonly workload?: string;
-  /** It is present if the object is the binding of an admission policy, and has denied a request. */
-  readonly hasDenied?: true;
-}
-
-/** An answer may count pods or claims that will not exist, and so the room and quota that those take. */
-export interface Overcount {
-  readonly workloads: readonly KubeObject[];
-  /** Whether each workload keeps at least one of the counted pods. Otherwise all its new pods are in doubt, and no others. */
-  readonly keepsOnePod?: true;
 }
 
 interface CommonFields {
-  /** The best verdict that an answer with this remark can have. */
+  /** The best verdict that an answer with this remark can have, unless the user accepts its code. */
   readonly verdict: CapacityAnswer["verdict"];
   /** It has every object, although a sentence names only a few. It is empty for a remark on the whole input. */
   readonly about: readonly Mention[];
@@ -37,7 +28,6 @@ interface CommonFields {
    * the pods may differ, the refusal of another object still holds.
    */
   readonly doubtsRefusal?: boolean | "of pods";
-  readonly overcount?: Overcount;
 }
 
 export type RemarkOf<Code extends keyof FactsByCode> = {
@@ -46,18 +36,29 @@ export type RemarkOf<Code extends keyof FactsByCode> = {
 
 export type Remark = CommonFields & { readonly code: PlainCode } | RemarkOf<keyof FactsByCode>;
 
+type FactsOf<Code> = Code extends keyof FactsByCode ? [FactsByCode[Code]] : [];
+
+/** Returns a remark with the verdict of its code, also if it is about no object. */
+export function remarkAbout<Code extends Remark["code"]>(
+  code: Code,
+  about: readonly Mention[],
+  ...[facts]: FactsOf<Code>
+): Remark {
+  const verdict = code in refusalCodes ? "does not fit" : canChangeAnswer(code) ? "unknown" : "fits";
+  // The cast is safe, because the signature ties the facts to the code.
+  return { code, verdict, about, ...facts && { facts } } as Remark;
+}
+
 /** Returns one remark about some objects, or none if there are none. A string is the name of an object. */
 export function remarkOn<Code extends Remark["code"]>(
-  verdict: Remark["verdict"],
   code: Code,
   objects: Iterable<string | Mention>,
-  ...[facts]: Code extends keyof FactsByCode ? [FactsByCode[Code]] : []
+  ...facts: FactsOf<Code>
 ): Remark[] {
   const keyOf = ({ object, item }: Mention) => item === undefined ? object : `${item} ${object}`;
   const about = Array.from(objects, (each) => typeof each === "string" ? { object: each } : each)
     .sort((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
-  // The cast is safe, because the signature ties the facts to the code.
-  return about.length === 0 ? [] : [{ code, verdict, about, ...facts && { facts } } as Remark];
+  return about.length === 0 ? [] : [remarkAbout(code, about, ...facts)];
 }
 
 /** Returns the names of the objects that a remark is about, and then those of the workloads that own or need them. */
@@ -65,21 +66,7 @@ export function objectsOf({ about }: Remark): string[] {
   return [...new Set([...about.map(({ object }) => object), ...about.flatMap(({ workload }) => workload ?? [])])];
 }
 
-const deletionsByUpdate: ReadonlySet<string> = new Set<Remark["code"]>([
-  "claim-deleted",
-  "hook-claim-deleted",
-  "claim-scaled-away",
-  "release-unrecognized",
-  "claim-outside-chart",
-  "claim-may-lose-policy",
-]);
-
 /** Returns whether a remark names claims that may be deleted with their data. */
 export function losesData({ code }: { readonly code: string }): boolean {
-  return isDeletionByUpdate({ code }) || code === "claim-made-again";
-}
-
-/** Returns whether a remark names claims that the update itself may delete, which does not keep its pods from fitting. */
-export function isDeletionByUpdate({ code }: { readonly code: string }): boolean {
-  return deletionsByUpdate.has(code);
+  return code === "claim-deleted" || code === "claim-made-again";
 }

@@ -192,8 +192,8 @@ export function defaultsRemarks(contents: ClusterContents, { replacements, creat
   );
   const inDoubt = podsWithDefaultsInDoubt(contents, [...replacements, ...copiedPartsOf(contents, added)]);
   return [
-    ...remarkOn("unknown", "defaults-in-doubt", ownersOf(inDoubt)),
-    ...remarkOn("unknown", "defaults-conflict", ownersOf(atRandom)),
+    ...remarkOn("defaults-in-doubt", ownersOf(inDoubt)),
+    ...remarkOn("defaults-conflict", ownersOf(atRandom)),
   ];
 }
 

@@ -6,9 +6,7 @@ import {
   bestVolume,
   bindingRefusalOf,
   claimKeysOf,
-  isAccessibleFromNode,
   isDefaultClass,
-  isReservedFor,
   storageClassNameOf,
   waitsForConsumer,
 } from "../../api/volume_binding.ts";
@@ -17,10 +15,9 @@ import { keyOf, splitKey } from "../../client/cache.ts";
 import { nodeAffinityFor } from "../../controllers/core/storage/topology.ts";
 import { labelOf } from "../../scheduler/core/node_info.ts";
 import type { Assumption } from "../input/mod.ts";
-import { storageKinds } from "../input/value_hashes.ts";
 import { assumption } from "../objects/assumption.ts";
 import { noProvisioner } from "../objects/attachment.ts";
-import { isBuiltIn, ofKind } from "../objects/objects.ts";
+import { ofKind } from "../objects/objects.ts";
 import { zoneLabel } from "../objects/shapes.ts";
 
 type Claim = Readonly<PersistentVolumeClaim>;
@@ -35,13 +32,6 @@ export interface KnownObjects {
 export interface StandIns {
   readonly objects: readonly KubeObject[];
   readonly assumptions: readonly Assumption[];
-}
-
-/** A hand-written dump does not say which volume a claim has, or whether it has one. */
-export interface VolumeGuess {
-  readonly claim: Claim;
-  /** The volumes of the dump that it may have. */
-  readonly candidates: readonly Readonly<PersistentVolume>[];
 }
 
 /** The class of the claims whose own is unknown, or binds at once. Its volumes are made in the zone of their first pod. */
@@ -60,11 +50,6 @@ export function byKey<T extends KubeObject>(objects: readonly T[]): Map<string, 
 
 /** A class that binds at once is replaced by one that waits for the first pod, whose name has this suffix. */
 const waitingSuffix = ".stand-in";
-
-/** Returns whether an object is one of those that stand behind claims, and of which an update can change little. */
-export function isStorageObject(object: KubeObject): boolean {
-  return isBuiltIn(object) && [...storageKinds, "CSIDriver"].includes(object.kind ?? "");
-}
 
 export function originalClassName(storageClass: Readonly<StorageClass>): string {
   const name = keyOf(storageClass);
@@ -95,12 +80,6 @@ export function isStandIn({ spec }: Readonly<PersistentVolume>): boolean {
   return spec?.csi?.driver === standInClass.provisioner;
 }
 
-/** Returns the keys of the claims that have {@linkcode standInClass}, and so get a volume that the input lacks. */
-export function claimKeysWithStandInClass(objects: readonly KubeObject[]): Set<string> {
-  const claims = ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim");
-  return new Set(claims.filter((each) => storageClassNameOf(each) === keyOf(standInClass)).map(keyOf));
-}
-
 function ofClass(claim: Claim, storageClass: Readonly<StorageClass>): Claim {
   const { volumeName: _volumeName, ...spec } = claim.spec ?? {};
   // The claim's owners decide whether an upgrade deletes it.
@@ -122,11 +101,9 @@ export function standInsForStorage(
   nodes: readonly Node[],
   given: readonly KubeObject[],
   listedKinds: ReadonlySet<string>,
-): StandIns & { readonly guesses: readonly VolumeGuess[] } {
+): StandIns {
   const claims = byKey(ofKind<PersistentVolumeClaim>(given, "PersistentVolumeClaim"));
   const volumes = byKey(ofKind<PersistentVolume>(given, "PersistentVolume"));
-  const classes = byKey(ofKind<StorageClass>(given, "StorageClass"));
-  const mounted = new Set(pods.flatMap(claimKeysOf));
   const nodesByName = byKey(nodes);
   const users = new Map<string, Node[]>([...claims.keys()].map((key) => [key, []]));
   for (const pod of pods) {
@@ -144,30 +121,13 @@ export function standInsForStorage(
   const taken = new Set<Readonly<PersistentVolume>>();
   const withClass = classDefaulterOf(given);
   const assumptions: Assumption[] = [];
-  const guesses: VolumeGuess[] = [];
-
-  const bestOf = (claim: Claim, offered: readonly PersistentVolume[], node: Node | null) =>
-    bestVolume(claim, offered, node) ?? bestVolume(withClass(claim), offered, node);
-  // A hand-written volume is Pending by default, so its phase does not show whether it is free.
-  const handWritten = unnamed.filter((each) => volumes.get(keyOf(each))?.status?.phase === "Pending");
 
   const keepsClass = (claim: Claim) => listedKinds.has("StorageClass") || takesOnlyListedVolumes(claim, listedKinds);
 
-  /** Returns the volumes that a claim without a `volumeName` may have. A claim that the dump lacks may ask for anything. */
-  function candidatesOf(known: Claim | undefined, node: Node | undefined): PersistentVolume[] {
-    if (known === undefined) {
-      return handWritten.filter((each) => node && !each.spec?.claimRef && isAccessibleFromNode(each, node));
-    }
-    const bindsAtOnce = !waitsForConsumer(classes.get(storageClassNameOf(withClass(known)) ?? ""));
-    // A claim that binds at once needs no pod, so it may take an available volume at any time. A claim that gets the
-    // stand-in class counts too, because the simulation never offers it a volume of the dump.
-    const mayHaveAny = node !== undefined || bindsAtOnce && !mounted.has(keyOf(known)) || !keepsClass(known);
-    return (mayHaveAny ? unnamed : handWritten).filter((each) => bestOf(known, [each], node ?? null) !== undefined);
-  }
-
   /** A hand-written claim may name no volume although a pod runs with it, and has then taken one that satisfies it. */
-  function takeVolume(claim: Claim, candidates: readonly PersistentVolume[], node: Node): PersistentVolume | undefined {
-    const volume = bestOf(claim, candidates.filter((each) => !taken.has(each)), node);
+  function takeVolume(claim: Claim, node: Node): PersistentVolume | undefined {
+    const offered = unnamed.filter((each) => !taken.has(each));
+    const volume = bestVolume(claim, offered, node) ?? bestVolume(withClass(claim), offered, node);
     if (volume === undefined) return undefined;
     taken.add(volume);
     const assumed = `A pod runs with the claim, so it is taken to have the volume ${keyOf(volume)}.`;
@@ -182,11 +142,7 @@ export function standInsForStorage(
     const claim: Claim = known ?? { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: splitKey(key) };
     if (claim.status?.phase === "Lost") continue;
     const volumeName = claim.spec?.volumeName;
-    const candidates = volumeName ? [] : candidatesOf(known, node);
-    if (candidates.length > 0 && !candidates.some((each) => isReservedFor(each, claim))) {
-      guesses.push({ claim, candidates });
-    }
-    const volume = volumeName ? volumes.get(volumeName) : known && node && takeVolume(known, candidates, node);
+    const volume = volumeName ? volumes.get(volumeName) : known && node && takeVolume(known, node);
     // A hand-written claim is Pending by default, so a pod that runs with it shows better that it is bound.
     const isWaiting = claim.status?.phase === "Pending" && node === undefined;
     if (volume !== undefined) {
@@ -210,17 +166,7 @@ export function standInsForStorage(
     const place = isZonal ? `in ${zone}, where its pod runs` : "accessible from every node";
     assumptions.push(assumption("stand-in", claim, "", `${lacks}, so the volume is taken to be ${place}.`));
   }
-  return { objects, assumptions, guesses };
-}
-
-/** A manifest gives its class to a claim that has none, and its access modes to the stand-in for a missing claim. */
-export function withStatedAccess(present: Claim, stated: Claim): Claim {
-  // An update cannot add the old annotation for a class, so only the field counts.
-  const known = omitUndefined({
-    accessModes: stated.spec?.accessModes,
-    storageClassName: stated.spec?.storageClassName,
-  });
-  return { ...present, spec: { ...known, ...present.spec } };
+  return { objects, assumptions };
 }
 
 /** Returns a function that gives a claim without a class the one that it has in the cluster, or else the default one. */

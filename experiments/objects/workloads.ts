@@ -1,11 +1,11 @@
 /** Tells how many pods a workload runs. */
-import type { Deployment, Job, Pod } from "../../api/gen/types.ts";
+import type { Deployment, HorizontalPodAutoscaler, Job, Pod } from "../../api/gen/types.ts";
 import { asRecord, getPath } from "../../api/json_value.ts";
 import type { KubeObject } from "../../api/meta.ts";
 import { isPodActive } from "../../api/pods.ts";
 import { ValueError } from "../../base/values/mod.ts";
 import { type Assumption, assumption } from "./assumption.ts";
-import { isSuspended } from "./objects.ts";
+import { isSuspended, nameOf, ofKind } from "./objects.ts";
 
 /** The API's field is an int32. */
 const maxReplicas = 2 ** 31 - 1;
@@ -49,4 +49,14 @@ export function hasUnfinishedRollout(object: KubeObject): boolean {
   if (observedGeneration !== undefined && observedGeneration < (object.metadata?.generation ?? 0)) return true;
   // A controller leaves out a count of 0, whereas a status that was written by hand may just lack the count.
   return (updatedReplicas ?? (observedGeneration === undefined ? replicas : 0)) < replicas;
+}
+
+/** Returns the minimum of each autoscaler, by the name of its workload. */
+export function minimumsIn(objects: readonly KubeObject[]): Map<string, number> {
+  return new Map(
+    ofKind<HorizontalPodAutoscaler>(objects, "HorizontalPodAutoscaler").map(({ metadata, spec }) => {
+      const { kind = "", name = "" } = spec?.scaleTargetRef ?? {};
+      return [nameOf({ kind, metadata: { ...metadata, name } }), spec?.minReplicas ?? 1];
+    }),
+  );
 }

@@ -4,6 +4,7 @@
  */
 import { closestSpelling, ValueError } from "../../base/values/mod.ts";
 import { ofBenchmarks } from "./doubt_rows/benchmarks.ts";
+import { ofCapacity } from "./doubt_rows/capacity.ts";
 import { ofInput } from "./doubt_rows/input.ts";
 import type { DoubtRow } from "./doubt_rows/row.ts";
 import { ofRuns } from "./doubt_rows/runs.ts";
@@ -17,6 +18,7 @@ export const doubtGroups = {
   "Kubernetes and your own cluster": ofSubjects,
   "Surveys": ofSurveys,
   "Benchmarks": ofBenchmarks,
+  "Capacity answers": ofCapacity,
 } as const;
 
 type KeysOfEach<Rows> = Rows extends unknown ? keyof Rows : never;

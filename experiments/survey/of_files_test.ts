@@ -177,9 +177,9 @@ Deno.test("--only with a workload keeps the findings on the release, and drops t
 Deno.test("a finding on the release does not bring along those of the workload under which it is listed", async () => {
   using scratch = new Scratch();
   const file = scratch.write(manifestText(zonedNodes(3)));
-  const ofScheduler = (name: string) => app({ name, pod: { schedulerName: "absent" } }).slice(0, 1);
-  const gated = app({ name: "a", pod: { schedulerName: "absent", schedulingGates: [{ name: "wait" }] } }).slice(0, 1);
-  const path = scratch.write(manifestText([...gated, ...ofScheduler("web")]));
+  const gated = app({ name: "a", pod: { schedulingGates: [{ name: "wait" }] } }).slice(0, 1);
+  const misspelt = (name: string) => app({ name }).slice(0, 1).map((each) => ({ ...each, colour: "red" }));
+  const path = scratch.write(manifestText([...gated.map((each) => ({ ...each, colour: "red" })), ...misspelt("web")]));
   const { findings } = await survey({
     ...defaults,
     paths: [path],
@@ -188,8 +188,8 @@ Deno.test("a finding on the release does not bring along those of the workload u
   });
   const [finding] = findings.filter(({ cause }) => cause === "update incomplete");
   assert.equal(finding?.object, "deployment/a");
-  assert.match(finding.explanation, /^Schedulers that have placed no pod/);
-  assert.doesNotMatch(finding.explanation, /gate/);
+  assert.match(finding.explanation, /^Unknown fields/);
+  assert.doesNotMatch(finding.explanation, /Gates/);
 });
 
 Deno.test("a claim that Helm may delete is a finding of its own, whichever losses and objects are selected", async () => {
@@ -209,7 +209,7 @@ Deno.test("a claim that Helm may delete is a finding of its own, whichever losse
     assert.deepEqual([...overview.risks.values()], ["lost data", "lost data"]);
   }
   const outcome = await benchOn([...zonedNodes(3), ...installed, ...pods, volume, ofCache], { add: [path] });
-  assert.match(capacityText(outcome.report).split("\n").at(-1) ?? "", /^Fits\. Helm deletes these claims .*\/data\./);
+  assert.match(capacityText(outcome.report), /^Unknown\. The update may delete these claims[^]*\/data\./);
 });
 
 Deno.test("a running workload whose claim is being deleted is an error, although no other node could take its pod", async () => {

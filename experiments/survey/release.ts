@@ -1,21 +1,19 @@
 /** Reads manifests for a cluster as `bench --add` does, to learn what applying them deletes and why that may fail. */
 import type { KubeObject } from "../../api/meta.ts";
-import { claimKeysOf } from "../../api/volume_binding.ts";
-import { assumesStorage, limitsFit, remarksOnResult, sentenceOf } from "../capacity/portable.ts";
+import { remarksOnResult, sentenceOf } from "../capacity/portable.ts";
 import { isDeletedOnSuccess } from "../input/hook_policies.ts";
 import type { Input } from "../input/types.ts";
 import { unreadRulesOf } from "../input/unread_rules.ts";
 import { type ClusterContents, contentsOf } from "../model/contents.ts";
-import { doubtingDeletions } from "../model/helm/deletions.ts";
 import { otherReleasesOf } from "../model/helm/releases.ts";
 import { inferredVersionOf, versionRemarks } from "../model/installation/cluster_version.ts";
 import { installApplication, type Installation } from "../model/installation/installation.ts";
 import { readRelease } from "../model/installation/read_application.ts";
 import { playScenario } from "../model/placement/scenario.ts";
 import type { QuestionOptions } from "../model/question_options.ts";
-import { isDeletionByUpdate, objectsOf, type Remark, remarkOn } from "../model/remark.ts";
+import { objectsOf, type Remark, remarkOn } from "../model/remark.ts";
 import { type Assumption, assumption } from "../objects/assumption.ts";
-import { groupOf, nameOf, namespaceOf, podPartOf } from "../objects/objects.ts";
+import { groupOf, nameOf, podPartOf } from "../objects/objects.ts";
 import { Owners, ownerText } from "../objects/owners.ts";
 import type { Omission, ReadInput } from "./input/experiment_input.ts";
 import { routesOf } from "./input/routes.ts";
@@ -42,9 +40,12 @@ export async function readForCluster(
   const { application, release } = await readRelease(present, contents, options, {});
   const setup = { version: {}, schedulerNames: ["default-scheduler"], keepsEdits: true };
   const installation = await installApplication({ application, release }, dump, contents, options, setup);
-  // A loss of data does not keep an application from fitting, but it is a weakness.
-  const remarks = (await remarksOf(installation, contents))
-    .map((each): Remark => isDeletionByUpdate(each) ? { ...each, verdict: "unknown" } : each);
+  // Each object that is not modelled gets a finding of its own.
+  const remarks = (await placementRemarks(installation, contents)).flatMap((each): Remark[] =>
+    each.code === "not-modelled"
+      ? Array.from(Map.groupBy(each.about, ({ object }) => object).values(), (about) => ({ ...each, about }))
+      : [each]
+  );
   const obsolete = new Set(
     present.filter((each) => podPartOf(each) !== undefined || removableKinds.test(each.kind ?? "")).map(nameOf),
   ).intersection(release.deleted);
@@ -61,9 +62,7 @@ export async function readForCluster(
   const namesakes = isNameMissing ? otherReleasesOf([...release.objects], contents.objects) : [];
   const brokenRoutes = routesOf(latestOf([...staying, ...objects])).filter(({ service }) => obsolete.has(service));
   const mayLoseData = contents.objects.some(({ kind }) => kind === "PersistentVolumeClaim");
-  const caveats = release.objects.size > 0
-    ? installation.remarks.filter((each) => each.verdict === "fits" && !isDeletionByUpdate(each))
-    : [];
+  const caveats = release.objects.size > 0 ? installation.remarks.filter((each) => each.verdict === "fits") : [];
   return {
     read: {
       objects,
@@ -88,40 +87,18 @@ export async function readForCluster(
       ...versionRemarks(application.objects.map(({ object }) => object), present, contents.nodes),
       ...namesakes.map((each): Remark => ({ ...each, verdict: "unknown" })),
       ...remarks.filter(({ verdict }) => verdict !== "fits"),
-      ...release.isRendered
-        ? remarkOn(
-          "does not fit",
-          "route-loses-service",
-          brokenRoutes.map(({ from }) => from.name),
-        )
-        : remarkOn("unknown", "deleted-if-whole-chart", obsolete),
+      ...remarkOn("route-loses-service", release.isRendered ? brokenRoutes.map(({ from }) => from.name) : []),
     ],
   };
 }
 
 function uncheckedOf(dump: Input, { nodes }: ClusterContents, remarks: readonly Remark[]): Omission[] {
-  const omissions = remarks.filter((each) => each.verdict === "fits" && limitsFit(each)).map((each) => ({
-    topic: topicOf(each),
-    sentence: sentenceOf(each),
-  }));
+  const omissions = remarks.filter(({ code }) => code === "recovery-unchecked")
+    .map((each) => ({ topic: "the recovery of unready pods", sentence: sentenceOf(each) }));
   const rules = unreadRulesOf(dump);
   if (rules !== undefined) omissions.push({ topic: "quotas, limits or classes that the input lacks", sentence: rules });
   inferredVersionOf(nodes, (sentence) => omissions.push({ topic: "your exact version of Kubernetes", sentence }));
   return omissions;
-}
-
-function topicOf(remark: Remark): string {
-  if (assumesStorage(remark)) return "storage that the input does not show";
-  return remark.code === "claim-taken-to-stay" ? "whether Helm keeps the claims" : "the recovery of unready pods";
-}
-
-async function remarksOf(installation: Installation, before: ClusterContents): Promise<Remark[]> {
-  const remarks = await placementRemarks(installation, before);
-  const passes = ({ verdict }: Remark) => verdict === "fits";
-  const keeping = remarks.every(passes) ? await installation.withoutDeletions?.() : undefined;
-  return keeping === undefined || (await remarksOf(keeping, before)).every(passes)
-    ? remarks
-    : doubtingDeletions(remarks);
 }
 
 /** The survey's own installation makes up what the cluster lacks, and scales a workload to its autoscaler's minimum. */
@@ -133,28 +110,16 @@ async function placementRemarks(installation: Installation, before: ClusterConte
   const { simulation, orders } = result;
   const waiting = simulation.pods.filter(({ source, state }) => state === "waiting" && added.has(source));
   const reasons = new Map(waiting.map((each) => [ownerText(each.source.owner), simulation.explain(each) ?? ""]));
-  // The model still counts the claims that a scale-down deletes, so a cluster may admit a refused pod with claims.
-  const keptClaims = installation.remarks.filter(({ code }) => code === "claim-quota-kept");
-  const freed = new Set(keptClaims.flatMap(({ overcount }) => overcount?.workloads ?? []).map(namespaceOf));
-  const doubtful = new Set(
-    waiting.filter(({ heldBy, pod }) =>
-      heldBy === "admission" && freed.has(namespaceOf(pod)) && claimKeysOf(pod).length > 0
-    )
-      .map(({ source }) => ownerText(source.owner)),
-  );
-  // The model creates a Job or pod without running pods again, which an update does not.
-  const rerun = new Set(
-    installation.remarks.filter(({ code }) => code === "recreated" || code === "pod-differs").flatMap(objectsOf),
-  );
+  // The model runs a finished Job again, which an update does not.
+  const rerun = new Set(installation.remarks.filter(({ code }) => code === "recreated").flatMap(objectsOf));
   const dependsOnOrder = orders !== undefined && orders.failed < orders.tried;
   return [
     ...remarksOnResult(scenario, result),
     ...[...reasons].map(([name, reason]): Remark => ({
-      verdict: dependsOnOrder || doubtful.has(name) || rerun.has(name) ? "unknown" : "does not fit",
+      verdict: dependsOnOrder || rerun.has(name) ? "unknown" : "does not fit",
       code: "pods-do-not-fit",
       about: [{ object: name, reason: obstacleOfMessage(reason).text }],
     })),
-    ...doubtful.size > 0 ? keptClaims.map((each): Remark => ({ ...each, verdict: "unknown" })) : [],
   ];
 }
 

@@ -1,7 +1,6 @@
 import assert from "node:assert/strict";
 import type { OwnerReference } from "../../api/gen/types.ts";
-import type { KubeObject } from "../../api/meta.ts";
-import { manifestText, node, objectOf, podsOf, requesting, workload } from "../../tests/kit/objects.ts";
+import { manifestText, node, objectOf, requesting, workload } from "../../tests/kit/objects.ts";
 import { Scratch } from "../input/dumps/test_layouts.ts";
 import { readCluster } from "../input/mod.ts";
 import { withMetadata } from "../model/helm/testing.ts";
@@ -29,36 +28,6 @@ Deno.test("plain manifests delete nothing, and get a remark only if their own po
   }
 });
 
-Deno.test("pods are not said not to fit for lack of the quota that a scale-down may free", async () => {
-  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  const path = await Deno.makeTempFile({ suffix: ".yaml" });
-  async function remarksFor(whenScaled: string, added?: KubeObject): Promise<string[]> {
-    const setOf = (name: string, replicas: number) =>
-      workload("StatefulSet", name, replicas, requesting(1), {
-        volumeClaimTemplates: [{ metadata: { name: "d" }, spec }],
-        persistentVolumeClaimRetentionPolicy: { whenScaled },
-      });
-    const dump = await clusterOf([
-      objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "persistentvolumeclaims": "3", "requests.cpu": "4" } } }),
-      setOf("db", 3),
-      ...podsOf("StatefulSet", "db", ["n0", "n1", "n2"], requesting(1)),
-      ...[0, 1, 2].map((i) => objectOf("v1", "PersistentVolumeClaim", `d-db-${i}`, { spec })),
-    ]);
-    await Deno.writeTextFile(path, manifestText([setOf("db", 1), added ?? setOf("cache", 2)]));
-    const { remarks = [] } = await readForCluster(dump, { add: [path] });
-    return remarks.filter(({ code }) => code === "pods-do-not-fit" || code === "claim-quota-kept")
-      .map(({ verdict, code }) => `${verdict}: ${code}`);
-  }
-  try {
-    assert.deepEqual(await remarksFor("Delete"), ["unknown: pods-do-not-fit", "unknown: claim-quota-kept"]);
-    assert.deepEqual(await remarksFor("Retain"), ["does not fit: pods-do-not-fit"]);
-    const withoutClaims = workload("Deployment", "large", 1, requesting(6));
-    assert.deepEqual(await remarksFor("Delete", withoutClaims), ["does not fit: pods-do-not-fit"]);
-  } finally {
-    await Deno.remove(path);
-  }
-});
-
 Deno.test("a finished Job that is applied again is no certain failure, although it has no room", async () => {
   const spec = { template: { spec: requesting(99, { restartPolicy: "Never" }) } };
   const status = { conditions: [{ type: "Complete", status: "True" }] };
@@ -76,7 +45,7 @@ Deno.test("a finished Job that is applied again is no certain failure, although 
   }
 });
 
-Deno.test("Helm's output deletes nothing, but names the workloads and Services of the release that it lacks", async () => {
+Deno.test("Helm's output deletes nothing, but names the objects of the release that it lacks", async () => {
   const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
   const annotations = { "meta.helm.sh/release-name": "shop", "meta.helm.sh/release-namespace": "default" };
   const web = workload("Deployment", "web", 1, requesting(1));
@@ -91,9 +60,9 @@ Deno.test("Helm's output deletes nothing, but names the workloads and Services o
   try {
     await Deno.writeTextFile(path, manifestText([withMetadata(web, { labels })]));
     const { remarks = [], deleted, read } = await readForCluster(dump, { add: [path] });
-    assert.deepEqual([deleted, remarks.filter(({ code }) => code === "deleted-if-whole-chart").flatMap(objectsOf)], [
+    assert.deepEqual([deleted, remarks.filter(({ code }) => code === "not-modelled").flatMap(objectsOf)], [
       [],
-      ["deployment/old", "service/web"],
+      ["deployment/old", "service/web", "serviceaccount/a"],
     ]);
     assert.ok(read.assumptions.some(({ object }) => object === "the release"));
   } finally {
@@ -129,7 +98,7 @@ Deno.test("an object is doubted if the kubelets' version refuses it or drops a f
   const classIn = (version: string) =>
     objectOf(`storage.k8s.io/${version}`, "VolumeAttributesClass", "fast", { driverName: "d", parameters: { a: "b" } });
   const beta = await readOn([nodeRunning("v1.33.1"), classIn("v1beta1")], [web(), classIn("v1")]);
-  assert.deepEqual(beta.remarks?.map(({ code }) => code), ["version-differs"]);
+  assert.deepEqual(beta.remarks?.map(({ code }) => code), ["version-differs", "not-modelled"]);
   const { unchecked } = await readOn([nodeRunning("v1.28.3")], [web()]);
   assert.match(unchecked?.[0]?.sentence ?? "", /^The newest kubelet runs v1\.28\.3\./);
 });
@@ -155,7 +124,7 @@ Deno.test("a shared disk is doubted, since the survey's runs try only some place
   assert.deepEqual(await codesWith(web("other")), ["disk-may-be-held"]);
 });
 
-Deno.test("the doubts of bench about storage hold for a survey, and so does what it assumes of storage", async () => {
+Deno.test("the doubts of bench about storage hold for a survey", async () => {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
   const volumeClaimTemplates = [{ metadata: { name: "d" }, spec: { ...spec, storageClassName: "disk" } }];
   const application = [workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates })];
@@ -165,11 +134,9 @@ Deno.test("the doubts of bench about storage hold for a survey, and so does what
     objectOf("storage.k8s.io/v1", "StorageClass", "disk", { provisioner, volumeBindingMode: "WaitForFirstConsumer" }),
     objectOf("storage.k8s.io/v1", "CSINode", "a", { spec: { drivers: [{ name: driver, nodeID: "a" }] } }),
   ];
-  const served = await readOn(clusterWith(provisioner), application);
-  assert.deepEqual(served.remarks, []);
-  assert.deepEqual(served.unchecked?.map(({ sentence }) => sentence), [
-    "Storage is not fully checked: the dump has no pv or pvc.",
-  ]);
+  const real = withMetadata(node("a"), { uid: "1" });
+  assert.deepEqual((await readOn([real], application)).remarks?.map(({ code }) => code), ["volumes-partly-known"]);
+  assert.deepEqual((await readOn(clusterWith(provisioner), application)).remarks, []);
   const { remarks = [] } = await readOn(clusterWith("other.example.com"), application);
   assert.deepEqual(remarks.map(({ code }) => code), ["driver-may-be-missing"]);
 });

@@ -22,7 +22,7 @@ import { upstreamPrograms } from "../long/upstream.ts";
  * preempt the same ones. The real scheduler breaks ties at random and its controllers race, so an outcome that `bench` gives with
  * another seed counts as a tie. With several preemptors, the outcome also depends on when each victim ends, so
  * it counts as a race if the verdict is the same, and either the preempted workloads or those without a node are the same.
- * If the first answer warns that some workloads may create more pods, the warning covers their pods without a node.
+ * An answer of `unknown` claims nothing, so any outcome agrees with it.
  */
 
 /** Kubernetes races, so the default is two clusters whose outcomes have not depended on that. */
@@ -31,7 +31,7 @@ const seeds = seedsOfVariable("CAPACITY_SEEDS", 2, numberVariable("CAPACITY_SEED
 const manifests = Deno.env.get("CAPACITY_MANIFESTS");
 const seedsForTies = [5, 15, 60, 220];
 
-type Agreement = "same" | "tie" | "race" | "warned" | "different";
+type Agreement = "same" | "tie" | "race" | "unknown" | "different";
 
 async function ask(options: BenchOptions): Promise<readonly CapacityAnswer[]> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
@@ -48,24 +48,16 @@ function outcomeText(unfit: readonly string[], preempted: readonly string[]): st
   return `without a node: ${list(unfit)}; preempted: ${list(preempted)}`;
 }
 
-/** @param alsoUnfit further workloads that count as lacking a node */
-function ourOutcome({ workloads, preemptions }: CapacityAnswer, alsoUnfit: readonly string[] = []): string {
+function ourOutcome({ workloads, preemptions }: CapacityAnswer): string {
   const unfit = workloads.filter(({ pods }) => pods.unfit + pods.pending > 0);
   return outcomeText(
-    [...unfit.map(({ namespace, name }) => `${namespace}/${name}`), ...alsoUnfit],
+    unfit.map(({ namespace, name }) => `${namespace}/${name}`),
     preemptions.map(({ workload }) => withoutKind(workload)),
   );
 }
 
 function withoutKind(name: string): string {
   return name.replace(/^\w+\//, "");
-}
-
-/** Returns the workloads whose missing pods may start, according to an answer. */
-function workloadsWithWarning({ remarks }: CapacityAnswer): string[] {
-  return remarks.filter(({ code }) => code === "neighbour-may-start").flatMap(({ objects }) => objects).map(
-    withoutKind,
-  );
 }
 
 /** @param staying the pods that only preemption can have removed */
@@ -142,20 +134,17 @@ class Comparison {
 
   /** @param staying the pods whose preemption is compared */
   async #compare(question: string, options: BenchOptions, staying: readonly Pod[]): Promise<void> {
-    const outcomeOf = (answer: CapacityAnswer, alsoUnfit?: readonly string[]) =>
-      ourOutcome(staying.length > 0 ? answer : { ...answer, preemptions: [] }, alsoUnfit);
+    const outcomeOf = (answer: CapacityAnswer) =>
+      ourOutcome(staying.length > 0 ? answer : { ...answer, preemptions: [] });
     const first = must((await ask({ input: this.#input, ...options }))[0], "there is an answer");
     const ours = outcomeOf(first);
     const outcomes = new Set([ours]);
-    const named = workloadsWithWarning(first);
-    const warned = new Set([outcomeOf(first, named)]);
     let real = realOutcome(staying, await this.#cluster.settle());
     let seed = 2;
     for (const repeat of seedsForTies) {
-      if (outcomes.has(real)) break;
+      if (outcomes.has(real) || first.verdict === "unknown") break;
       for (const each of await ask({ input: this.#input, ...options, seed, repeat })) {
         outcomes.add(outcomeOf(each));
-        warned.add(outcomeOf(each, named));
       }
       seed += repeat;
       // On a busy machine the scheduler may retry a pod later than `settle` waits.
@@ -164,7 +153,7 @@ class Comparison {
     const fits = (outcome: string) => outcome.startsWith("without a node: none;");
     const haveRaced = new Set(first.preemptions.map(({ by }) => by)).size > 1 && fits(ours) === fits(real) &&
       outcomes.values().some((each) => each.split(";").some((half, i) => half === real.split(";")[i]));
-    const otherwise = warned.has(real) ? "warned" : haveRaced ? "race" : "different";
+    const otherwise = first.verdict === "unknown" ? "unknown" : haveRaced ? "race" : "different";
     await this.#record(question, ours, real, outcomes.has(real) ? "tie" : otherwise);
   }
 
@@ -197,7 +186,12 @@ class Comparison {
     const real = realOutcome([], await cluster.settle());
     // The search stops at the edge of what fits. A pod may be left over there if the report says that the order matters.
     const dependsOnTies = answer.fewestNodes?.nodesInRandomOrder !== answer.fewestNodes?.nodes;
-    await this.#record("--fewest-nodes", ours, real, dependsOnTies ? "tie" : "different");
+    await this.#record(
+      "--fewest-nodes",
+      ours,
+      real,
+      dependsOnTies ? "tie" : answer.verdict === "unknown" ? "unknown" : "different",
+    );
   }
 
   /** @param otherwise what it counts as if the outcomes are not the same */
@@ -266,7 +260,7 @@ testWith(
       const telling = own.filter(({ isTrivial }) => !isTrivial).length;
       console.log(
         `${question}: ${count("same")} same, ${count("tie")} ties, ` +
-          `${count("race")} races of several preemptors, ${count("warned")} covered by a warning, ${
+          `${count("race")} races of several preemptors, ${count("unknown")} unknown, ${
             count("different")
           } different; ` +
           `in ${telling}, some pod had no node or was preempted`,

@@ -59,12 +59,13 @@ function keepsFields(stored: string, { pod = {}, container = {} }: Feature): boo
 
 async function fitsInBench(input: string, application: string): Promise<boolean> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-  return (await runBench({ input, add: [application] }, hooks)).capacity[0]?.verdict === "fits";
+  return (await runBench({ input, add: [application], accept: ["not-modelled"] }, hooks)).capacity[0]?.verdict ===
+    "fits";
 }
 
 async function fitsInSurvey(file: string, application: string): Promise<boolean> {
   const dump = await readCluster({ file }, { isForInstallation: true });
-  return !(await readForCluster(dump, { add: [application] })).remarks?.length;
+  return !(await readForCluster(dump, { add: [application] })).remarks?.some(({ code }) => code !== "not-modelled");
 }
 
 /** Returns undefined if the application is refused as invalid. */

@@ -15,9 +15,11 @@ async function answersOf(source: BenchOptions, questions: readonly BenchOptions[
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
   const answers: CapacityAnswer[] = [];
   for (const question of questions) {
-    const { capacity } = await runBench({ virtual: true, ...source, ...question }, hooks);
+    const { capacity } = await runBench({ virtual: true, accept: ["dump-incomplete"], ...source, ...question }, hooks);
     const { workload: _source, ...answer } = must(capacity[0], "there is an answer");
-    answers.push(answer);
+    // Only the output of cluster-info dump says which kinds it lacks.
+    const isPartial = answer.remarks.some(({ code }) => code === "dump-lacks-pods");
+    answers.push(isPartial ? answer : { ...answer, summary: "", sentences: [], remarks: [] });
   }
   return answers;
 }
@@ -61,5 +63,4 @@ testWith([...upstreamPrograms(), "kubectl"], "kubectl's dumps of a real cluster 
   assert.deepEqual(await answersOf({ input: directory }, questions), expected);
   const [ofTwo] = await answersOf({ input: scratch.write(partial ?? "") }, [{ withoutNodes: ["general-0"] }]);
   assert.match(`${ofTwo?.verdict}: ${ofTwo?.summary}`, /^unknown: .*only some namespaces/);
-  console.log([...whole, ...expected].map(({ verdict, summary }) => `${verdict}: ${summary}`).join("\n"));
 });

@@ -11,6 +11,7 @@ import type {
 } from "../../model/answer_types.ts";
 import { messageKindsOf } from "../../model/message_kinds.ts";
 import { ownerText } from "../../objects/owners.ts";
+import { acceptanceHint } from "../../report/doubts.ts";
 import { counted, type Table } from "../../report/text.ts";
 
 const outcomeTitles: Readonly<Partial<Record<PodOutcome, string>>> = {
@@ -151,7 +152,10 @@ export function poolTable({ pools, nodes, fewestNodes }: CapacityAnswer): Table 
 }
 
 /** Returns the sentences that say how far an answer holds. */
-export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: CapacityAnswer): string[] {
+export function caveatsOf(
+  { verdict, remarks, fewestNodes, pods, workloads, preemptions, nodes }: CapacityAnswer,
+): string[] {
+  const open = remarks.filter((each) => each.verdict === "unknown");
   const compete = workloads.filter(({ pods }) => pods.unfit + pods.moved + pods.placed > 0).length > 1;
   const lacksRoom = workloads.some(({ pods, reason }) =>
     pods.unfit > 0 && messageKindsOf(reason ?? "").includes("room")
@@ -160,6 +164,7 @@ export function caveatsOf({ fewestNodes, pods, workloads, preemptions, nodes }: 
     ["cpu", "memory", "pods"].some((name) => (requested[name] ?? 0) > (allocatable[name] ?? 0))
   );
   const sentences = [
+    verdict === "unknown" && open.length > 0 && acceptanceHint(open),
     fewestNodes !== null &&
     "The pods were placed largest first, with no room to spare for a rollout or a lost node. Each zone keeps a node, and the control plane keeps all.",
     fewestNodes !== null && fewestNodes.nodes > 0 &&

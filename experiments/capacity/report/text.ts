@@ -5,7 +5,6 @@ import type { Assumption } from "../../input/mod.ts";
 import type { CapacityAnswer, NodeResult } from "../../model/answer_types.ts";
 import { someOf } from "../../objects/objects.ts";
 import { counted, defaultTextWidth, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
-import { limitsFit } from "../result_remarks.ts";
 import * as tables from "./tables.ts";
 
 const maxRows = 25;
@@ -61,17 +60,12 @@ function nodePicture(nodes: readonly NodeResult[], width: number): string {
   return ["Each mark is a node, as high as its most requested resource is full.", ...lines].join("\n");
 }
 
-/** Returns the sentences that limit a fit if the answer opens with them. The text keeps them beside the verdict. */
-function limitOf({ verdict, fewestNodes, remarks, sentences }: CapacityAnswer): readonly string[] {
-  return verdict === "fits" && fewestNodes === null ? sentences.slice(0, remarks.filter(limitsFit).length) : [];
-}
-
 /** Returns the verdict with as many of its sentences as fit on one line, and the sentences that are left. */
 function headlineOf(answer: CapacityAnswer, width: number): { headline: string; rest: readonly string[] } {
   const lineWith = (count: number) =>
     oneLine([tables.verdictWord(answer), ...answer.sentences.slice(0, count)].join(" "));
   const overflow = answer.sentences.findIndex((_, i) => lineWith(i + 1).length > width);
-  const count = overflow < 0 ? answer.sentences.length : Math.max(overflow, limitOf(answer).length);
+  const count = overflow < 0 ? answer.sentences.length : overflow;
   return { headline: lineWith(count), rest: answer.sentences.slice(count) };
 }
 
@@ -196,9 +190,8 @@ function severalText(answers: BenchReport["capacity"]): string {
   const having = (verdict: CapacityAnswer["verdict"]) => answers.filter((each) => each.verdict === verdict);
   const worst = [having("does not fit"), having("unknown")].find((own) => own.length > 0) ?? answers;
   const word = tables.verdictWord(must(worst[0], "there are answers"));
-  const opening = [word, ...new Set(worst.flatMap(limitOf))].join(" ");
   const whose = new Set(answers.map(({ scheduler }) => scheduler)).size > 1 ? " of each scheduler" : "";
-  return `${opening} That is the answer of ${worst.length} of ${answers.length} runs. The worst run${whose} follows.`;
+  return `${word} That is the answer of ${worst.length} of ${answers.length} runs. The worst run${whose} follows.`;
 }
 
 /** The text opens with the answer. That of a single run is its last line too, which programs read. */

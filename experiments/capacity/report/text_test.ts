@@ -152,7 +152,7 @@ Deno.test("the headline and the table of pools may be exactly as wide as the ter
   }
 });
 
-Deno.test("the text of a fit names an assumed zone beside the verdict, and other people's pending pods last", async () => {
+Deno.test("the text opens with an assumed zone, and other people's pending pods last", async () => {
   const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } }, storageClassName: "now" };
   const claim = objectOf("v1", "PersistentVolumeClaim", "data", { spec });
   const cluster = [
@@ -164,22 +164,19 @@ Deno.test("the text of a fit names an assumed zone beside the verdict, and other
     workload("StatefulSet", "db", 1, requesting(0), { volumeClaimTemplates: [claim] }),
   ]);
   const text = capacityText(report);
-  assert.match(text.split("\n").at(-1) ?? "", /^Fits\. .* chooses a zone .*data-db-0\. Storage is not fully checked/);
+  assert.match(text, /^Unknown\. .* chooses a zone [^]*data-db-0\./);
   assert.match(text, /No storage driver or kubelet runs[^]*pending before: /);
 });
 
-Deno.test("a fit says beside the verdict that the application has pods which are not ready", async () => {
+Deno.test("a fit says that the application has pods which are not ready", async () => {
   const web = workload("Deployment", "web", 1, requesting(1));
-  async function lastLineWith(owner: string, ready: string): Promise<string | undefined> {
+  async function textWith(owner: string, ready: string): Promise<string> {
     const status = { phase: "Running", conditions: [{ type: "Ready", status: ready }] };
     const pods = podsOf("Deployment", owner, ["n0"], requesting(1)).map((pod) => ({ ...pod, status }));
-    return capacityText((await adding([...zonedNodes(2), ...pods], [web])).report).split("\n").at(-1);
+    return capacityText((await adding([...zonedNodes(2), web, ...pods], [web])).report);
   }
-  assert.match(
-    await lastLineWith("web", "False") ?? "",
-    /^Fits\. These have pods that are not ready.*: deployment\/web\./,
-  );
-  assert.match(await lastLineWith("web", "Unknown") ?? "", /not ready/);
-  assert.doesNotMatch(await lastLineWith("web", "True") ?? "", /not ready/);
-  assert.doesNotMatch(await lastLineWith("other", "False") ?? "", /not ready/);
+  assert.match(await textWith("web", "False"), /^Fits\.[^]*These have pods that are not ready.*: deployment\/web\./);
+  assert.match(await textWith("web", "Unknown"), /not ready/);
+  assert.doesNotMatch(await textWith("web", "True"), /not ready/);
+  assert.doesNotMatch(await textWith("other", "False"), /not ready/);
 });

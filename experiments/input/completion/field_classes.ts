@@ -1,5 +1,8 @@
-/** Says of each field of pods, Services, workloads, budgets and volumes what a run with simulated pods makes of it. */
-import { getPath } from "../../../api/json_value.ts";
+/**
+ * Says of each field of pods, Services, workloads, budgets and volumes what a run with simulated pods makes of it, and
+ * which fields a capacity answer understands.
+ */
+import { getPath, isRecord } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { resources } from "../../../api/resources.ts";
 import { elementType, schemaOf } from "../../../api/schema.ts";
@@ -110,6 +113,45 @@ export const fieldClasses: Readonly<Record<string, FieldClasses>> = {
   },
 };
 
+/**
+ * A capacity answer is a fit only if the manifests set no other field of these types. A field of any other type is
+ * understood with all its parts. The lists are written out, so that a new field of Kubernetes is on none of them.
+ */
+export const understoodFields: Readonly<Record<string, string>> = {
+  "core.v1.PodSpec": "activeDeadlineSeconds affinity automountServiceAccountToken containers dnsConfig dnsPolicy " +
+    "enableServiceLinks hostAliases hostIPC hostNetwork hostPID hostname hostnameOverride imagePullSecrets " +
+    "initContainers nodeSelector overhead preemptionPolicy priority priorityClassName readinessGates resources " +
+    "restartPolicy runtimeClassName securityContext serviceAccount serviceAccountName setHostnameAsFQDN " +
+    "shareProcessNamespace subdomain terminationGracePeriodSeconds tolerations topologySpreadConstraints volumes",
+  "core.v1.Container": "args command env envFrom image imagePullPolicy lifecycle livenessProbe name ports " +
+    "readinessProbe resizePolicy resources restartPolicy securityContext startupProbe stdin stdinOnce " +
+    "terminationMessagePath terminationMessagePolicy tty volumeDevices volumeMounts workingDir",
+  "core.v1.PodSecurityContext": "fsGroup fsGroupChangePolicy runAsGroup runAsNonRoot runAsUser seLinuxOptions " +
+    "seccompProfile supplementalGroups",
+  "core.v1.SecurityContext": "allowPrivilegeEscalation capabilities privileged readOnlyRootFilesystem runAsGroup " +
+    "runAsNonRoot runAsUser seLinuxOptions seccompProfile",
+  "core.v1.Volume": "configMap downwardAPI emptyDir ephemeral hostPath name nfs persistentVolumeClaim projected secret",
+  "core.v1.PersistentVolumeClaimSpec": "accessModes resources selector storageClassName volumeMode volumeName",
+  "apps.v1.DeploymentSpec":
+    "minReadySeconds progressDeadlineSeconds replicas revisionHistoryLimit selector strategy template",
+  "apps.v1.StatefulSetSpec": "minReadySeconds ordinals persistentVolumeClaimRetentionPolicy podManagementPolicy " +
+    "replicas revisionHistoryLimit selector serviceName template updateStrategy volumeClaimTemplates",
+  "apps.v1.DaemonSetSpec": "minReadySeconds revisionHistoryLimit selector template updateStrategy",
+  "batch.v1.JobSpec": "activeDeadlineSeconds backoffLimit backoffLimitPerIndex completionMode completions " +
+    "manualSelector maxFailedIndexes parallelism podFailurePolicy podReplacementPolicy selector successPolicy " +
+    "suspend template ttlSecondsAfterFinished",
+};
+
+/** Charts often state these defaults of the fields that are not understood. */
+const defaultValues: Readonly<Record<string, unknown>> = {
+  hostUsers: true,
+  managedBy: "kubernetes.io/job-controller",
+  paused: false,
+  procMount: "Default",
+  schedulerName: "default-scheduler",
+  supplementalGroupsPolicy: "Merge",
+};
+
 /** Kinds whose objects are stored, although nothing in a simulated run acts on them. */
 const ignoredKinds: ReadonlyMap<string, string> = new Map([
   ["NetworkPolicy", "It blocks no modelled request."],
@@ -158,4 +200,25 @@ export function ignoredFieldsOf(object: KubeObject): Assumption[] {
     );
   }
   return found;
+}
+
+/** Returns the paths of the fields that an object sets, and that {@linkcode understoodFields} leaves out. */
+export function unlistedFieldsOf(object: KubeObject): string[] {
+  function* visit(value: unknown, type: string, path: string): Generator<string> {
+    if (Array.isArray(value)) { for (const [i, item] of value.entries()) yield* visit(item, type, `${path}[${i}]`); }
+    if (!isRecord(value)) return;
+    const listed = understoodFields[type.replace("io.k8s.api.", "")]?.split(" ");
+    for (const { name, type: fieldType } of schemaOf(type).fields.values()) {
+      const field = value[name] ?? "";
+      const isEmpty = field === "" || typeof field === "object" && Object.keys(field).length === 0;
+      if (isEmpty || field === defaultValues[name]) continue;
+      const inner = elementType(fieldType);
+      if (listed !== undefined && !listed.includes(name)) yield `${path}.${name}`;
+      else if (inner.kind === "ref") yield* visit(field, inner.type, `${path}.${name}`);
+    }
+  }
+  const info = resources.find(({ kind }) => kind === object.kind);
+  const hasListedType = isBuiltIn(object) &&
+    /^(Pod|PersistentVolumeClaim|\w+Set|Deployment|\w*Job|\w+Controller)$/.test(object.kind ?? "");
+  return info !== undefined && hasListedType ? [...visit(getPath(object, "spec"), `${info.type}Spec`, "spec")] : [];
 }

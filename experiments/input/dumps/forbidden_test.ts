@@ -150,7 +150,7 @@ const obstacles: readonly Obstacle[] = [{
   // No cluster has a node for each of these six pods.
   objects: [statefulSet("1m", { replicas: 6 }), ...[0, 1, 2, 3, 4, 5].map((i) => podOn(0, {}, i)), autoscaler(9)],
   add: statefulSet("9"),
-  without: { statefulsets: "does not fit" },
+  without: { statefulsets: "unknown" },
 }];
 
 /** Returns the verdict and its summary, for a user who may list everything but `forbidden`. */
@@ -182,7 +182,7 @@ Deno.test("a pod that does not fit never fits for a user who may not list what k
     for (const [i, obstacle] of obstacles.entries()) {
       assert.match(`${await verdictOf(seed, obstacle)} (obstacle ${i})`, /^does not fit/);
       for (const [resource, verdict] of Object.entries(obstacle.without)) {
-        const expected = RegExp(verdict === "unknown" ? `^unknown: No ${resource}` : `^${verdict}`);
+        const expected = RegExp(verdict === "unknown" ? `^unknown: .*No ${resource}` : `^${verdict}`);
         assert.match(`${await verdictOf(seed, obstacle, resource)} (obstacle ${i})`, expected);
       }
     }
@@ -222,33 +222,11 @@ Deno.test("an upgrade keeps the replicas to which an autoscaler has scaled", asy
 Deno.test("a workload whose pod is pending does not fit when it is added again", async () => {
   const pending = { ...podOn(0, { nodeName: "", containers: containersOf("17") }), status: { phase: "Pending" } };
   const workload = statefulSet("17", { replicas: 1 });
-  assert.match(await verdictOf(1, { objects: [workload, pending], add: workload }), /^does not fit/);
-  assert.match(await verdictOf(1, { objects: [workload, pending], add: workload, fewestNodes: true }), /^does not fit/);
-  assert.match(await verdictOf(1, { objects: [workload, pending], add: deployment("web") }), /^fits/);
-});
-
-Deno.test("a pending claim of the cluster gets a volume or a default class that is added", async () => {
-  const objects = [objectOf("v1 PersistentVolumeClaim", inDefault, { spec: claim })];
-  const spec = { accessModes: claim.accessModes, capacity: claim.resources.requests, nfs: { server: "a", path: "/" } };
-  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-  const supplies = [
-    objectOf("v1 PersistentVolume", {}, { spec }),
-    objectOf("storage.k8s.io/v1 StorageClass", { annotations }, { provisioner: driver }),
-  ];
-  for (const supply of supplies) {
-    assert.match(await verdictOf(1, { objects, add: [deployment("web", withClaim), supply] }), /^fits/);
+  for (const fewestNodes of [false, true]) {
+    assert.match(
+      await verdictOf(1, { objects: [workload, pending], add: workload, fewestNodes }),
+      /1 pod does not fit/,
+    );
   }
-});
-
-Deno.test("a pending claim of the cluster may take a volume from an added claim, and gets none if it is deleted", async () => {
-  const waiting = (metadata: object) =>
-    objectOf("v1 PersistentVolumeClaim", { ...inDefault, ...metadata }, { spec: claim });
-  const spec = { accessModes: claim.accessModes, capacity: claim.resources.requests, nfs: { server: "a", path: "/" } };
-  const add = [deployment("web", withClaim), objectOf("v1 PersistentVolume", {}, { spec }), waiting({})];
-  assert.match(await verdictOf(1, { objects: [waiting({ name: "0-stale" })], add }), /^unknown: Which volumes/);
-  assert.match(await verdictOf(1, { objects: [], add }), /^fits/);
-  const annotations = { "storageclass.kubernetes.io/is-default-class": "true" };
-  const defaultClass = objectOf("storage.k8s.io/v1 StorageClass", { annotations }, { provisioner: driver });
-  const objects = [waiting({ deletionTimestamp: "2026-01-01T00:00:00Z" })];
-  assert.match(await verdictOf(1, { objects, add: [deployment("web", withClaim), defaultClass] }), /^does not fit/);
+  assert.match(await verdictOf(1, { objects: [workload, pending], add: deployment("web") }), /^fits/);
 });

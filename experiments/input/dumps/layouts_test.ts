@@ -19,12 +19,18 @@ import { type Files, Scratch } from "./test_layouts.ts";
 const seeds = seedsOfVariable("DUMP_SEEDS", 1);
 const formats = ["json", "yaml"] as const;
 
+/** Most layouts lack some kinds, which must not hide whether they lack pods. */
 function bench(input: string, options: BenchOptions = { withoutNodes: ["node-0"] }): Promise<BenchReport> {
-  return runBench({ input, ...options }, { signal: new AbortController().signal, onStatus() {}, onFinished() {} });
+  return runBench({ input, accept: ["dump-incomplete"], ...options }, {
+    signal: new AbortController().signal,
+    onStatus() {},
+    onFinished() {},
+  });
 }
 
 async function answerAt(path: string): Promise<{ objects: KubeObject[]; answer: object }> {
-  const { workload: _file, ...answer } = must((await bench(path)).capacity[0], "there is an answer");
+  const whole = must((await bench(path)).capacity[0], "there is an answer");
+  const { workload: _file, summary: _summary, sentences: _sentences, remarks: _remarks, ...answer } = whole;
   return { objects: (await readCluster({ file: path })).objects.map(({ object }) => object), answer };
 }
 
@@ -114,15 +120,18 @@ Deno.test("the answer names the kinds that its source lacks, and counts the file
   const cluster = generateCluster(1);
   const files = layouts.clusterInfoDirectory(cluster, "json");
   for (const path of [scratch.write(files), scratch.write(layouts.streamOf(files))]) {
-    assert.match((await bench(path)).notes.join(), /no StatefulSets, PodDisruptionBudgets, .*PersistentVolumes, Jobs/);
+    assert.match(
+      await outcomeAt(path, { withoutNodes: ["node-0"], accept: [] }),
+      /^unknown: .*no StatefulSets, PodDisruptionBudgets, .*PersistentVolumes, Jobs/,
+    );
   }
   const budgets = layouts.kubectlGet(cluster.objects.filter(({ kind }) => kind === "PodDisruptionBudget"), "yaml");
-  const { notes, assumptions } = await bench(scratch.write(new Map([...files, ["budgets.yaml", budgets]])));
-  assert.match(notes.join(), /no StatefulSets, PersistentVolumeClaims/);
+  const { capacity, assumptions } = await bench(scratch.write(new Map([...files, ["budgets.yaml", budgets]])));
+  assert.match(capacity[0]?.summary ?? "", /no StatefulSets, PersistentVolumeClaims/);
   const logs = cluster.objects.filter(({ kind }) => kind === "Pod").length;
   assert.match(JSON.stringify(assumptions), new RegExp(`Files without objects, which are skipped: ${logs}\\.`));
   const bundle = await bench(scratch.write(layouts.supportBundle(cluster, "lists")));
-  assert.match(bundle.notes.join(), /pvs-errors\.json/);
+  assert.match(JSON.stringify([bundle.notes, bundle.capacity]), /pvs-errors\.json/);
 });
 
 Deno.test("a dump in which pods may be missing never fits, and the answer says what is missing", async () => {

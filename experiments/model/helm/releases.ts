@@ -19,8 +19,6 @@ export interface Release {
   readonly isUpgrade: boolean;
   /** Whether it is an upgrade of a release that the cluster has or may have, and not of another's workloads. */
   readonly isInstalled: boolean;
-  /** Whether the labels of the cluster's workloads fail to show that they come from this version of the chart. */
-  readonly changesChart: boolean;
   /** The application's objects that come from Helm, with the hooks. There are none if it is no release. */
   readonly objects: ReadonlySet<KubeObject>;
   /** The application's claims that are not hooks, and that the chart lacks or may lack, by name. */
@@ -74,8 +72,6 @@ export function releaseIn(
     object.kind === "PersistentVolumeClaim" && !isRendered && isTemplate && !isHook(object) &&
     !filesOfWorkloads.has(file);
   const outside = read.filter((each) => isMovedOut(each.object) || mayBeCopy(each));
-  const isSameChart = (object: KubeObject) =>
-    chartOf(object) !== undefined && chartOf(object) === chartOf(byName.get(nameOf(object)) ?? {});
   return {
     name,
     namespace,
@@ -83,7 +79,6 @@ export function releaseIn(
     // An uninstallation leaves the objects that are to be kept.
     isUpgrade: deletable.size > 0 || workloads.map(nameOf).some((each) => byName.has(each) || running.has(each)),
     isInstalled: deletable.size > 0 || workloads.map(nameOf).some((each) => !byName.has(each) && running.has(each)),
-    changesChart: workloads.length === 0 || !workloads.every(isSameChart),
     objects: new Set(objects),
     claimsOutsideChart: new Map(outside.map(({ object }) => [nameOf(object), object])),
     skippedIfPresent: new Set(skipped.map(({ object }) => object)),
@@ -166,15 +161,16 @@ export function otherReleasesOf(given: readonly KubeObject[], cluster: readonly 
     const release = releaseOf(each);
     return release !== undefined && charts.has(release.chart) ? [{ object: nameOf(each), item: release.name }] : [];
   });
-  return remarkOn("fits", "second-installation", present.some(({ item }) => names.has(item)) ? [] : present);
+  return remarkOn("second-installation", present.some(({ item }) => names.has(item)) ? [] : present);
 }
 
-/** Returns the releases of the application's chart that the cluster has in any namespace, besides its own. */
-export function siblingsOf({ name, namespace, objects }: Release, cluster: readonly KubeObject[]) {
-  const charts = new Set([...objects].flatMap((each) => releaseOf(each)?.chart.split("/")[1] ?? []));
-  const owners = cluster.filter((each) => charts.has(releaseOf(each)?.chart.split("/")[1] ?? "")).map(ownerOf);
-  return owners.filter((owner) => owner !== undefined)
-    .filter((owner) => owner.name !== name || owner.namespace !== namespace);
+/** Returns whether the cluster has another release of the application's chart, in any namespace. */
+export function hasSibling(release: Release, cluster: readonly KubeObject[]): boolean {
+  const nameOfChart = (object: KubeObject) => releaseOf(object)?.chart.split("/")[1];
+  const charts = new Set([...release.objects].flatMap((each) => nameOfChart(each) ?? []));
+  return cluster.some((each) =>
+    charts.has(nameOfChart(each) ?? "") && ownerOf(each) !== undefined && !isOwnedBy(release, each)
+  );
 }
 
 /** Returns the name and version of an object's chart. */

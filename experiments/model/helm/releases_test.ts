@@ -61,43 +61,23 @@ Deno.test("a Job's variable cannot change", async () => {
   const present = { ...job(inMode("a")), metadata: { name: "task", uid: "a" } };
   assert.match(await add([node("n0"), present], [job(inMode("b"))]), /^does not fit.*the variable MODE/);
   const recorded = new Redactor().published(job(inMode("a")));
-  assert.match(await add([node("n0"), recorded], [job(inMode("b"))]), /^unknown: Jobs whose variables/);
+  assert.match(await add([node("n0"), recorded], [job(inMode("b"))]), /^unknown: Not modelled: job\/task/);
 });
 
 Deno.test("an object of no release, and an unknown field, are doubted", async () => {
   const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "a", uid: "a" } };
-  assert.match(await add([node("n0"), account], [web, account]), /^unknown: Helm would refuse.*serviceaccount\/a/);
+  assert.match(await add([node("n0"), account], [web, account]), /^unknown: Not modelled.*serviceaccount\/a/);
   assert.match(await add([node("n0")], [web, { ...account, colour: "red" }]), /^unknown: Unknown fields/);
 });
 
-Deno.test("a resource is doubted if its CRD is among the templates, or missing from a dump that has CRDs", async () => {
-  const definitionOf = (group: string) => ({
-    apiVersion: "apiextensions.k8s.io/v1",
-    kind: "CustomResourceDefinition",
-    metadata: { name: `widgets.${group}` },
-    spec: {
-      group,
-      scope: "Namespaced",
-      names: { plural: "widgets", kind: "Widget" },
-      versions: [{ name: "v1", served: true, storage: true, schema: { openAPIV3Schema: { type: "object" } } }],
-    },
-  });
-  const widget = { apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" } };
-  const definition = definitionOf("example.com");
-  assert.match(await add([node("n0")], [web, definition, widget]), /^unknown: Kinds that Helm needs before/);
-  assert.match(await add([node("n0"), definitionOf("example.org")], [web, widget]), /^unknown: Kinds whose CRDs/);
-  assert.match(await add([node("n0")], [web, widget]), /^fits.*CRDs must exist.*Widget\.example\.com/);
-  assert.doesNotMatch(await add([node("n0"), definition], [web, widget]), /^unknown|CRDs must exist/);
-});
-
-Deno.test("a PodSecurityPolicy fits only a cluster that still serves its kind", async () => {
+Deno.test("a PodSecurityPolicy does not fit a cluster that no longer serves its kind", async () => {
   const policy = { apiVersion: "policy/v1beta1", kind: "PodSecurityPolicy", metadata: { name: "a" } };
   const nodeAt = (kubeletVersion: string) => ({
     ...node("n0"),
     status: { ...node("n0").status, nodeInfo: { kubeletVersion } },
   });
   assert.match(await add([nodeAt("v1.25.0")], [web, policy]), /^does not fit.*no longer serves/);
-  assert.match(await add([nodeAt("v1.24.9")], [web, policy]), /^fits.*Left out/);
+  assert.match(await add([nodeAt("v1.24.9")], [web, policy]), /^unknown: Not modelled/);
 });
 
 Deno.test("a hook that exists is doubted unless Helm deletes it first", async () => {
@@ -107,16 +87,8 @@ Deno.test("a hook that exists is doubted unless Helm deletes it first", async ()
     metadata: { name: "a", annotations: { "helm.sh/hook": "pre-upgrade", "helm.sh/hook-delete-policy": policy } },
   });
   const cluster = [node("n0"), ...running, account];
-  assert.match(await add(cluster, [web, hookWith("hook-failed")]), /^unknown: Hooks that exist/);
+  assert.match(await add(cluster, [web, hookWith("hook-failed")]), /^unknown.*a hook that exists/);
   assert.match(await add(cluster, [web, hookWith("before-hook-creation")]), /^fits/);
-});
-
-Deno.test("the summary says that a redacted dump is why an unchanged workload is taken to roll out", async () => {
-  const redacted = running.map((each) => new Redactor().published(each));
-  assert.match(await add([node("n0"), ...redacted], [web]), /^unknown.*dump is redacted.*deployment\/web/);
-  assert.doesNotMatch(await add([node("n0"), ...running], [web]), /redacted/);
-  const cordoned = node("n0", { spec: { unschedulable: true } });
-  assert.match(await add([cordoned, ...redacted], [web]), /^does not fit.*dump is redacted/);
 });
 
 Deno.test("a change of a hook's command or a probe's path starts a rollout, although a dump would hide both", async () => {
@@ -130,7 +102,7 @@ Deno.test("a change of a hook's command or a probe's path starts a rollout, alth
     assert.match(await add(cluster, [webWith("5")]), /^fits/);
     assert.match(await add(cluster, [webWith("30")]), /^unknown: These workloads may get stuck/);
     const recorded = cluster.map((each) => new Redactor().published(each));
-    assert.match(await add(recorded, [webWith("5")]), /dump is redacted/);
+    assert.match(await add(recorded, [webWith("5")]), /^unknown: These workloads may get stuck/);
   }
 });
 
@@ -164,19 +136,18 @@ Deno.test("a running Job that does not change keeps its pods, despite the labels
   assert.doesNotMatch(answer, /deleted first|differ from/);
 });
 
-Deno.test("a release is an upgrade if any workload exists, and keeps its chart only if all have the same chart label", () => {
+Deno.test("a release is an upgrade if any workload exists", () => {
   const of = (name: string, chart: string) =>
     withMetadata(workload("Deployment", name, 1, requesting(1)), { labels: { chart } });
   const given = uncheckedInput([of("a", "shop-2"), of("b", "shop-2")]);
-  const cases: [KubeObject[], isUpgrade: boolean, isInstalled: boolean, changesChart: boolean][] = [
-    [[], false, false, true],
-    [[of("a", "shop-2")], true, false, true],
-    [[of("a", "shop-2"), of("b", "shop-1")], true, false, true],
-    [[of("a", "shop-2"), of("b", "shop-2")], true, false, false],
-    [podsOf("Deployment", "a", [""], requesting(1)), true, true, true],
+  const cases: [KubeObject[], isUpgrade: boolean, isInstalled: boolean][] = [
+    [[], false, false],
+    [[of("a", "shop-2")], true, false],
+    [[of("a", "shop-2"), of("b", "shop-2")], true, false],
+    [podsOf("Deployment", "a", [""], requesting(1)), true, true],
   ];
   for (const [cluster, ...expected] of cases) {
-    const { isUpgrade, isInstalled, changesChart } = releaseIn(given, {}, cluster, contentsOf(uncheckedInput(cluster)));
-    assert.deepEqual([isUpgrade, isInstalled, changesChart], expected);
+    const { isUpgrade, isInstalled } = releaseIn(given, {}, cluster, contentsOf(uncheckedInput(cluster)));
+    assert.deepEqual([isUpgrade, isInstalled], expected);
   }
 });

@@ -9,7 +9,6 @@ export function releaseWith(objects: readonly KubeObject[], fields: Partial<Rele
     isRendered: true,
     isUpgrade: false,
     isInstalled: false,
-    changesChart: false,
     objects: new Set(objects),
     claimsOutsideChart: new Map(),
     skippedIfPresent: new Set(),

@@ -1,10 +1,5 @@
 /** Lists the requests that an installation causes, as far as admission needs them to decide what it looks at. */
-import type {
-  CustomResourceDefinition,
-  Pod,
-  ValidatingAdmissionPolicy,
-  ValidatingAdmissionPolicyBinding,
-} from "../../../api/gen/types.ts";
+import type { Pod } from "../../../api/gen/types.ts";
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
@@ -20,7 +15,6 @@ import {
   pods,
   replicaSets,
   type ResourceInfo,
-  resources,
   secrets,
   serviceAccounts,
 } from "../../../api/resources.ts";
@@ -38,12 +32,11 @@ import {
   ofKind,
   podPartOf,
 } from "../../objects/objects.ts";
+import { minimumsIn } from "../../objects/workloads.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
-import { byKey } from "../volumes.ts";
 import { controllerObjectOf } from "../writes/controller_objects.ts";
 import { infoOfVersion, servedVersionOf } from "../writes/custom_checks.ts";
 import { definitionOf, definitionsIn } from "../writes/custom_resources.ts";
-import { minimumsIn } from "../writes/kept_fields.ts";
 
 export interface ApiRequest {
   readonly operation: "CREATE" | "UPDATE" | "DELETE";
@@ -84,7 +77,7 @@ export interface InstalledObjects {
   readonly unchanged: ReadonlySet<string>;
   /** The application's namespaces that the cluster is known to lack. */
   readonly newNamespaces: readonly string[];
-  /** The hooks that Helm deletes, and the objects that an upgrade drops. */
+  /** The hooks that Helm deletes. */
   readonly deleted: readonly KubeObject[];
   /** An upgrade may drop further objects of these resources, which the input lacks, in the application's namespaces. */
   readonly unlisted: readonly ResourceInfo[];
@@ -256,29 +249,6 @@ function* controllerRequestsFor(
   const forms = [pod, getPath(before, "spec", "template") ?? pod];
   if (kind === "Deployment") yield* [unsent(requestOf("UPDATE", replicaSets, namespace, forms)), statusOf(replicaSets)];
   if (!keepsTemplate) yield unsent(requestOf("DELETE", pods, namespace, forms));
-}
-
-/** Returns the resources that these objects' policies and bindings name, and that are not built in. Without a CRD, one has both scopes. */
-export function customResourcesInPolicies(all: readonly KubeObject[]): ResourceInfo[] {
-  const definitions = byKey(ofKind<CustomResourceDefinition>(all, "CustomResourceDefinition"));
-  const isKnown = (group: string, resource: string) =>
-    resources.some((info) => [info.group, "*"].includes(group) && [info.resource, "*"].includes(resource));
-  const policies = ofKind<ValidatingAdmissionPolicy>(all, "ValidatingAdmissionPolicy");
-  const bindings = ofKind<ValidatingAdmissionPolicyBinding>(all, "ValidatingAdmissionPolicyBinding");
-  return [...policies.map(({ spec }) => spec?.matchConstraints), ...bindings.map(({ spec }) => spec?.matchResources)]
-    .flatMap((match) => match?.resourceRules ?? [])
-    .flatMap(({ apiGroups = [], resources: paths = [] }) =>
-      apiGroups.flatMap((group) => paths.map((path) => [group, path.split("/")[0] ?? ""] as const))
-    )
-    .filter(([group, resource]) => !isKnown(group, resource))
-    .map(([group, resource]) => defineResource(group, "v1", resource, resource))
-    .flatMap((info) => {
-      const scope = definitions.get(`${info.resource}.${info.group}`)?.spec.scope;
-      return (scope === undefined ? [true, false] : [scope !== "Cluster"]).map((namespaced) => ({
-        ...info,
-        namespaced,
-      }));
-    });
 }
 
 export function podCreationOf(pod: Readonly<Pod>): ApiRequest {

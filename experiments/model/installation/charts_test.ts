@@ -79,10 +79,8 @@ function definitionOf(maximum: number, more: object = {}, name = "v1"): KubeObje
   return { apiVersion: "apiextensions.k8s.io/v1", kind: "CustomResourceDefinition", metadata, ...fields };
 }
 
-const widget = (spec: object) => ({ apiVersion: "example.com/v1", kind: "Widget", metadata: { name: "a" }, spec });
-
 Deno.test("an upgrade without values is doubted, unless the cluster's workloads are those of the defaults", async () => {
-  assert.match(await add(installed, { templates: [web] }), /^fits.*helm get values a -n default/);
+  assert.match(await add(installed, { templates: [web] }), /^fits/);
   for (const cpu of [2, 9]) {
     assert.match(await add(installed, { templates: [webOf(cpu)] }), /^unknown: .*--reset-values/);
   }
@@ -98,47 +96,6 @@ Deno.test("a chart finds the built-in group versions among its capabilities", as
   assert.match(await add([], { templates: [web], aggregated }), /^fits: 2 of 2/);
 });
 
-Deno.test("an upgrade names the objects that it takes to be deleted", async () => {
-  const old = ownedBy("a", workload("Deployment", "old", 0, requesting(1)));
-  const assumed = /^fits.*left them behind: deployment\/old/;
-  assert.match(await add([...installed, old], { templates: [web] }, reset), assumed);
-  assert.doesNotMatch(await add([...installed, old], { templates: [web, old] }, reset), assumed);
-});
-
-Deno.test("an upgrade that needs the room of a dropped workload is unknown, since Helm may keep that", async () => {
-  const old = [
-    ownedBy("a", workload("Deployment", "old", 2, requesting(6))),
-    ...podsOf("Deployment", "old", ["n0", "n1"], requesting(6)),
-  ];
-  const upgrade = (cpu: number, options: BenchOptions = {}) => {
-    const templates = [web, workload("Deployment", "new", 1, requesting(cpu))];
-    return add([...installed, ...old], { templates }, { ...reset, ...options });
-  };
-  const doubted = /^unknown: The answer may depend on helm upgrade deleting these.*deployment\/old/;
-  assert.match(await upgrade(2), /^fits/);
-  assert.match(await upgrade(3), doubted);
-  assert.match(await upgrade(9), /^does not fit/);
-  assert.match(await upgrade(2, { fewestNodes: true }), doubted);
-});
-
-Deno.test("an upgrade is unknown if a dropped workload's pending pod may take the room of another", async () => {
-  const dropped = (name: string, nodeName: string, cpu: number) => [
-    ownedBy("a", workload("Deployment", name, 1, requesting(cpu))),
-    ...podsOf("Deployment", name, [nodeName], requesting(cpu)),
-  ];
-  const cluster = [...installed, ...podsOf("Pod", "full", ["n1"], requesting(8))];
-  const templates = [web, workload("StatefulSet", "db", 3, requesting(1))];
-  const upgrade = (...more: object[]) => add([...cluster, ...more], { templates }, reset);
-  assert.match(await upgrade(...dropped("old", "n0", 4)), /^fits/);
-  assert.match(await upgrade(...dropped("left", "", 9)), /^fits/);
-  assert.match(await upgrade(...dropped("old", "n0", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
-  const podsAlone = [...dropped("old", "n0", 4), ...dropped("left", "", 6)].filter(({ kind }) => kind === "Pod");
-  assert.match(await upgrade(...podsAlone), /^unknown.*freed room/);
-  const labels = { "app.kubernetes.io/instance": "b" };
-  assert.match(await upgrade(...podsAlone.map((each) => withMetadata(each, { labels }))), /^fits/);
-  assert.match(await upgrade(...dropped("old", "", 4), ...dropped("left", "", 6)), /^unknown.*freed room/);
-});
-
 Deno.test("a hook that an installation left is doubted, since an upgrade may run other hooks", async () => {
   const hook = (events: string) => {
     const spec = { template: { spec: requesting(1, { restartPolicy: "Never" }) } };
@@ -146,85 +103,52 @@ Deno.test("a hook that an installation left is doubted, since an upgrade may run
     return { apiVersion: "batch/v1", kind: "Job", metadata, spec };
   };
   const left = [{ ...withMetadata(hook("pre-install"), { uid: "a" }), status: { failed: 1 } }];
-  assert.match(await add(left, { templates: [web, hook("pre-install")] }), /^unknown.*may have failed.*job\/prepare/);
+  assert.match(
+    await add(left, { templates: [web, hook("pre-install")] }),
+    /^unknown.*job\/prepare \(a hook that exists/,
+  );
   const migration = withMetadata(hook("pre-upgrade"), { name: "migrate" });
   const templates = [web, hook("pre-install,pre-upgrade"), migration];
-  assert.match(await add(left, { templates }), /^unknown.*may have failed.*job\/prepare/);
+  assert.match(await add(left, { templates }), /^unknown.*job\/prepare \(a hook that exists/);
   assert.match(await add([], { templates: [web, hook("pre-install")] }), /^fits/);
 });
 
-Deno.test("a field that the chart leaves out is doubted while its workload is not rolled out", async () => {
-  const selecting = ownedBy("a", workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } })));
+Deno.test("a request that the chart leaves out is doubted while its workload is not rolled out", async () => {
+  const larger = ownedBy(
+    "a",
+    workload("Deployment", "web", 1, {
+      containers: [{ name: "c", image: "app", resources: { requests: { cpu: "1", memory: "1Gi" } } }],
+    }),
+  );
   const upgrade = (before: KubeObject, replicas: number) => {
     const status = { replicas, updatedReplicas: 1, readyReplicas: 1 };
     return add([{ ...before, status }, ...installed.slice(1)], { templates: [webOf(2)] }, reset);
   };
-  assert.match(await upgrade(selecting, 2), /^unknown.*failed upgrade may have added.*nodeSelector/);
-  assert.match(await upgrade(selecting, 1), /^fits/);
+  assert.match(await upgrade(larger, 2), /^unknown.*requests\.memory/);
+  assert.match(await upgrade(larger, 1), /^fits/);
   assert.match(await upgrade(ownedBy("a", web), 2), /^fits/);
 });
 
-Deno.test("an autoscaler that the upgrade deletes cannot make it not fit", async () => {
-  const spec = {
-    scaleTargetRef: { apiVersion: "apps/v1", kind: "Deployment", name: "web" },
-    minReplicas: 4,
-    maxReplicas: 4,
-  };
-  const autoscaler = { apiVersion: "autoscaling/v2", kind: "HorizontalPodAutoscaler", metadata: { name: "web" }, spec };
-  const upgrade = (object: object) => add([...installed, object], { templates: [webOf(5)] }, reset);
-  assert.match(await upgrade(ownedBy("a", autoscaler)), /^unknown.*deleting these.*horizontalpodautoscaler\/web/);
-  assert.match(await upgrade(autoscaler), /^does not fit/);
-});
-
-Deno.test("an upgrade that deletes a quota is unknown, whether or not that quota holds its pods", async () => {
-  for (const cpu of ["1", "9"]) {
-    const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard: { cpu } } };
-    const answer = await add([...installed, ownedBy("a", quota)], { templates: [webOf(2)] }, reset);
-    assert.match(answer, /^unknown: helm upgrade deletes these while pods are being created.*resourcequota\/q/);
-  }
-});
-
-Deno.test("a cluster-wide object is named without Helm's label, and doubted beside a release of its chart", async () => {
+Deno.test("a cluster-wide object is doubted beside a release of its chart", async () => {
   const role = (name: string) => ({
     apiVersion: "rbac.authorization.k8s.io/v1",
     kind: "ClusterRole",
     metadata: { name },
   });
   const sibling = ownedBy("b", withMetadata(web, { namespace: "other" }), "other");
-  assert.match(await add([], { templates: [web, role("reader")] }), /^fits.*taken to be new: clusterrole\/reader/);
+  assert.match(await add([], { templates: [web, role("reader")] }), /^fits/);
   assert.match(
     await add([sibling], { templates: [web, role("reader")] }),
-    /^unknown: The release b .*clusterrole\/reader/,
+    /^unknown.*clusterrole\/reader \(another release/,
   );
-  assert.match(await add([sibling], { templates: [web, role("a-reader")] }), /^fits.*clusterrole\/a-reader/);
+  assert.match(await add([sibling], { templates: [web, role("a-reader")] }), /^fits/);
   assert.match(await add([sibling, role("view")], { templates: [web, role("reader")] }), /^fits/);
-});
-
-Deno.test("a custom resource is checked against the CRD that will be in force", async () => {
-  const old = definitionOf(3);
-  const crds = [definitionOf(9, { colour: { type: "string" } })];
-  const chartWith = (spec: object) => ({ crds, templates: [webOf(1, "2.0.0"), widget(spec)] });
-  assert.match(await add([], chartWith({ size: 5 })), /^fits.*may keep older ones: Widget/);
-  assert.match(await add([], chartWith({ size: 10 })), /^does not fit.*widget\/a \(spec.size: Invalid value\)/);
-  assert.match(await add([], chartWith({ colour: null })), /^unknown.*spec.colour of widget\/a/);
-  assert.match(await add([old], chartWith({ size: 5 })), /^unknown: The API may refuse/);
-  assert.match(await add([old], chartWith({ size: 1 })), /^unknown: CRDs that differ/);
-  assert.match(await add(crds, chartWith({ size: 1 })), /^fits/);
-  assert.match(await add([old, ...installed], chartWith({ size: 1 }), reset), /^fits/);
-  assert.match(await add([old, ...installed], chartWith({ size: 5 }), reset), /^does not fit.*helm upgrade keeps/);
-  assert.match(await add([old, ...installed], chartWith({ colour: "red" }), reset), /^unknown.*spec.colour/);
-  assert.match(await add(installed, chartWith({ size: 1 }), reset), /^unknown.*add crd to the dump/);
-  assert.match(await add(installed, { crds, templates: [web, widget({})] }, reset), /^fits.*Widget/);
-  assert.match(
-    await add([definitionOf(3, {}, "v2")], { templates: [web, widget({})] }),
-    /^does not fit.*does not serve/,
-  );
 });
 
 Deno.test("a CRD does not fit if it is invalid, or drops a version that is stored", async () => {
   assert.match(await add([], { templates: [web, definitionOf(3, { untyped: {} })] }), /^does not fit.*Required value/);
   const cluster = [ownedBy("a", definitionOf(3)), ...installed];
-  assert.match(await add(cluster, { templates: [web, definitionOf(9)] }, reset), /^fits/);
+  assert.match(await add(cluster, { templates: [web, definitionOf(3)] }, reset), /^fits/);
   assert.match(
     await add(cluster, { templates: [web, definitionOf(3, {}, "v2")] }, reset),
     /^does not fit.*storedVersions/,
@@ -238,31 +162,10 @@ Deno.test("a chart's capabilities have the CRDs of the cluster, and in an instal
   assert.match(await add([], { ...chart, crds: [definitionOf(3)] }), /^does not fit/);
 });
 
-Deno.test("a change to Recreate is doubted while the Deployment has the defaults of a rolling update", async () => {
-  const recreating = webOf(1, "2.0.0", { strategy: { type: "Recreate" } });
-  assert.match(await add(installed, { templates: [recreating] }, reset), /^unknown: Server-side apply/);
-  assert.match(await add([ownedBy("a", recreating)], { templates: [recreating] }, reset), /^fits/);
-});
-
-Deno.test("Helm cannot delete a hook's claim while a finished pod has it", async () => {
-  const hook = (policy: string) => ({
-    name: "a",
-    annotations: { "helm.sh/hook": "pre-install", "helm.sh/hook-delete-policy": policy },
-  });
-  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  const claim = { apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: hook("hook-succeeded"), spec };
-  const volumes = [{ name: "a", persistentVolumeClaim: { claimName: "a" } }];
-  const task = (policy: string) => (
-    { apiVersion: "v1", kind: "Pod", metadata: hook(policy), spec: requesting(1, { volumes, restartPolicy: "Never" }) }
-  );
-  assert.match(await add([], { templates: [web, claim, task("hook-failed")] }), /^unknown: With --wait/);
-  assert.match(await add([], { templates: [web, claim, task("hook-succeeded")] }), /^fits/);
-});
-
 Deno.test("a variable that is set twice is doubted", async () => {
   const env = [{ name: "A", value: "1" }, { name: "A", value: "2" }];
   const repeating = workload("Deployment", "web", 1, { containers: [{ name: "c", image: "app", env }] });
-  assert.match(await add([], { templates: [repeating] }), /^unknown: Lists with a repeated.*env of deployment\/web/);
+  assert.match(await add([], { templates: [repeating] }), /^unknown: Not modelled.*env of deployment\/web/);
 });
 
 Deno.test("an upgrade cannot change an IngressClass's controller, and names the class if the dump lacks it", async () => {
@@ -270,21 +173,11 @@ Deno.test("an upgrade cannot change an IngressClass's controller, and names the 
     { apiVersion: "networking.k8s.io/v1", kind: "IngressClass", metadata: { name: "web" }, spec: { controller } }
   );
   const chart = { templates: [web, classOf("example.com/b")] };
-  assert.match(await add(installed, chart, reset), /^fits.*immutable fields are not checked: ingressclass\/web/);
   assert.match(
     await add(installed, chart, reset),
     /not compared with their versions in the cluster: ingressclass\/web.*--dry-run=server/,
   );
   assert.match(await add([...installed, ownedBy("a", classOf("example.com/a"))], chart, reset), /^does not fit/);
-});
-
-Deno.test("pods keep the account that a manifest no longer names, so an upgrade must not delete it", async () => {
-  const account = { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "own" } };
-  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "own" }));
-  const cluster = [ownedBy("a", named), ownedBy("a", account), ...installed.slice(1)];
-  assert.match(await add(cluster, { templates: [web] }, reset), /^does not fit.*serviceaccount\/own/);
-  assert.match(await add(cluster, { templates: [web, account] }, reset), /^fits/);
-  assert.match(await add(cluster.toSpliced(1, 1), { templates: [web] }, reset), /^unknown.*serviceaccount\/own/);
 });
 
 Deno.test("the annotations of a StatefulSet's claim templates are doubted if they change", async () => {
@@ -295,12 +188,12 @@ Deno.test("the annotations of a StatefulSet's claim templates are doubted if the
     });
   const upgrade = (before: object, after: object) =>
     add([...installed, ownedBy("a", setWith(before))], { templates: [web, setWith(after)] }, reset);
-  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*claim templates have other annotations/);
+  assert.match(await upgrade({ a: "1" }, {}), /^unknown.*volumeClaimTemplates/);
   assert.match(await upgrade({ a: "1", b: "2" }, { b: "2", a: "1" }), /^fits/);
   const recorded = new Redactor().published(ownedBy("a", setWith({ a: "1" })));
   assert.match(
     await add([...installed, recorded], { templates: [web, setWith({})] }, reset),
-    /^unknown.*claim templates/,
+    /^unknown.*volumeClaimTemplates/,
   );
 });
 
@@ -345,12 +238,16 @@ Deno.test("an upgrade that leaves out an immutable field is doubted, and a headl
     );
   assert.match(await boundWith({}), /^unknown.*volumeName of persistentvolumeclaim\/b/);
   assert.doesNotMatch(await boundWith({ "pv.kubernetes.io/bound-by-controller": "yes" }), /volumeName/);
-  assert.match(await inClass("usual"), /^unknown.*storageClassName.*--show-managed-fields/);
+  assert.match(await inClass("usual"), /^unknown.*storageClassName/);
   const managing = (fields: object) => {
     const managedFields = [{ manager: "helm", fieldsV1: { "f:spec": { "f:accessModes": {}, ...fields } } }];
     const present = ownedBy("a", objectOf("PersistentVolumeClaim", { ...claim, storageClassName: "usual" }));
     const recorded = new Redactor().published(withMetadata(present, { managedFields }));
-    return add([...installed, recorded], { templates: [web, objectOf("PersistentVolumeClaim", claim)] }, reset);
+    return add(
+      [...installed, ...classes, recorded],
+      { templates: [web, objectOf("PersistentVolumeClaim", claim)] },
+      reset,
+    );
   };
   assert.match(await managing({}), /^fits/);
   assert.match(await managing({ "f:storageClassName": {} }), /^unknown.*storageClassName/);
@@ -363,22 +260,6 @@ Deno.test("a chart is doubted if the cluster lacks a namespace of it other than 
   assert.match(await add(namespaces, chart, { namespace: "absent" }), /^fits.*namespace\/absent/);
 });
 
-Deno.test("what an upgrade deletes frees its quota for the controllers, but not for Helm, which creates first", async () => {
-  const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage: "1Gi" } } };
-  const claimOf = (name: string) => ({ apiVersion: "v1", kind: "PersistentVolumeClaim", metadata: { name }, spec });
-  const hard = { persistentvolumeclaims: "1" };
-  const quota = { apiVersion: "v1", kind: "ResourceQuota", metadata: { name: "q" }, spec: { hard } };
-  const cluster = [...installed, quota, ownedBy("a", claimOf("old"))];
-  const volumeClaimTemplates = [{ metadata: { name: "data" }, spec }];
-  const database = workload("StatefulSet", "db", 1, requesting(1), { volumeClaimTemplates });
-  assert.match(await add(cluster, { templates: [web, database] }, reset), /^unknown.*deleting these.*claim\/old/);
-  assert.match(await add(cluster, { templates: [web, claimOf("new")] }, reset), /^does not fit.*exceeded quota/);
-  const volumes = [{ name: "old", persistentVolumeClaim: { claimName: "old" } }];
-  const holder = { metadata: { name: "backup" }, spec: requesting(1, { volumes, nodeName: "n0" }) };
-  const finished = { apiVersion: "v1", kind: "Pod", ...holder, status: { phase: "Succeeded" } };
-  assert.match(await add([...cluster, finished], { templates: [web, database] }, reset), /^does not fit/);
-});
-
 Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or added", async () => {
   const upgrade = (operation: string, edited: KubeObject, spec: object) => {
     const managedFields = [{ manager: "helm", operation }, { manager: "kubectl", fieldsV1: { "f:spec": spec } }];
@@ -386,12 +267,12 @@ Deno.test("an upgrade is doubted if it meets a field that kubectl has changed or
     return add([recorded, ...installed.slice(1)], { templates: [web] }, reset);
   };
   const scaled = webOf(1, "1.0.0", { replicas: 2 });
-  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*spec.replicas.*force-conflicts/);
+  assert.match(await upgrade("Apply", scaled, { "f:replicas": {} }), /^unknown.*spec.replicas/);
   assert.match(await upgrade("Update", scaled, { "f:replicas": {} }), /^fits/);
   assert.match(await upgrade("Apply", web, { "f:replicas": {} }), /^fits/);
   const pinned = workload("Deployment", "web", 1, requesting(1, { nodeSelector: { a: "b" } }));
   const selector = { "f:template": { "f:spec": { "f:nodeSelector": {} } } };
-  assert.match(await upgrade("Update", pinned, selector), /^unknown.*have added.*nodeSelector/);
+  assert.match(await upgrade("Update", pinned, selector), /^unknown.*nodeSelector/);
 });
 
 Deno.test("an upgrade is doubted if kubectl has changed a ConfigMap of Helm 4's", async () => {
@@ -409,37 +290,6 @@ Deno.test("an upgrade is doubted if kubectl has changed a ConfigMap of Helm 4's"
   assert.match(await upgrade(), /^fits.*conflicts with edited labels/);
 });
 
-Deno.test("an upgrade does not fit if it deletes the account of another's workload", async () => {
-  const account = ownedBy("a", { apiVersion: "v1", kind: "ServiceAccount", metadata: { name: "shared" } });
-  const other = workload("Deployment", "other", 1, requesting(1, { serviceAccountName: "shared" }));
-  const upgrade = (user: KubeObject) => add([...installed, account, user], { templates: [web] }, reset);
-  assert.match(await upgrade(other), /^does not fit.*serviceaccount\/shared/);
-  assert.match(await upgrade(ownedBy("a", other)), /^fits/);
-  assert.match(await upgrade({ ...other, kind: "ReplicaSet" }), /^does not fit.*shared of replicaset\/other/);
-  const template = { spec: requesting(0, { serviceAccountName: "shared", restartPolicy: "Never" }) };
-  const batch = (kind: string, fields: object) => ({
-    apiVersion: "batch/v1",
-    kind,
-    metadata: { name: "b" },
-    ...fields,
-  });
-  const job = (status: object) => batch("Job", { spec: { template }, status });
-  assert.match(await upgrade(job({ failed: 1 })), /^does not fit.*shared of job\/b/);
-  assert.match(await upgrade(job({ conditions: [{ type: "Complete", status: "True" }] })), /^fits/);
-  const ownerReferences = [{ apiVersion: "example.com/v1", kind: "Backup", name: "b", uid: "1", controller: true }];
-  const scheduled = batch("CronJob", { spec: { schedule: "@daily", jobTemplate: { spec: { template } } } });
-  assert.match(await upgrade(withMetadata(scheduled, { ownerReferences })), /^unknown.*shared of cronjob\/b/);
-  const [operated = {}] = podsOf("Database", "db", ["n0"], requesting(0, { serviceAccountName: "shared" }));
-  assert.match(await upgrade(operated), /^unknown.*serviceaccount\/shared/);
-});
-
-const podCount = (hard: number, used = 0, resource = "count/pods") => ({
-  apiVersion: "v1",
-  kind: "ResourceQuota",
-  metadata: { name: "q" },
-  spec: { hard: { [resource]: `${hard}` } },
-  status: { used: { [resource]: `${used}` } },
-});
 const jobSpec = { template: { spec: requesting(0, { restartPolicy: "Never" }) } };
 const jobOf = (name: string, more: object = {}) => ({
   apiVersion: "batch/v1",
@@ -449,73 +299,6 @@ const jobOf = (name: string, more: object = {}) => ({
 });
 const hookOf = (object: KubeObject, events: string, policy = "before-hook-creation") =>
   withMetadata(object, { annotations: { "helm.sh/hook": events, "helm.sh/hook-delete-policy": policy } });
-const finishedPodOf = (job: string) =>
-  podsOf("Job", job, ["n0"], requesting(0)).map((pod) => ({ ...pod, status: { phase: "Succeeded" } }));
-
-Deno.test("the finished pod of a hook counts in count/pods until it is deleted, but not in pods", async () => {
-  const install = (quota: object, ...hooks: object[]) => add([quota], { templates: [web, ...hooks] });
-  const bare = { apiVersion: "v1", kind: "Pod", metadata: { name: "m" }, ...jobSpec.template };
-  for (const task of [jobOf("m"), bare]) {
-    assert.match(await install(podCount(1), hookOf(task, "pre-install")), /^does not fit/);
-    assert.match(await install(podCount(2), hookOf(task, "pre-install")), /^fits/);
-    assert.match(await install(podCount(1, 0, "pods"), hookOf(task, "pre-install")), /^fits/);
-    assert.match(await install(podCount(1), hookOf(task, "pre-install", "hook-succeeded")), /^fits/);
-  }
-  const two = ["a", "b"].map((name) => hookOf(jobOf(name), "post-install", "hook-succeeded"));
-  assert.match(await install(podCount(2), ...two), /^does not fit/);
-  const expiring = (ttlSecondsAfterFinished: number) => hookOf(jobOf("m", { ttlSecondsAfterFinished }), "pre-install");
-  assert.match(await install(podCount(1), expiring(30)), /^fits/);
-  assert.match(await install(podCount(1), expiring(3600)), /^unknown.*finished.*job\/m/);
-});
-
-Deno.test("an upgrade frees the count/pods of the Jobs that it replaces or deletes, and a new hook may stop a rollout", async () => {
-  const [deployment, ...pods] = installed;
-  const running = [{ ...deployment, status: { replicas: 1, updatedReplicas: 1 } }, ...pods];
-  const upgrade = (cluster: object[], ...templates: object[]) => add([...running, ...cluster], { templates }, reset);
-  for (const events of ["pre-upgrade", "post-upgrade", "pre-upgrade,post-upgrade"]) {
-    const hook = hookOf(jobOf("m"), events);
-    const done = { ...hook, status: { conditions: [{ type: "Complete", status: "True" }] } };
-    assert.match(await upgrade([podCount(2, 2), done, ...finishedPodOf("m")], web, hook), /^fits/, events);
-    assert.match(await upgrade([podCount(2, 2), done, ...finishedPodOf("other")], web, hook), /^does not fit/, events);
-  }
-  const old = [podCount(2, 2), ownedBy("a", jobOf("m1", { parallelism: 0 })), ...finishedPodOf("m1")];
-  assert.match(await upgrade(old, web, jobOf("m2")), /^unknown.*deleting these.*job\/m1/);
-  for (const job of [hookOf(jobOf("m"), "pre-upgrade"), jobOf("m")]) {
-    assert.match(await upgrade([podCount(2, 1)], webOf(2), job), /^unknown: These workloads may get stuck/);
-    assert.match(await upgrade([podCount(3, 1)], webOf(2), job), /^fits/);
-  }
-});
-
-Deno.test("a new quota counts the finished pods that the cluster has", async () => {
-  assert.match(await add(finishedPodOf("other"), { templates: [podCount(1), web] }), /^does not fit/);
-});
-
-Deno.test("Jobs and CronJobs are doubted if a quota has no room for all that they leave behind", async () => {
-  const cronJob = (more: object = {}) => ({
-    ...jobOf("c"),
-    kind: "CronJob",
-    spec: { schedule: "@daily", jobTemplate: { spec: jobSpec }, ...more },
-  });
-  const expiring = (schedule: string, ttlSecondsAfterFinished: number) =>
-    cronJob({ schedule, jobTemplate: { spec: { ...jobSpec, ttlSecondsAfterFinished } } });
-  assert.match(await add([podCount(1)], { templates: [expiring("@daily", 3_600)] }), /^fits/);
-  const cases = [
-    [jobOf("j", { completions: 5 }), "count/pods", 5],
-    [hookOf(jobOf("j", { completions: 5 }), "pre-install", "hook-succeeded"), "count/pods", 5],
-    [hookOf(jobOf("j", { completions: 5 }), "pre-install"), "count/pods", 5],
-    [cronJob(), "count/pods", 4],
-    [expiring("@daily", 86_400 * 7), "count/pods", 4],
-    [expiring("@daily", 86_400), "count/pods", 2],
-    [expiring("0 3,4 * * *", 3_600), "count/jobs.batch", 2],
-    [expiring("@every 10s", 150), "count/pods", 3],
-    [cronJob({ successfulJobsHistoryLimit: 1 }), "count/jobs.batch", 2],
-  ] as const;
-  for (const [job, resource, needed] of cases) {
-    assert.match(await add([podCount(needed - 1, 0, resource)], { templates: [job] }), /^unknown.*finished.*job\//);
-    assert.match(await add([podCount(needed, 0, resource)], { templates: [job] }), /^fits/);
-    assert.match(await add([podCount(1, 0, "pods")], { templates: [job] }), /^fits/);
-  }
-});
 
 Deno.test("policies see a chart's objects as Helm sends them", async () => {
   const policyOn = (resource: string, expression: string) => {

@@ -63,5 +63,5 @@ export function versionRemarks(
     // A control plane that has stored the same difference is newer than its kubelets, or has the gate enabled.
     return reason === undefined || before && differenceIn(before) === reason ? [] : { object: nameOf(each), reason };
   });
-  return remarkOn("unknown", "version-differs", mentions);
+  return remarkOn("version-differs", mentions);
 }

@@ -8,7 +8,8 @@ import { contentsOf } from "../contents.ts";
 import { stepsOf } from "../helm/hooks.ts";
 import { asHook } from "../helm/testing.ts";
 import { ClusterApi } from "../writes/cluster_api.ts";
-import { type WithSteps, withSteps } from "./hook_stages.ts";
+import type { WithObjects } from "../writes/application.ts";
+import { withSteps } from "./hook_stages.ts";
 
 const metadata = { namespace: "default" };
 const web = workload("Deployment", "web", 1, requesting(1));
@@ -22,7 +23,7 @@ async function install(
   given: readonly KubeObject[],
   isPrepared = false,
   present: readonly KubeObject[] = [],
-): Promise<WithSteps> {
+): Promise<WithObjects> {
   const contents = contentsOf(uncheckedInput([node("n"), ...present]));
   await using api = await ClusterApi.start(defaultFeatures, contents.objects, given);
   const none = {
@@ -35,7 +36,7 @@ async function install(
   return await withSteps(contents, stepsOf(given, false), () => isPrepared, manifests);
 }
 
-function podsAfter({ contents }: WithSteps): string[] {
+function podsAfter({ contents }: WithObjects): string[] {
   return contents.pods.map(({ owner, hook = "main", refusal }) => `${hook} ${owner.name}${refusal ? " refused" : ""}`);
 }
 
@@ -46,35 +47,4 @@ Deno.test("the first hooks meet only those objects of the main step that are pre
   const closed = objectOf("v1", "ResourceQuota", "a", { metadata, spec: { hard: { pods: "0" } } });
   equal(podsAfter(await install([closed, hook], true)), ["pre migrate refused"]);
   equal(podsAfter(await install([closed, hook], false)), ["pre migrate"]);
-  const withoutJobs = objectOf("v1", "ResourceQuota", "a", { metadata, spec: { hard: { "count/jobs.batch": "0" } } });
-  equal((await install([withoutJobs, hook], false)).racingQuotas, []);
-});
-
-Deno.test("a hook that is not deleted leaves a finished pod, and so does a new Job", async () => {
-  const cases: [KubeObject[], number][] = [
-    [[web], 0],
-    [[web, asHook(job("migrate"), "hook-succeeded")], 0],
-    [[web, asHook(job("migrate"))], 1],
-    [[job("fill"), asHook(job("migrate"))], 2],
-  ];
-  for (const [given, count] of cases) {
-    const result = await install(given);
-    equal([result.finished.added.length, result.contents.pods.length], [count, given.length]);
-    const workloads = result.contents.objects.filter(({ kind }) => kind === "Job" || kind === "Deployment");
-    equal(workloads.map(nameOf).sort(), given.map(nameOf).sort());
-  }
-});
-
-Deno.test("a first hook's claim is uncertain if it may use up a volume that the later steps take to be free", async () => {
-  const common = { accessModes: ["ReadWriteOnce"], storageClassName: "own" };
-  const storage = { storage: "1Gi" };
-  const spec = { ...common, resources: { requests: storage } };
-  const claim = asHook(objectOf("v1", "PersistentVolumeClaim", "scratch", { metadata, spec }), "hook-succeeded");
-  const volume = objectOf("v1", "PersistentVolume", "v", {
-    spec: { ...common, capacity: storage, hostPath: { path: "/v" } },
-    status: { phase: "Available" },
-  });
-  const given = [claim, asHook(job("migrate"), "hook-succeeded"), web];
-  equal((await install(given, false, [volume])).uncertainClaims, [nameOf(claim)]);
-  equal((await install(given)).uncertainClaims, []);
 });

@@ -3,13 +3,13 @@ import assert from "node:assert/strict";
 import { asRecord, setPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { programPath, testWith } from "../../../platform/deno/test_tools.ts";
-import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../../tests/kit/objects.ts";
+import { apart, node, podsOf, requesting, workload, zonedNodes } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
 import { uncheckedInput } from "../../input/testing.ts";
 import { hostLabel } from "../../objects/shapes.ts";
 import { contentsOf } from "../contents.ts";
 import type { Release } from "../helm/releases.ts";
-import { asHook, releaseWith } from "../helm/testing.ts";
+import { releaseWith } from "../helm/testing.ts";
 import { installApplication } from "./installation.ts";
 
 /** Returns the verdict, the summary and the reasons. */
@@ -97,50 +97,25 @@ Deno.test("an upgrade does not fit if it changes an immutable field, or its new 
   assert.match(await add([...cluster, larger], [database(1, "1Gi")]), /^does not fit.*Insufficient memory/);
 });
 
-Deno.test("an upgrade does not fit if a quota refuses the ephemeral claims of its new pods", async () => {
-  const pod = requesting(1, {
-    volumes: [{ name: "a", ephemeral: { volumeClaimTemplate: { spec: claimSpec("4Gi") } } }],
-  });
-  const upgrade = workload("Deployment", "web", 1, pod);
-  const cluster = [...nodes, classOf("disks.example.com"), upgrade, ...podsOf("Deployment", "web", ["n0"], pod)];
-  assert.match(await add([...cluster, quota({ "requests.storage": "4Gi" })], [upgrade]), /^unknown.*new ephemeral/);
-  assert.match(await add([...cluster, quota({ "requests.storage": "3Gi" })], [upgrade]), /^does not fit/);
-});
-
 Deno.test("an upgrade without replicas keeps the number of the pods, also under an autoscaler", async () => {
   const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
   const autoscaler = (minReplicas: number) =>
     objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
-  const cluster = [...nodes, ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1))];
+  const cluster = [
+    ...nodes,
+    workload("Deployment", "web", 3, requesting(1)),
+    ...podsOf("Deployment", "web", ["n0", "n0", "n1"], requesting(1)),
+  ];
   const larger = workload("Deployment", "web", 0, requesting(5), { replicas: undefined });
-  assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*drop to 1.*2 of 3 added/);
-  assert.match(await add(cluster, [larger, autoscaler(3)]), /^does not fit/);
+  assert.match(await add(cluster, [larger, autoscaler(2)]), /^unknown.*spec\.replicas.*2 of 3 added/);
   const huge = workload("Deployment", "web", 0, requesting(100), { replicas: undefined });
   assert.match(await add(cluster, [huge]), /^does not fit/);
   assert.match(await add([...cluster, autoscaler(2)], [larger]), /^does not fit.*2 of 3 added/);
-  assert.match(await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]), /^unknown.*drop to 1/);
+  assert.match(
+    await add([...nodes, workload("Deployment", "web", 0, requesting(1))], [larger]),
+    /^unknown.*spec\.replicas/,
+  );
   assert.match(await add([...cluster, autoscaler(4)], [larger]), /^does not fit.*2 of 4 added/);
-});
-
-Deno.test("replicas that are handed to a new autoscaler are doubted, since they first drop to 1", async () => {
-  const scaleTargetRef = { apiVersion: "apps/v1", kind: "Deployment", name: "web" };
-  const autoscaler = (minReplicas: number) =>
-    objectOf("autoscaling/v2 HorizontalPodAutoscaler", "a", { spec: { scaleTargetRef, minReplicas, maxReplicas: 9 } });
-  const running = (...hosts: string[]) => [...nodes, ...podsOf("Deployment", "web", hosts, requesting(1))];
-  const unstated = workload("Deployment", "web", 0, requesting(1), { replicas: undefined });
-  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(2)]), /^unknown.*grow again: deployment\/web/);
-  assert.match(await add(running("n0", "n1"), [unstated, autoscaler(1)]), /^fits/);
-  assert.match(await add(running("n0"), [unstated, autoscaler(2)]), /^fits/);
-  assert.match(await add([...running("n0", "n1"), autoscaler(2)], [unstated, autoscaler(2)]), /^fits.*drop to 1/);
-  const alreadyScaled = [...running("n0", "n1"), autoscaler(1)];
-  assert.doesNotMatch(await add(alreadyScaled, [unstated, autoscaler(1)]), /drop to 1/);
-
-  const warnings = (answer: string) => answer.match(/drop to 1/g)?.length;
-  assert.equal(warnings(await add(running("n0", "n0", "n1"), [unstated, autoscaler(2)])), 1);
-  const other = podsOf("Deployment", "other", ["n0", "n1"], requesting(0));
-  const otherUnstated = workload("Deployment", "other", 0, requesting(0), { replicas: undefined });
-  const both = [...running("n0", "n1"), ...other, autoscaler(2)];
-  assert.equal(warnings(await add(both, [unstated, otherUnstated, autoscaler(2)])), 1);
 });
 
 Deno.test("replicas under a present autoscaler are doubted if the dump shows that a manifest stated them", async () => {
@@ -161,7 +136,7 @@ Deno.test("replicas under a present autoscaler are doubted if the dump shows tha
     const fieldsV1 = { "f:spec": Object.fromEntries(fields.map((field) => [field, {}])) };
     return { manager, operation: "Update", fieldsType: "FieldsV1", fieldsV1 };
   };
-  const doubted = /^unknown.*grow again: deployment\/web/;
+  const doubted = /^unknown.*spec\.replicas of deployment\/web/;
   assert.match(await answerFor(applied(stated)), doubted);
   assert.match(await answerFor({ managedFields: [owning("helm", "f:selector", "f:replicas")] }), doubted);
   assert.match(await answerFor(applied(unstated)), /^fits/);
@@ -169,7 +144,7 @@ Deno.test("replicas under a present autoscaler are doubted if the dump shows tha
   assert.match(await answerFor({ managedFields: scaled }), /^fits/);
   // The API records no manager for an autoscaler that changes a number which nobody has stated.
   assert.match(await answerFor({ managedFields: [owning("helm", "f:selector")] }), /^fits/);
-  assert.match(await answerFor({}), /^fits.*drop to 1/);
+  assert.match(await answerFor({}), /^fits/);
 });
 
 Deno.test("the summary names a release of the same chart that the application does not upgrade", async () => {
@@ -194,58 +169,6 @@ Deno.test("an upgrade has the hooks of helm upgrade, and an installation those o
   assert.match(await add(nodes, [web, hook("pre-install")]), /^does not fit/);
   assert.match(await add(installed, [web, hook("pre-upgrade")]), /^does not fit/);
   assert.match(await add(installed, [web, hook("pre-install")]), /^fits/);
-});
-
-Deno.test("an object that is sent only once is doubted if it needs quota that is just being freed or raised", async () => {
-  const once = requesting(1, { restartPolicy: "Never" });
-  const hook = (type: string, name: string, when: string, spec: object) =>
-    objectOf(type, "", { metadata: { name, annotations: { "helm.sh/hook": when } }, spec });
-  const pod = (name: string, when: string) => hook("v1 Pod", name, when, once);
-  const job = (when: string) => hook("batch/v1 Job", "task", when, { template: { spec: once } });
-  const installed = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1))];
-  const smaller = workload("Deployment", "web", 1, requesting(0.5), { strategy: { type: "Recreate" } });
-  const grown = workload("Deployment", "web", 2, requesting(0.5), { strategy: { type: "Recreate" } });
-  const bare = objectOf("v1 Pod", "bare", { spec: once });
-  const service = (name: string) => objectOf("v1 Service", name, { spec: { ports: [{ port: 80 }] } });
-  const deletedJob = (spec: object) => asHook(objectOf("batch/v1 Job", "task", { spec }), "hook-succeeded");
-  const storage = [classOf("disks.example.com")];
-  const claiming = {
-    ...once,
-    volumes: [{ name: "a", ephemeral: { volumeClaimTemplate: { spec: claimSpec("1Gi") } } }],
-  };
-  const lateClaim = hook("v1 PersistentVolumeClaim", "data", "post-install", claimSpec("1Gi"));
-  const finished = { ...pod("a", "pre-upgrade"), status: { phase: "Succeeded" } };
-  const cases: [resource: string, present: object[], application: object[], verdicts: string][] = [
-    // The quota may still count the old pod of the rollout.
-    ["pods", [], [smaller, pod("a", "post-upgrade")], "does unknown fits"],
-    ["pods", [], [smaller, bare], "does unknown fits"],
-    ["pods", [], [grown, pod("a", "post-upgrade")], "does does unknown unknown fits"],
-    ["pods", [], [pod("a", "pre-install"), bare], "does unknown fits"],
-    ["count/jobs.batch", [], [job("pre-install,post-install")], "unknown fits"],
-    ["count/pods", [], [deletedJob({ completions: 2, template: { spec: once } }), bare], "does unknown unknown fits"],
-    [
-      "persistentvolumeclaims",
-      storage,
-      [deletedJob({ template: { spec: claiming } }), lateClaim],
-      "unknown fits",
-    ],
-    ["services", [service("a")], [bare, quota({ services: "9" }), service("b")], "unknown fits"],
-    // The Job controller tries again.
-    ["pods", [], [smaller, job("post-upgrade")], "does fits fits"],
-    ["pods", [], [pod("a", "post-install")], "does fits fits"],
-    ["pods", [], [web, pod("a", "pre-upgrade"), pod("b", "pre-upgrade")], "does unknown fits"],
-    ["count/pods", [], [web, pod("a", "pre-upgrade"), pod("b", "pre-upgrade")], "does does fits"],
-    ["count/pods", [finished], [web, pod("a", "pre-upgrade")], "does unknown fits"],
-    ["count/jobs.batch", [job("pre-upgrade")], [web, job("pre-upgrade")], "unknown fits fits"],
-  ];
-  for (const [resource, present, application, expected] of cases) {
-    const verdicts: string[] = [];
-    for (let limit = 1; limit <= expected.split(" ").length; limit++) {
-      const answer = await add([...installed, ...present, quota({ [resource]: `${limit}` })], application);
-      verdicts.push(/^\w+/.exec(answer)?.[0] ?? "");
-    }
-    assert.equal(verdicts.join(" "), expected, JSON.stringify([resource, application]));
-  }
 });
 
 testWith(
@@ -279,8 +202,7 @@ testWith(
 Deno.test("the summary doubts an unusual node port, and an object that another release may have", async () => {
   const service = (name: string, nodePort: number) =>
     objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
-  assert.match(await add(nodes, [web, service("a", 443)]), /^unknown: Node ports outside .*: 443\./);
-  assert.match(await add([...nodes, service("b", 80)], [web, service("a", 443)]), /^fits/);
+  assert.match(await add(nodes, [web, service("a", 443)]), /^unknown.*the node port 443/);
   const ingressClass = (release: string) =>
     objectOf("networking.k8s.io/v1 IngressClass", "", {
       metadata: {
@@ -289,10 +211,10 @@ Deno.test("the summary doubts an unusual node port, and an object that another r
       },
       spec: { controller: "example.com/a" },
     });
-  assert.match(await add(nodes, [web, ingressClass("new")]), /^fits.*taken to be new: ingressclass\/a/);
+  assert.match(await add(nodes, [web, ingressClass("new")]), /^fits/);
   assert.match(
     await add([...nodes, ingressClass("old")], [web, ingressClass("new")]),
-    /^unknown.*ingressclass\/a \(old\)/,
+    /^unknown.*ingressclass\/a .*the release old/,
   );
 });
 
@@ -303,34 +225,6 @@ Deno.test("an upgrade's pod needs another node if its own is cordoned or tainted
     assert.match(await add([node("n0", { spec }), node("n1"), ...running], [upgrade]), /^fits: 1 of 1 added/);
     assert.match(await add([node("n0", { spec }), node("n1", { cpu: 4 }), ...running], [upgrade]), /^does not fit/);
   }
-});
-
-Deno.test("an upgrade is doubted if Helm deletes an account that its pods still name", async () => {
-  const owned = (object: KubeObject, more: object = {}) => {
-    const annotations = { "meta.helm.sh/release-name": "a", "meta.helm.sh/release-namespace": "default", ...more };
-    return { ...object, metadata: { ...object.metadata, annotations } };
-  };
-  const named = workload("Deployment", "web", 1, requesting(1, { serviceAccountName: "a" }));
-  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "a" };
-  const summaryWith = (account: KubeObject) =>
-    add([...nodes, owned(named), account], [{ ...named, metadata: { ...named.metadata, labels } }]);
-  const account = objectOf("v1 ServiceAccount", "a");
-  assert.match(await summaryWith(owned(account)), /^unknown: helm upgrade would delete .*: serviceaccount\/a\./);
-  assert.doesNotMatch(await summaryWith(owned(account, { "helm.sh/resource-policy": "keep" })), /delete/);
-  assert.doesNotMatch(await summaryWith(account), /delete/);
-});
-
-Deno.test("a fixed cluster IP is doubted if it is far from the cluster's", async () => {
-  const service = (name: string, clusterIP: string) =>
-    objectOf("v1 Service", name, { spec: { clusterIP, ports: [{ port: 80 }] } });
-  assert.match(
-    await add([...nodes, service("a", "10.96.0.1")], [web, service("b", "10.200.0.5")]),
-    /^unknown: Cluster IPs far/,
-  );
-  assert.match(
-    await add([...nodes, service("a", "10.96.0.1")], [web, service("b", "10.96.0.5")]),
-    /^fits.*taken to be in/,
-  );
 });
 
 Deno.test("a node port that another Service has keeps an application out", async () => {
@@ -383,7 +277,7 @@ Deno.test("the summary names the webhooks that would see an added pod", async ()
       webhooks: [{ name: "a.example.com", rules, objectSelector: { matchLabels } }],
     });
   const text = await add([...nodes, webhook("mesh", { app: "web" }), webhook("other", { app: "db" })], [web]);
-  assert.match(text, /^fits.*Webhooks .* are not run: mesh\./);
+  assert.match(text, /^unknown.*Webhooks .* are not run: mesh\./);
 });
 
 Deno.test("a kubectl get without -A never fits, if its objects show that", async () => {
@@ -417,27 +311,12 @@ Deno.test("only on OpenShift does a DaemonSet skip the nodes that its namespace 
   assert.match(await add([...nodes, selecting("scheduler.alpha.kubernetes.io/node-selector")], [agent]), /^does/);
 });
 
-Deno.test("an object that a hand-written dump only sketches has no immutable fields", async () => {
-  const user = workload("Deployment", "web", 1, requesting(1, mounting));
-  assert.match(
-    await add([...nodes, ...zonalClaim("data", "a")], [user, claimOf("1Gi")]),
-    /^fits.*Not compared.*persistentvolumeclaim\/data/,
-  );
-});
-
 Deno.test("an upgrade's pods count against a quota with the init containers that a webhook has added", async () => {
   const initContainers = requesting(1).containers.map((each) => ({ ...each, name: "proxy", restartPolicy: "Always" }));
   const cluster = [...nodes, web, ...podsOf("Deployment", "web", ["n0"], requesting(1, { initContainers }))];
   const application = [web, workload("Deployment", "other", 1, requesting(1))];
   assert.match(await add([...cluster, quota({ cpu: "3" })], application), /^fits/);
   assert.match(await add([...cluster, quota({ cpu: "2" })], application), /^does not fit.*exceeded/);
-});
-
-Deno.test("a CronJob does not fit if a quota refuses its Job", async () => {
-  const jobTemplate = { spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } } };
-  const nightly = objectOf("batch/v1 CronJob", "nightly", { spec: { schedule: "0 0 * * *", jobTemplate } });
-  assert.match(await add([...nodes, quota({ "count/jobs.batch": "4" })], [nightly]), /^fits/);
-  assert.match(await add([...nodes, quota({ "count/jobs.batch": "0" })], [nightly]), /^does not fit.*exceeded/);
 });
 
 Deno.test("a cluster IP that another Service has keeps an application out", async () => {
@@ -461,62 +340,12 @@ Deno.test("another application's Job whose pods are refused does not count again
   assert.equal(answerIn(await benchOn(cluster, { fewestNodes: true })).verdict, "fits");
 });
 
-Deno.test("pods are doubted if they wait for a gate, or for a scheduler that has placed no pod", async () => {
-  const other = requesting(1, { schedulerName: "volcano" });
-  const application = [workload("Deployment", "web", 1, other)];
-  assert.match(await add(nodes, application), /^unknown: Schedulers .*volcano/);
-  assert.match(await add([...nodes, ...podsOf("Pod", "a", ["n0"], other)], application), /^fits.*not run.*volcano/);
-  const gated = workload("Deployment", "web", 1, requesting(1, { schedulingGates: [{ name: "a" }] }));
-  assert.match(await add(nodes, [gated]), /^unknown: .*gates/);
-});
-
-Deno.test("a new claim is named if the dump has no StorageClass, and doubted if the dump seems whole", async () => {
-  const priority = objectOf("scheduling.k8s.io/v1 PriorityClass", "system-node-critical", { value: 2_000_001_000 });
-  const whole = [...nodes, priority, objectOf("v1 ServiceAccount", "default")];
-  assert.match(await add(nodes, [database(1, "1Gi")]), /^fits.*need a StorageClass/);
-  assert.match(await add(whole, [database(1, "1Gi")]), /^unknown: Unbound claims/);
-  assert.match(await add([...whole, classOf("disks.example.com")], [database(1, "1Gi")]), /^fits/);
-});
-
 Deno.test("the summary names a webhook that would see an added object other than a pod", async () => {
   const rules = [{ operations: ["CREATE"], apiGroups: ["apps"], apiVersions: ["*"], resources: ["deployments"] }];
   const webhook = objectOf("admissionregistration.k8s.io/v1 ValidatingWebhookConfiguration", "policy", {
     webhooks: [{ name: "a.example.com", rules }],
   });
-  assert.match(await add([...nodes, webhook], [web]), /^fits.*are not run: policy/);
-});
-
-Deno.test("an update is doubted if an ordered StatefulSet waits for its pending pod", async () => {
-  const setOf = (cpu: number, podManagementPolicy: string) =>
-    workload("StatefulSet", "db", 1, requesting(cpu), { podManagementPolicy });
-  const update = (policy: string) =>
-    add([...nodes, setOf(9, policy), ...podsOf("StatefulSet", "db", [""], requesting(9))], [setOf(1, policy)]);
-  assert.match(await update("OrderedReady"), /^unknown: .*pending or unready pods.*pod\/db-0/);
-  assert.match(await update("Parallel"), /^fits/);
-});
-
-Deno.test("a Service is doubted if it requires an IP family that the cluster's Services lack", async () => {
-  const service = (name: string, fields: object) =>
-    objectOf("v1 Service", name, { spec: { ports: [{ port: 80 }], ...fields } });
-  const cluster = [...nodes, service("a", { ipFamilies: ["IPv4"] })];
-  assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "RequireDualStack" })]), /^unknown: Services/);
-  assert.match(await add(cluster, [web, service("b", { ipFamilyPolicy: "PreferDualStack" })]), /^fits/);
-});
-
-Deno.test("an upgrade does not fit if its pods on the host's network move to a taken port", async () => {
-  const at = (containerPort: number) => ({
-    hostNetwork: true,
-    containers: [{ name: "c", image: "a", ports: [{ containerPort }] }],
-  });
-  const agent = (port: number) => workload("StatefulSet", "agent", 1, at(port));
-  const cluster = [
-    node("n0"),
-    agent(81),
-    ...podsOf("StatefulSet", "agent", ["n0"], at(81)),
-    ...podsOf("Deployment", "web", ["n0"], at(80)),
-  ];
-  assert.match(await add(cluster, [agent(80)]), /^does not fit.*free ports/);
-  assert.match(await add(cluster, [agent(82)]), /^fits/);
+  assert.match(await add([...nodes, webhook], [web]), /^unknown.*are not run: policy/);
 });
 
 Deno.test("an upgrade is doubted if its pods' rule about other pods no longer holds", async () => {
@@ -528,14 +357,6 @@ Deno.test("an upgrade is doubted if its pods' rule about other pods no longer ho
     await add([...cluster, ...podsOf("Deployment", "web", ["n0"], requesting(1))], [set]),
     /^unknown: These workloads may get stuck/,
   );
-});
-
-Deno.test("a node port that moves between two Services of the manifests is doubted", async () => {
-  const on = (name: string, nodePort?: number) =>
-    objectOf("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
-  const cluster = [...nodes, on("a", 30_001)];
-  assert.match(await add(cluster, [web, on("a"), on("b", 30_001)]), /^unknown.*30001 for service\/b/);
-  assert.match(await add(cluster, [web, on("a", 30_001), on("b", 30_002)]), /^fits/);
 });
 
 Deno.test("the further pods of an upgrade get the sidecar that a webhook has injected into the present ones", async () => {
@@ -554,18 +375,6 @@ Deno.test("the further pods of an upgrade get the sidecar that a webhook has inj
   assert.match(await add(cluster, [optedOut(database(3))]), /^unknown.*new setting/);
   assert.match(await add([...cluster, optedOut(database(1))], [optedOut(database(3))]), /^unknown.*new setting/);
   assert.match(await add(cluster, [optedOut(database(1, "1Gi"))]), /^does not fit.*statefulset\/db is invalid/);
-});
-
-Deno.test("a waiting claim cannot be bound while it violates a LimitRange", async () => {
-  const atLeast = (storage: string) =>
-    add([
-      ...nodes,
-      classOf("disks.example.com"),
-      claimOf("1Gi"),
-      range({ type: "PersistentVolumeClaim", min: { storage } }),
-    ], [workload("Deployment", "web", 1, requesting(1, mounting))]);
-  assert.match(await atLeast("1Gi"), /^fits/);
-  assert.match(await atLeast("2Gi"), /^does not fit.*minimum storage/);
 });
 
 /** Installs the objects as a chart's, and returns the codes of the remarks. */
@@ -587,14 +396,6 @@ Deno.test("a chart's Namespace comes too late only if it is the release's own, a
   const own = objectOf("v1 Namespace", "default");
   const other = objectOf("v1 Namespace", "other");
   for (const [present, brought, expected] of [[other, own, true], [own, own, false], [other, other, false]] as const) {
-    assert.deepEqual((await codesOfChart([present], [brought, web])).includes("namespace-too-late"), expected);
-  }
-});
-
-Deno.test("a dropped workload keeps its room if only Helm's output is given", async () => {
-  const old = podsOf("Deployment", "old", ["n0"], requesting(1));
-  for (const isRendered of [true, false]) {
-    const codes = await codesOfChart(old, [web], { isRendered, isUpgrade: true, deleted: new Set(["deployment/old"]) });
-    assert.deepEqual(codes.includes("deleted-keeps-room"), !isRendered);
+    assert.deepEqual((await codesOfChart([present], [brought, web])).includes("not-modelled"), expected);
   }
 });

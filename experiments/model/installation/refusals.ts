@@ -1,11 +1,5 @@
 /** Turns the API's refusals of manifests into remarks, by how certain it is that a cluster would get those requests. */
-import type { KubeObject } from "../../../api/meta.ts";
-import { nameOf } from "../../objects/objects.ts";
-import { ownerText } from "../../objects/owners.ts";
-import type { ClusterContents } from "../contents.ts";
-import { isHook } from "../helm/hooks.ts";
-import type { Release } from "../helm/releases.ts";
-import { type Mention, type Remark, remarkOn } from "../remark.ts";
+import { type Mention, type Remark, remarkAbout, remarkOn } from "../remark.ts";
 
 export interface Refusals {
   /** The updates that are invalid, and the Services that ask for what another has. */
@@ -22,27 +16,13 @@ export interface Refusals {
 export function refusalRemarks({ conflicts, ofApi, ofQuotas, mayExist, optionalSecret }: Refusals): Remark[] {
   const { secret = [], ifNew = [], certain = [] } = Object.groupBy(
     [...ofApi, ...ofQuotas].map(([object, reason]) => ({ object, reason })),
-    ({ object }) =>
-      object === optionalSecret ? "secret" : ofApi.has(object) && mayExist.has(object) ? "ifNew" : "certain",
+    ({ object }) => object === optionalSecret ? "secret" : mayExist.has(object) ? "ifNew" : "certain",
   );
   // The refusals keep their order, because the first may be the cause of the others.
   const about = [...conflicts, ...certain];
   return [
-    ...about.length === 0 ? [] : [{ code: "refused", verdict: "does not fit", about } as const],
-    ...remarkOn("unknown", "refused-if-new", ifNew),
-    ...remarkOn("unknown", "release-secret-refused", secret),
+    ...about.length === 0 ? [] : [remarkAbout("refused", about)],
+    ...remarkOn("refused-if-new", ifNew),
+    ...remarkOn("release-secret-refused", secret),
   ];
-}
-
-/** In an upgrade, the cluster may have any object of a kind that the input lacks. */
-export function namesThatMayExist(
-  given: readonly KubeObject[],
-  release: Release,
-  cluster: readonly KubeObject[],
-  { pods }: ClusterContents,
-): Set<string> {
-  const owners = new Set(pods.map(({ owner }) => ownerText(owner)));
-  const kinds = new Set(cluster.map(({ kind }) => kind));
-  const isUpgrade = release.isUpgrade || given.some((each) => owners.has(nameOf(each)));
-  return new Set(given.filter((each) => isUpgrade && !kinds.has(each.kind) && !isHook(each)).map(nameOf));
 }

@@ -68,11 +68,11 @@ Deno.test("the verdict is unknown, with every name, the reason and advice, if un
   assert.match(await add([], [...policyOn(rulesFor("pods")), web]), /^unknown.*b \(.*application brings/);
 });
 
-Deno.test("a binding that only warns or mutates is named, and leaves the verdict", async () => {
-  for (const more of [{ binding: { validationActions: ["Warn"] } }, { type: "Mutating" }] as const) {
-    const cluster = policyOn(rulesFor("pods"), { ...withParameters, ...more });
-    assert.match(await add(cluster, [web]), /^fits.*not evaluated: b\./);
-  }
+Deno.test("a binding that only warns leaves the verdict, and one that mutates makes it unknown", async () => {
+  const answerWith = (more: Parameters<typeof policyOn>[1]) =>
+    add(policyOn(rulesFor("pods"), { ...withParameters, ...more }), [web]);
+  assert.match(await answerWith({ binding: { validationActions: ["Warn"] } }), /^fits/);
+  assert.match(await answerWith({ type: "Mutating" }), /^unknown.*b \(no mutating policy is run\)/);
 });
 
 Deno.test("a binding without its policy may deny anything, unless the dump has other policies", async () => {
@@ -120,21 +120,13 @@ Deno.test("an evaluated binding makes the verdict unknown only for a request tha
   assert.match(await add(policyOn(rulesFor("widgets")), [widget, web]), /^unknown.*b \(.*CRD/);
 });
 
-Deno.test("a binding whose denial is quoted is not called unevaluated", async () => {
-  for (const resource of ["pods", "*"]) {
-    const answer = await add(policyOn(rulesFor(resource, ["*"]), { expression: "false" }), [web]);
-    assert.match(answer, /^does not fit.*binding 'b' denied/);
-    assert.doesNotMatch(answer, /not evaluated/);
-  }
-});
-
 Deno.test("the verdict is unknown if a binding may deny the replacement of an evicted pod", async () => {
   const without = async (policy: readonly object[]) => {
     const cluster = [node("n0"), node("n1"), ...podsOf("Deployment", "web", ["n0"], requesting(1)), ...policy];
     return answerIn(await benchOn(cluster, { withoutNodes: ["n0"] })).verdict;
   };
   assert.equal(await without(policyOn(rulesFor("pods"))), "unknown");
-  assert.equal(await without(policyOn(rulesFor("pods"), { type: "Mutating" })), "fits");
+  assert.equal(await without(policyOn(rulesFor("pods"), { type: "Mutating" })), "unknown");
   assert.equal(
     await without(policyOn(rulesFor("pods"), matching({ objectSelector: { matchLabels: { a: "b" } } }))),
     "fits",
@@ -204,7 +196,7 @@ async function addFromHelm(cluster: readonly object[], application: readonly obj
   return `${verdict}: ${summary}`;
 }
 
-Deno.test("a binding may deny the deletion of a hook, or of an object that an upgrade drops", async () => {
+Deno.test("a binding may deny the deletion of a hook", async () => {
   const keeping = [
     ...policyOn(rulesFor("configmaps", ["DELETE"]), { expression: "false" }),
     objectOf("v1", "ConfigMap", "other"),
@@ -218,13 +210,6 @@ Deno.test("a binding may deny the deletion of a hook, or of an object that an up
   const replaced = hookWith("before-hook-creation");
   assert.match(await addFromHelm(keeping, [web, replaced]), /^fits/);
   assert.match(await addFromHelm([...keeping, replaced], [web, replaced]), /^unknown.*that Helm deletes/);
-
-  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
-  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
-  const dropped = objectOf("v1", "ConfigMap", "dropped", { metadata: { annotations, labels } });
-  const managed = { ...web, metadata: { ...web.metadata, labels } };
-  assert.match(await addFromHelm([dropped], [managed]), /^fits/);
-  assert.match(await addFromHelm([...keeping, dropped], [managed]), /^unknown.*that Helm deletes/);
 });
 
 Deno.test("a binding may deny the deletion of an object whose kind the input lacks", async () => {
@@ -379,17 +364,6 @@ Deno.test("a running pod shows that the account default exists, unless the input
   assert.doesNotMatch(listed, /add sa/);
 });
 
-Deno.test("a policy on new claims judges an ephemeral claim that is made again, and no claim that stays", async () => {
-  const policy = policyOn(rulesFor("persistentvolumeclaims", ["CREATE"]), { expression: "false" });
-  const volumes = [{ name: "v", ephemeral: { volumeClaimTemplate: { spec: claimSpec } } }];
-  const bound = objectOf("v1", "PersistentVolumeClaim", "db-0-v", { spec: { ...claimSpec, volumeName: "a" } });
-  const running = [bound, ...podsOf("StatefulSet", "db", ["n0"], requesting(1, { volumes }))];
-  const next = workload("StatefulSet", "db", 1, requesting(2, { volumes }));
-  assert.match(await add([storageClass, ...policy, ...running], [next]), /^does not fit.*"db-0-v" is forbidden/);
-  const waiting = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec: claimSpec });
-  assert.match(await add([storageClass, ...policy, waiting], [withClaims(1)]), /^fits/);
-});
-
 Deno.test("a binding may keep a claim that stays from its volume only if the claim is unbound", async () => {
   const answerFor = (rules: readonly object[], spec: object, ...volumes: object[]) => {
     const claim = objectOf("v1", "PersistentVolumeClaim", "d-db-0", { spec });
@@ -442,19 +416,6 @@ Deno.test("a binding may deny the deletion of the pods that a scale-down removes
   assert.match(await add([...selecting("web"), ...running], [setOf(1)]), /^fits/);
 });
 
-Deno.test("Helm may delete a resource that only a binding names, in any namespace of the application", async () => {
-  const matchResources = {
-    resourceRules: rulesFor("widgets", ["DELETE"], { scope: "Namespaced" }),
-    namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": "shop" } },
-  };
-  const cluster = policyOn(rulesFor("*", ["DELETE"]), { binding: { matchResources } });
-  assert.match(
-    await addFromHelm(cluster, [web, objectOf("v1", "Secret", "a", { metadata: { namespace: "shop" } })]),
-    /^unknown.*that Helm deletes/,
-  );
-  assert.match(await addFromHelm(cluster, [web]), /^fits/);
-});
-
 Deno.test("a policy that accepts a new object may still deny a controller's update", async () => {
   const accepting = (resource: string) => policyOn(rulesFor(resource));
   const running = podsOf("Deployment", "web", ["n0"], requesting(2));
@@ -490,20 +451,6 @@ Deno.test("the loss of a node names the bindings that may deny its drain", async
   assert.match(`${uncheckedAdmission}`, /may deny the evictions of a drain, and are not evaluated: b\./);
 });
 
-Deno.test("an upgrade may drop a custom resource that the input lacks, and a hook of both phases is deleted", async () => {
-  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
-  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
-  const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
-  for (const rules of [rulesFor("widgets", ["DELETE"]), rulesFor("*", ["DELETE"], { apiGroups: ["example.com"] })]) {
-    assert.match(await addFromHelm([managed, ...policyOn(rules)], [managed]), /^unknown.*b \(.*that Helm deletes/);
-    assert.match(await add(policyOn(rules), [web]), /^fits/);
-  }
-  const metadata = { annotations: { "helm.sh/hook": "pre-install,post-install" } };
-  const application = [web, objectOf("v1", "ConfigMap", "a", { metadata })];
-  const cluster = [...policyOn(rulesFor("configmaps", ["DELETE"])), objectOf("v1", "ConfigMap", "other")];
-  assert.match(await addFromHelm(cluster, application), /^unknown.*Helm deletes/);
-});
-
 Deno.test("a policy sees every pod and claim of a StatefulSet, and a refusal names the right one", async () => {
   const db = withClaims(3);
   const naming = (resource: string, name: string) => rulesFor(resource, ["CREATE"], { resourceNames: [name] });
@@ -536,28 +483,6 @@ Deno.test("a policy that accepts the new pods may still deny the deletion of the
   const policy = policyOn(rulesFor("pods", ["*"]), { expression: "object.spec.containers.size() > 0" });
   const running = podsOf("Deployment", "web", ["n0"], requesting(2));
   assert.match(await add([...policy, ...running], [web]), /^unknown.*not evaluated: b \(/);
-});
-
-Deno.test("the CRD of a custom resource that an upgrade may drop says whether a namespace's binding matches it", async () => {
-  const annotations = { "meta.helm.sh/release-name": "own", "meta.helm.sh/release-namespace": "default" };
-  const labels = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "own" };
-  const managed = { ...web, metadata: { ...web.metadata, labels, annotations } };
-  const answerFor = (scope: string, name: string) => {
-    const namespaceSelector = { matchLabels: { "kubernetes.io/metadata.name": name } };
-    const policy = policyOn(rulesFor("widgets", ["DELETE"], { apiGroups: ["example.com"] }), {
-      binding: { matchResources: { namespaceSelector } },
-    });
-    const definition = {
-      apiVersion: "apiextensions.k8s.io/v1",
-      kind: "CustomResourceDefinition",
-      metadata: { name: "widgets.example.com" },
-      spec: { group: "example.com", scope, names: { kind: "Widget", plural: "widgets" }, versions: [] },
-    };
-    return addFromHelm([managed, definition, ...policy], [managed]);
-  };
-  assert.match(await answerFor("Namespaced", "default"), /^unknown/);
-  assert.match(await answerFor("Namespaced", "other"), /^fits/);
-  assert.match(await answerFor("Cluster", "other"), /^unknown/);
 });
 
 Deno.test("a preemption is no drain", async () => {

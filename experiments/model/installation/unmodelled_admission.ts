@@ -1,6 +1,5 @@
 /** Names what a real cluster's admission may do differently. */
 import type {
-  Namespace,
   Pod,
   ValidatingAdmissionPolicy,
   ValidatingAdmissionPolicyBinding,
@@ -8,11 +7,10 @@ import type {
 } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { keyOf } from "../../../client/cache.ts";
-import { nameOf, namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
 import { type Mention, type Remark, remarkOn } from "../remark.ts";
 import { byKey } from "../volumes.ts";
 import type { ClusterApi } from "../writes/cluster_api.ts";
-import { nodeSelectorsOf } from "../writes/namespace_selectors.ts";
 import {
   type ApiRequest,
   type InstalledObjects,
@@ -27,9 +25,7 @@ export const uncheckedAdmissionCodes: ReadonlySet<Remark["code"]> = new Set([
   "webhooks-not-run",
   "policies-absent",
   "policies-may-deny",
-  "policies-not-evaluated",
   "policies-may-deny-replacements",
-  "replacement-policies-not-evaluated",
   "policies-may-deny-evictions",
   "policies-may-deny-others",
 ]);
@@ -57,23 +53,21 @@ interface Binding {
 
 export function admissionRemarks(
   installed: InstalledObjects,
-  api: Pick<ClusterApi, "bindings" | "skippedBindings" | "server">,
+  api: Pick<ClusterApi, "bindings" | "skippedBindings">,
 ): Remark[] {
-  const { all, given } = installed;
-  const newPods = [...installed.newPods.values()].flat();
+  const { all } = installed;
   const cluster = [...installed.present.values()];
   const matcher = new RequestMatcher([...cluster, ...all], ofKind(cluster, "Namespace").length > 0);
   const bindings = bindingsIn(all, cluster, matcher);
   const configurations = ["Mutating", "Validating"]
     .flatMap((type) => ofKind<ValidatingWebhookConfiguration>(all, `${type}WebhookConfiguration`));
   const needed = bindings.length + configurations.length > 0 ? neededRequestsOf(installed) : [];
-  const withPods = [...newPods, ...given.filter((each) => podPartOf(each) !== undefined)];
-  const later = [...new Set(withPods.map(namespaceOf))].flatMap(laterRequestsIn);
 
   /** Returns why the binding has not seen a request that it may match, if there is one. */
   function gapOf({ object, policy, mayMatch }: Binding): string | undefined {
     const matched = needed.filter(mayMatch);
     if (matched.length === 0) return undefined;
+    if (isMutating(object)) return "no mutating policy is run";
     if (!api.bindings.has(object)) return api.skippedBindings.get(object) ?? "the application brings it";
     if (
       [policy?.spec?.matchConstraints, object.spec?.matchResources].some((each) => matcher.readsUnknownLabels(each))
@@ -86,18 +80,14 @@ export function admissionRemarks(
 
   const absent: Mention[] = [];
   const denying: Mention[] = [];
-  const others: Mention[] = [];
   const remaining: Mention[] = [];
   for (const binding of bindings) {
     const reason = gapOf(binding);
-    const hasDenied = api.bindings.has(binding.object) && api.server.deniers.has(keyOf(binding.object));
-    const mention: Mention = { ...mentionOf(binding.object), ...hasDenied && { hasDenied } };
-    if (!binding.canDeny) {
-      const mayMatchLater = !api.bindings.has(binding.object) && later.some(binding.mayMatch);
-      if (reason !== undefined || mayMatchLater) others.push(mention);
-    } else if (reason === undefined) {
+    const mention = mentionOf(binding.object);
+    if (!binding.canDeny && !isMutating(binding.object)) continue;
+    if (reason === undefined) {
       // The list of a cluster's requests is never complete, so no binding that can deny goes without a mention.
-      remaining.push(mention);
+      if (binding.canDeny) remaining.push(mention);
     } else if (binding.policy === undefined) absent.push(mention);
     else denying.push({ ...mention, reason });
   }
@@ -110,20 +100,11 @@ export function admissionRemarks(
     );
   const webhooks = configurations
     .filter(({ webhooks = [] }) => webhooks.some((hook) => writes.some((it) => matcher.matchesWebhook(hook, it))));
-  const namespaces = byKey(ofKind<Namespace>(all, "Namespace"));
-  const selecting = [...new Set(newPods.map(namespaceOf))]
-    .filter((name) => nodeSelectorsOf(namespaces.get(name)).length > 0);
   return [
-    ...remarkOn("unknown", "policies-absent", absent),
-    ...remarkOn("unknown", "policies-may-deny", denying),
-    ...remarkOn("fits", "webhooks-not-run", webhooks.map(mentionOf)),
-    ...remarkOn("fits", "policies-not-evaluated", others),
-    ...remarkOn("fits", "policies-may-deny-others", remaining),
-    ...remarkOn(
-      "fits",
-      "namespace-selector-assumed",
-      selecting.map((name) => mentionOf({ kind: "Namespace", metadata: { name } })),
-    ),
+    ...remarkOn("policies-absent", absent),
+    ...remarkOn("policies-may-deny", denying),
+    ...remarkOn("webhooks-not-run", webhooks.map(mentionOf)),
+    ...remarkOn("policies-may-deny-others", remaining),
   ];
 }
 
@@ -136,15 +117,7 @@ export function bindingsOnReplacements(all: readonly KubeObject[], evicted: read
 }
 
 export function replacementPolicyRemarks(all: readonly KubeObject[], evicted: readonly Pod[]): Remark[] {
-  const bindings = bindingsOnReplacements(all, evicted);
-  return [
-    ...remarkOn(
-      "unknown",
-      "policies-may-deny-replacements",
-      bindings.filter((each) => !isMutating(each)).map(mentionOf),
-    ),
-    ...remarkOn("fits", "replacement-policies-not-evaluated", bindings.filter(isMutating).map(mentionOf)),
-  ];
+  return remarkOn("policies-may-deny-replacements", bindingsOnReplacements(all, evicted).map(mentionOf));
 }
 
 /** The verdict is about the nodes' absence, so a binding that may block their drain leaves it as it is. */
@@ -154,31 +127,7 @@ export function evictionPolicyRemarks(all: readonly KubeObject[], evicted: reado
   const mentions = [...names].map((name) =>
     mentionOf({ kind: "ValidatingAdmissionPolicyBinding", metadata: { name } })
   );
-  return remarkOn("fits", "policies-may-deny-evictions", mentions);
-}
-
-/** These remarks quote the API's refusal of a manifest. */
-const refusalCodes: ReadonlySet<Remark["code"]> = new Set([
-  "refused",
-  "refused-if-new",
-  "custom-refused",
-  "custom-perhaps-refused",
-]);
-
-/** Takes the bindings that have denied a request off the lists of unevaluated ones, if the answer reports a refusal. */
-export function withoutDeniers(remarks: readonly Remark[], hasRefusedPod: boolean): readonly Remark[] {
-  if (!hasRefusedPod && !remarks.some(({ code, verdict }) => verdict !== "fits" && refusalCodes.has(code))) {
-    return remarks;
-  }
-  const deniers = new Set(
-    remarks.flatMap(({ about }) => about).flatMap(({ object, hasDenied }) => hasDenied ? object : []),
-  );
-  const isDenier = ({ object }: Mention) => deniers.has(object);
-  return remarks.flatMap((remark) => {
-    if (!remark.about.some(isDenier)) return remark;
-    const about = remark.about.filter((each) => !isDenier(each));
-    return about.length === 0 ? [] : { ...remark, about };
-  });
+  return remarkOn("policies-may-deny-evictions", mentions);
 }
 
 /** The apiserver ignores a binding without a policy, and a cluster's other policies show that this one is absent. */

@@ -1,8 +1,7 @@
 import { deepStrictEqual as equal } from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { objectOf, podsOf, requesting } from "../../../tests/kit/objects.ts";
-import { remarkOn } from "../remark.ts";
-import { evictionPolicyRemarks, replacementPolicyRemarks, withoutDeniers } from "./unmodelled_admission.ts";
+import { evictionPolicyRemarks, replacementPolicyRemarks } from "./unmodelled_admission.ts";
 
 const apiVersion = "admissionregistration.k8s.io/v1";
 
@@ -29,7 +28,7 @@ Deno.test("a binding is named for the replacement or the eviction of a pod only 
     [[binding(), policy("secrets")], []],
     [[binding(), policy("pods", "other")], []],
     [[binding({ validationActions: ["Warn"] })], []],
-    [[binding({ validationActions: [] }, "Mutating")], ["replacement-policies-not-evaluated"]],
+    [[binding({ validationActions: [] }, "Mutating")], [replacements]],
     [[ofTeam], [replacements, evictions]],
     [[ofTeam, objectOf("v1", "Namespace", "default")], []],
   ];
@@ -38,17 +37,4 @@ Deno.test("a binding is named for the replacement or the eviction of a pod only 
     equal(remarks.map(({ code }) => code), expected, `case ${i}`);
     equal([replacementPolicyRemarks(all, []), evictionPolicyRemarks(all, [])], [[], []]);
   }
-});
-
-Deno.test("a binding that has denied a request is no longer listed as unevaluated", () => {
-  const mention = (item: string, kind = "validatingadmissionpolicybinding") => ({ object: `${kind}/${item}`, item });
-  const remarks = (...mentions: ReturnType<typeof mention>[]) => remarkOn("unknown", "policies-may-deny", mentions);
-  const denier = { ...mention("a"), hasDenied: true };
-  const others = [mention("b"), mention("a", "validatingwebhookconfiguration")];
-  equal(withoutDeniers(remarks(denier, ...others), true), remarks(...others));
-  equal(withoutDeniers(remarks(...others), true), remarks(...others));
-  equal(withoutDeniers([...remarks(denier), ...remarks(mention("a"))], true), []);
-  const refused = remarkOn("unknown", "refused-if-new", ["secret/a"]);
-  equal(withoutDeniers([...refused, ...remarks(denier)], false), refused);
-  equal(withoutDeniers(remarks(denier), false), remarks(denier));
 });

@@ -69,7 +69,7 @@ export function unreadKindsOf(
   ]);
   // The anti-affinity of a pod that stays keeps other pods away too.
   if (scheduled.length > 0 && contents.pods.some(({ pod }) => selectsNamespaces(pod))) deciding.add("namespaces");
-  // Missing pods and CRDs have remarks of their own.
+  // Missing pods have a sentence of their own, and no custom resource is understood anyway.
   for (const resource of ["pods", "customresourcedefinitions"]) deciding.delete(resource);
   const gaps = contents.gaps.filter(({ resource = "" }) => deciding.has(resource));
   const forbidden = gaps.filter(({ isForbidden }) => isForbidden).map(({ resource }) => resource);
@@ -100,10 +100,9 @@ export function resourcesDecidingOn(
       const volumes = release.isUpgrade ? podPartOf(object)?.pod.spec.volumes : [];
       if (volumes?.some(({ persistentVolumeClaim }) => persistentVolumeClaim)) yield "persistentvolumeclaims";
     }
-    // An update may change an immutable field.
-    if (workloads.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
-    // An edited field may stay, and make the update invalid.
+    // An update may change an immutable or an unlisted field.
     if (isUpdate && hasSpecOfManifest(object)) yield infoOfObject(object)?.resource ?? "";
+    if (workloads.has(nameOf(object))) yield* [infoOfObject(object)?.resource ?? "", "horizontalpodautoscalers"];
     if (object.kind === "PersistentVolumeClaim") yield* ["persistentvolumeclaims", "storageclasses"];
     if (fixedKinds.includes(object.kind ?? "")) yield infoOfObject(object)?.resource ?? "";
   }

@@ -16,9 +16,9 @@ export function unservedRemarks(
   const isRemoved = Number(clusterVersion?.split(".")[1]) >= firstMinorWithoutThem;
   return [
     ...isRemoved
-      ? remarkOn("does not fit", "kind-not-served", removedObjects, { clusterVersion })
-      : remarkOn("fits", "removed-kind-left-out", removedObjects),
-    ...remarkOn("unknown", "unknown-field", unknownFields.map(({ object, field }) => ({ object, item: field }))),
+      ? remarkOn("kind-not-served", removedObjects, { clusterVersion })
+      : remarkOn("not-modelled", removedObjects.map((object) => ({ object, reason: "its kind" }))),
+    ...remarkOn("unknown-field", unknownFields.map(({ object, field }) => ({ object, item: field }))),
   ];
 }
 
@@ -29,5 +29,5 @@ export function disabledFieldRemarks(given: readonly KubeObject[], rules: ApiRul
   const fields = given.flatMap((each) =>
     rules.disabledPaths(each, usual).map((item) => ({ object: nameOf(each), item }))
   );
-  return remarkOn("unknown", "field-disabled", fields);
+  return remarkOn("field-disabled", fields);
 }

@@ -2,7 +2,7 @@
 import { isControlPlane, zoneOf } from "../../objects/nodes.ts";
 import { objectText } from "../../objects/objects.ts";
 import { type ClusterContents, type ClusterPod, isFailing, isNodeUnready } from "../contents.ts";
-import type { Remark } from "../remark.ts";
+import { type Remark, remarkAbout } from "../remark.ts";
 
 /** k3s and RKE run etcd without a pod, on the nodes that have this label. */
 const etcdRole = "node-role.kubernetes.io/etcd";
@@ -40,29 +40,29 @@ export function judgeControlPlane(
   if (removedOf(members) > 0 && 2 * (onLostNodes + failing) >= members.length) {
     const alongWith = failing > 0 ? "unready pods" : onLostNodes > removedOf(members) ? "unready nodes" : null;
     const facts = { how, alongWith, down: onLostNodes + failing, all: members.length } as const;
-    return { code: "etcd-loses-quorum", verdict: "does not fit", about, facts };
+    return remarkAbout("etcd-loses-quorum", about, facts);
   }
   if (removedOf(controlPlanes) > 0 && controlPlanes.every(isDown)) {
-    return { code: "no-control-plane-node", verdict: "does not fit", about };
+    return remarkAbout("no-control-plane-node", about);
   }
   for (const server of servers) {
     const own = pods.filter((each) => componentOf(each) === server && !isOnlyShown(each));
     const isAnyLeft = own.some((each) => !isFailing(each) && !isDown(each.from ?? ""));
     if (isAnyLeft || !own.some(({ from }) => removedNodes.has(from ?? ""))) continue;
-    return { code: "no-ready-component", verdict: "does not fit", about, facts: { component: server } };
+    return remarkAbout("no-ready-component", about, { component: server });
   }
   const lost = controlPlanes.filter(isDown).length;
   if (members.length === 0 && removedOf(controlPlanes) > 0 && 2 * lost >= controlPlanes.length) {
     const alongWith = lost > removedOf(controlPlanes) ? "unready nodes" : null;
     const facts = { how, alongWith, down: lost, all: controlPlanes.length } as const;
-    return { code: "etcd-may-lose-quorum", verdict: "unknown", about, facts };
+    return remarkAbout("etcd-may-lose-quorum", about, facts);
   }
   if (removedOf(shownOn) === 0) return null;
   const zonesLeft = new Set(nodes.filter(({ metadata }) => !removedNodes.has(metadata?.name ?? "")).map(zoneOf));
   // Sauropod's control planes are dealt to the zones as its workers are, so they can go with a whole zone.
   return losesQuorum(shownOn) && nodes.some((node) => !zonesLeft.has(zoneOf(node)))
-    ? { code: "store-may-lose-quorum", verdict: "unknown", about }
-    : { code: "store-only-mirrored", verdict: "fits", about };
+    ? remarkAbout("store-may-lose-quorum", about)
+    : remarkAbout("store-only-mirrored", about);
 }
 
 /** Returns the nodes that have a role in the control plane or a static pod of it, and those pods. */

@@ -1,88 +1,67 @@
-/** Tells what the workloads outside an application that are about to gain or lose pods mean for it. */
-import type { Pod } from "../../../api/gen/types.ts";
-import type { Features } from "../../../api/versions/mod.ts";
-import { nameOf, namespaceOf, ofKind } from "../../objects/objects.ts";
+/** Finds the workloads outside an application whose missing pods may start at any time, which no simulation places. */
+import type { Job } from "../../../api/gen/types.ts";
+import { getPath } from "../../../api/json_value.ts";
+import type { KubeObject } from "../../../api/meta.ts";
+import { nameOf, namespaceOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
-import { hasUnfinishedRollout } from "../../objects/workloads.ts";
+import { hasUnfinishedRollout, replicasOf } from "../../objects/workloads.ts";
 import type { ClusterContents, ClusterPod } from "../contents.ts";
-import * as limits from "../limits.ts";
-import { admissionTestOf, missingPodsIn } from "../missing_pods.ts";
-import { type Remark, remarkOn } from "../remark.ts";
-import type { RolloutPlan } from "./rollouts.ts";
+import { namesUsedBy } from "../helm/prerequisites.ts";
 
-interface Application {
+interface Change {
   readonly contents: ClusterContents;
-  readonly added: ReadonlySet<ClusterPod>;
-  /** The names of its objects. */
+  /** The names of the application's objects. */
   readonly applied: ReadonlySet<string>;
-  readonly rollouts: RolloutPlan;
-  readonly removedNodes: ReadonlySet<string>;
-}
-
-export interface Neighbours {
-  /** The missing pods of the other workloads in the namespaces where the application changes pods, by workload. */
-  readonly lacking: ReadonlyMap<string, readonly Pod[]>;
-  /**
-   * The names of the other workloads whose effect no bound covers. Under a quota, their pods and claims may take what
-   * the application needs or frees, and a dump does not show when their controllers will try again.
-   */
-  readonly unpredictable: readonly string[];
-  /** The names of the remaining workloads that lack pods, which are taken never to start. */
-  readonly ignored: readonly string[];
 }
 
 /**
- * Returns the other workloads whose missing pods may start beside the application's, or beside evicted ones.
- * @param unblocked the pending pods that find a node only because of the question. A StatefulSet or a rollout waits for
- *   such a pod before it creates the next.
+ * Returns the names of those that the question may let go on: they share a namespace with the application, need one of
+ * its objects, or wait for a pod that now gets a node. The missing pods of all others are taken never to start.
+ * @param unblocked the pending pods that find a node only because of the question
  */
-export function neighboursOf(
-  { contents, rollouts, added, applied, removedNodes }: Application,
-  unblocked: readonly ClusterPod[],
-  features: Features,
-): Neighbours {
-  const changed = [...added, ...contents.replaced];
-  const released = new Set([...changed.map(({ owner }) => ownerText(owner)), ...rollouts.workloads.keys()]);
+export function neighboursThatMayStart({ contents, applied }: Change, unblocked: readonly ClusterPod[]): string[] {
   const resuming = new Set(unblocked.map(({ owner }) => ownerText(owner)));
-  const byWorkload = released.size + resuming.size === 0
-    ? []
-    : [...missingPodsIn(contents, released, features)].filter(([name]) => released.size > 0 || resuming.has(name));
-  if (byWorkload.length === 0) return { lacking: new Map(), unpredictable: [], ignored: [] };
-  const near = new Set([...changed.map(({ pod }) => pod), ...rollouts.workloads.values()].map(namespaceOf));
-  const limited = new Set(ofKind(contents.objects, "ResourceQuota").map(namespaceOf));
-  const mayAdmit = admissionTestOf(contents, rollouts.earlier, applied);
-  // The bound for nodes does not know the removed nodes, the unblocked pods or the missing pods beyond the limit.
-  const isBeyondBound = (pod: Pod, count: number) =>
-    limited.has(namespaceOf(pod)) || removedNodes.size + unblocked.length > 0 || count >= limits.maxRolloutReplicas;
-  const lacking = new Map(byWorkload.filter(([, [pod = {}]]) => near.has(namespaceOf(pod))));
-  const { unpredictable = [], others = [] } = Object.groupBy(
-    byWorkload,
-    ([name, { 0: pod = {}, length }]) =>
-      resuming.has(name) || mayAdmit(pod) || lacking.has(name) && isBeyondBound(pod, length)
-        ? "unpredictable"
-        : "others",
+  const own = [...contents.objects, ...contents.pods.map(({ pod }) => pod)].filter((each) => applied.has(nameOf(each)));
+  const namespaces = new Set(own.flatMap(({ metadata }) => metadata?.namespace ?? []));
+  const lasting = Map.groupBy(
+    contents.pods.filter(({ pod }) => pod.metadata?.deletionTimestamp === undefined),
+    ({ owner }) => ownerText(owner),
   );
-  return {
-    lacking,
-    unpredictable: unpredictable.map(([name]) => name),
-    ignored: others.map(([name]) => name).filter((name) => !lacking.has(name)),
-  };
+  const replaced = new Set(contents.replaced.map(({ owner }) => ownerText(owner)));
+  const pending = new Set(
+    contents.pods.filter(({ from, isNew }) => from === null && !isNew).map(({ owner }) => ownerText(owner)),
+  );
+  const staysHeld = (workload: KubeObject) =>
+    pending.has(nameOf(workload)) && getPath(workload, "spec", "podManagementPolicy") === "OrderedReady";
+  const isAffected = (workload: KubeObject) =>
+    resuming.has(nameOf(workload)) ||
+    !staysHeld(workload) &&
+      (namespaces.has(namespaceOf(workload)) || namesUsedBy(workload).some((name) => applied.has(name)));
+  return contents.objects.filter(keepsCreatingPods)
+    .filter((each) => !applied.has(nameOf(each)) && !replaced.has(nameOf(each)) && isAffected(each))
+    .filter((each) => lacksPods(each, lasting.get(nameOf(each))?.length ?? 0)).map(nameOf);
 }
 
-/** Names the terminating pods and unfinished rollouts, whose room a pod that does not fit now may get later. */
-export function temporaryUseRemarks({ contents, applied }: Pick<Application, "contents" | "applied">): Remark[] {
-  const terminating = contents.pods.filter(({ pod, from }) =>
-    from !== null && pod.metadata?.deletionTimestamp !== undefined
-  );
-  const rolling = contents.objects.filter(hasUnfinishedRollout).map(nameOf).filter((name) => !applied.has(name));
-  return remarkOn("fits", "may-free-room", [...terminating.map(({ pod }) => nameOf(pod)), ...rolling]);
+/** Returns whether an object's controller retries a refused pod. A Deployment stands for its ReplicaSets. */
+function keepsCreatingPods({ kind = "", metadata }: KubeObject): boolean {
+  if (kind === "ReplicaSet") return !metadata?.ownerReferences?.some((owner) => owner.kind === "Deployment");
+  return /^(Deployment|StatefulSet|DaemonSet|Job|ReplicationController)$/.test(kind);
 }
 
-/** Names the workloads that make the answer unknown, those that the bound counts, and those that it leaves out. */
-export function neighbourRemarks({ lacking, unpredictable, ignored }: Neighbours): Remark[] {
-  return [
-    ...remarkOn("unknown", "neighbour-may-start", unpredictable),
-    ...remarkOn("fits", "neighbour-lacks-pods", new Set(lacking.keys()).difference(new Set(unpredictable))),
-    ...remarkOn("fits", "neighbour-taken-not-to-start", ignored),
-  ];
+function lacksPods(workload: KubeObject, present: number): boolean {
+  const counted = (field: string) => Number(getPath(workload, "status", field) ?? 0);
+  const rollsOut = getPath(workload, "spec", "updateStrategy", "type") !== "OnDelete";
+  if (workload.kind === "Deployment" || workload.kind === "StatefulSet") {
+    return present < replicasOf(workload) || rollsOut && hasUnfinishedRollout(workload);
+  }
+  if (workload.kind === "DaemonSet") {
+    // A status without a generation was written by hand, and may just lack the count of updated pods.
+    const updated = rollsOut && counted("observedGeneration") > 0 ? counted("updatedNumberScheduled") : present;
+    return Math.min(present, updated) < counted("desiredNumberScheduled");
+  }
+  // The pods of a Job or a ReplicaSet may be listed under its owner, so its status counts too.
+  if (workload.kind !== "Job") return Math.max(present, counted("replicas")) < replicasOf(workload);
+  // A Job without a number of completions creates no pod after the first success.
+  const completions = (workload as Job).spec?.completions ?? (counted("succeeded") > 0 ? 0 : Infinity);
+  return Math.max(present, counted("active")) < Math.min(replicasOf(workload), completions - counted("succeeded"));
 }

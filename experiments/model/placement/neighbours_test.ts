@@ -51,21 +51,15 @@ for (const namespace of ["default", "team"]) {
   });
 }
 
-const sentencesByNamespace = {
-  default: /may take nodes before yours do: statefulset\/db/,
-  team: /taken never to start: statefulset\/team\/db/,
-};
-
-for (const [namespace, sentence] of Object.entries(sentencesByNamespace)) {
-  Deno.test(`a StatefulSet in ${namespace} whose pod stays pending is named, and takes no room`, async () => {
+for (const namespace of ["default", "team"]) {
+  Deno.test(`a StatefulSet in ${namespace} whose pod stays pending takes no room`, async () => {
     const cluster = [
       node("n0", { cpu: 4 }),
       node("n1", { cpu: 4 }),
       ...withFirstPod(namespace, "db", 2, "", requesting(9)),
     ];
-    const { verdict, summary } = await answerOnAdding(cluster, [workload("Deployment", "web", 2, requesting(1))]);
+    const { verdict } = await answerOnAdding(cluster, [workload("Deployment", "web", 2, requesting(1))]);
     assert.equal(verdict, "fits");
-    assert.match(summary, sentence);
   });
 }
 

@@ -102,8 +102,8 @@ function constraintsKeyOf({ spec }: Readonly<Pod> = {}): string {
 }
 
 /** Whether a workload's pods may come before or between the release's other pods, in an order that is not simulated. */
-function arrivesAtAnyTime({ role, old }: RolloutPods): boolean {
-  return old.length > 0 || role === "neighbour";
+function arrivesAtAnyTime({ old }: RolloutPods): boolean {
+  return old.length > 0;
 }
 
 /** Whether the new pods of the rollouts could together take the room into which a daemon's pod grows. */
@@ -138,7 +138,6 @@ function membersWithoutGap({ members, allowed }: Pool, pools: readonly Pool[], d
   // A pod that replaces none can wait until the old pods are gone.
   const afterwards = loadOf(rivals.map((each) => ({ ...each, old: [] })));
   return members.filter((each) => {
-    if (each.role === "neighbour") return false;
     const rollsOut = each.old.length > 0;
     // The simulation covers a single rollout, and new pods beside which nothing rolls out.
     if (rollsOut ? rivals.length + daemonCount <= 1 : !hasRollout) return false;

@@ -10,7 +10,7 @@ import { type Labels, matchesLabelSelector } from "../../../api/labels.ts";
 import { parseQuantity } from "../../../api/quantity.ts";
 import { localProvisioner, requestedSize, storageClassNameOf, zonalParameter } from "../../../api/volume_binding.ts";
 import { keyOf } from "../../../client/cache.ts";
-import type { PodInfo } from "../../../scheduler/core/node_info.ts";
+import { labelOf, type PodInfo } from "../../../scheduler/core/node_info.ts";
 import { matchVolumes } from "../../../scheduler/core/volumes.ts";
 import { hostProvisioners, sharedProvisioners } from "../../objects/attachment.ts";
 import { migratedDriverOf } from "../../objects/csi_drivers.ts";
@@ -25,15 +25,7 @@ type Claim = Readonly<PersistentVolumeClaim>;
 /** The drivers of clouds' disks, whose file systems only one node mounts. */
 const diskProvisioners = /^(ebs|disk|pd|cinder)\.csi\./;
 
-/** Each doubt about a new volume is a remark with this verdict. */
-const doubts = {
-  "driver-full": "unknown",
-  "capacity-unreported": "unknown",
-  "claim-has-selector": "unknown",
-  "disk-not-shareable": "unknown",
-  "sharing-assumed": "fits",
-  "zone-assumed": "fits",
-} as const;
+type Doubt = "driver-full" | "capacity-unreported" | "claim-has-selector" | "disk-not-shareable" | "zone-assumed";
 
 export class Provisioner {
   readonly #store: StaticListers;
@@ -42,7 +34,7 @@ export class Provisioner {
   readonly #topologyKeysByDriver = new Map<string, readonly string[]>();
   /** The input's volumes, which show what the driver of their class makes. */
   readonly #volumesByClass: ReadonlyMap<string | undefined, readonly PersistentVolume[]>;
-  readonly #doubts: { readonly name: keyof typeof doubts; readonly claim: Mention }[] = [];
+  readonly #doubts: { readonly name: Doubt; readonly claim: Mention; readonly keys: readonly string[] }[] = [];
 
   /** Adapts the store's classes and drivers to what the input shows. */
   constructor(store: StaticListers, listedKinds: ReadonlySet<string>) {
@@ -69,9 +61,17 @@ export class Provisioner {
   }
 
   /** Says what keeps the new volumes from being certain. */
-  get remarks(): Remark[] {
-    return [...Map.groupBy(this.#doubts, ({ name }) => name)]
-      .flatMap(([name, own]) => remarkOn(doubts[name], name, own.map(({ claim }) => claim)));
+  remarksOn(nodes: readonly Readonly<Node>[]): Remark[] {
+    // A driver has no choice of zone if all nodes are in the same one.
+    const haveChoice = (keys: readonly string[]) =>
+      new Set(nodes.map((node) => `${keys.map((key) => labelOf(node, key))}`)).size > 1;
+    const choices = new Map<string, boolean>();
+    const doubts = this.#doubts.filter(({ name, keys }) =>
+      name !== "zone-assumed" || choices.getOrInsertComputed(keys.join(), () => haveChoice(keys))
+    );
+    return [...Map.groupBy(doubts, ({ name }) => name)].flatMap(([name, own]) =>
+      remarkOn(name, own.map(({ claim }) => claim))
+    );
   }
 
   /** Returns a function that forgets the doubts about the volumes that are made from now on. */
@@ -95,19 +95,19 @@ export class Provisioner {
     const needsSharing = isShared(claim) && claim.spec?.volumeMode !== "Block" && provisioner !== localProvisioner &&
       provisioner !== standInClass.provisioner && !sharedProvisioners.test(provisioner) && !siblings.some(isShared);
     const isForOneNode = hostProvisioners.test(provisioner) || diskProvisioners.test(provisioner);
-    const found: Record<keyof typeof doubts, boolean> = {
+    const found: Record<Doubt, boolean> = {
       "driver-full": !this.#takeRoom(claim, storageClass, node),
       "capacity-unreported": this.#unreported.has(provisioner),
       "claim-has-selector": claim.spec?.selector !== undefined && provisioner !== standInClass.provisioner,
       "disk-not-shareable": needsSharing && isForOneNode,
-      "sharing-assumed": needsSharing && !isForOneNode,
       "zone-assumed": keyOf(storageClass) !== originalClassName(storageClass) && keys.length > 0,
     };
     // The cast is safe, because the record has exactly those keys.
-    for (const name of Object.keys(found) as (keyof typeof doubts)[]) {
+    for (const name of Object.keys(found) as Doubt[]) {
       if (found[name]) {
         this.#doubts.push({
           name,
+          keys,
           claim: { object: objectText("persistentvolumeclaim", claim.metadata), item: keyOf(claim) },
         });
       }

@@ -43,7 +43,7 @@ function provisioned({ storageClass, claim, objects = [], listed, sizes = ["1Gi"
   const volume = must(storage.volumes.get(`pv-default.c${sizes.length - 1}`), "the claim has got a new volume");
   return {
     reach: Object.entries(places).find(([, each]) => isAccessibleFromNode(volume, each))?.[0],
-    codes: provisioner.remarks.map(({ code }) => code).join(),
+    codes: provisioner.remarksOn(Object.values(places)).map(({ code }) => code).join(),
     report: storage.capacities.byIndex("class", own.metadata?.name ?? "")[0],
   };
 }
@@ -94,7 +94,7 @@ Deno.test("a Provisioner remarks on each doubt about a new volume, and on nothin
     [{ objects: [csiNode(driver)] }, ""],
     [{ claim: { selector: {} } }, "claim-has-selector"],
     [by(standInClass.provisioner, { selector: {}, ...shared }), ""],
-    [{ claim: shared }, "sharing-assumed"],
+    [{ claim: shared }, ""],
     [{ claim: shared, objects: [sibling(), { ...sibling(shared), metadata: { name: "other" } }] }, ""],
     [by("ebs.csi.aws.com", shared), "disk-not-shareable"],
     [by("rancher.io/local-path", shared), "disk-not-shareable"],

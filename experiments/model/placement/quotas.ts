@@ -1,5 +1,5 @@
 /** Keeps the usage of a cluster's ResourceQuotas while objects are added to it. */
-import type { Pod, ResourceQuota } from "../../../api/gen/types.ts";
+import type { ResourceQuota } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import {
   addQuantities,
@@ -7,10 +7,9 @@ import {
   formatQuantity,
   parseQuantity,
   type Quantity,
-  quantityFromInteger,
   subtractQuantities,
 } from "../../../api/quantity.ts";
-import { addAmounts, type Amounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
+import { addAmounts, matchesQuotaScopes, usageOf } from "../../../api/quota.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import { charged, usageIncrease } from "../../../apiserver/admission/resource_quota.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -27,16 +26,6 @@ export interface QuotaUsers {
   readonly reported: readonly ResourceQuota[];
   /** The pods that such a status counts, and that end. */
   readonly ended: readonly KubeObject[];
-}
-
-/** The finished pods that come and go before some objects are added. They count only in `count/pods`. */
-export interface FinishedPods {
-  readonly deleted: readonly Pod[];
-  readonly added: readonly Pod[];
-}
-
-export function asFinished(pod: Readonly<Pod>): Pod {
-  return { ...pod, status: { phase: "Succeeded" } };
 }
 
 const zero = parseQuantity("0");
@@ -86,11 +75,6 @@ export class Quotas {
     this.#adjust(object, addQuantities);
   }
 
-  countFinished({ deleted, added }: FinishedPods): void {
-    for (const each of deleted) this.release(each);
-    for (const each of added) this.count(each);
-  }
-
   #adjust(object: KubeObject, combine: (used: Quantity, own: Quantity) => Quantity): void {
     const quotas = this.#byNamespace.get(namespaceOf(object))?.map((quota) => {
       const own = usageIn(quota, [object]);
@@ -108,17 +92,6 @@ export class Quotas {
     if (!this.#byNamespace.has(namespaceOf(object)) || !info.namespaced) return undefined;
     const usage = usageOf(info, object, 0);
     const delta = before === undefined ? usage : usageIncrease(usage, usageOf(info, before, 0));
-    return this.#charge(info, object, delta);
-  }
-
-  /** Charges that many objects which count only by their number, and returns whether the quotas have room for them. */
-  reserve(info: ResourceInfo, object: KubeObject, count: number): boolean {
-    if (count <= 0) return true;
-    const delta = new Map(usageOf(info, object, 0).keys().map((name) => [name, quantityFromInteger(count)]));
-    return this.#charge(info, object, delta) === undefined;
-  }
-
-  #charge(info: ResourceInfo, object: KubeObject, delta: Amounts): string | undefined {
     const quotas = this.#byNamespace.get(namespaceOf(object)) ?? [];
     return messageOf(() => {
       this.#byNamespace.set(namespaceOf(object), quotas.map((quota) => charged(quota, info, object, delta) ?? quota));

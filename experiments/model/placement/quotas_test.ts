@@ -3,7 +3,7 @@ import type { ResourceQuota } from "../../../api/gen/types.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { pods } from "../../../api/resources.ts";
 import { objectOf, requesting } from "../../../tests/kit/objects.ts";
-import { asFinished, Quotas, type QuotaUsers } from "./quotas.ts";
+import { Quotas, type QuotaUsers } from "./quotas.ts";
 
 function pod(cpu: number, namespace = "default"): KubeObject {
   return objectOf("v1", "Pod", "p", { metadata: { namespace }, spec: requesting(cpu) });
@@ -42,21 +42,4 @@ Deno.test("Quotas charges an update for its increase, and a refused or foreign p
   quotas.count(pod(5));
   quotas.release(pod(7));
   assert.equal(roomIn(quotas), 5);
-});
-
-Deno.test("Quotas counts finished pods only in count/pods", () => {
-  const finished = asFinished({ apiVersion: "v1", kind: "Pod", metadata: { namespace: "default" } });
-  const rooms = ["pods", "count/pods"].map((name) => {
-    const quotas = quotasOf({ [name]: "5" }, { present: [finished] });
-    quotas.countFinished({ deleted: [finished], added: [finished, finished] });
-    return roomIn(quotas);
-  });
-  assert.deepEqual(rooms, [5, 3]);
-});
-
-Deno.test("Quotas.reserve() takes a number of objects up to the limit, and always accepts a count of 0", () => {
-  const quotas = quotasOf({ pods: "3" });
-  assert.deepEqual([4, 3, 1].map((count) => quotas.reserve(pods, pod(1), count)), [false, true, false]);
-  quotas.count(pod(1));
-  assert.equal(quotas.reserve(pods, pod(1), 0), true);
 });

@@ -4,11 +4,8 @@ import type { Pod } from "../../../api/gen/types.ts";
 /** The pods that a workload has when its rollout begins, and those that it is going to create. */
 export interface RolloutPods {
   readonly name: string;
-  /**
-   * A daemon's pods stay on their nodes, and a task's pods end by themselves, so only the others can fill any gap. A
-   * neighbour is outside the release, and no simulation places its missing pods.
-   */
-  readonly role: "daemon" | "task" | "replicas" | "neighbour";
+  /** A daemon's pods stay on their nodes, and a task's pods end by themselves, so only the others can fill any gap. */
+  readonly role: "daemon" | "task" | "replicas";
   readonly old: readonly Pod[];
   readonly oldNodes: readonly string[];
   readonly next: readonly Pod[];

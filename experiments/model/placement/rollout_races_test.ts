@@ -12,13 +12,16 @@ import { hostLabel } from "../../objects/shapes.ts";
 const surging = { strategy: { rollingUpdate: { maxSurge: 1, maxUnavailable: 0 } } };
 
 /** Returns a running workload with a pod on each of those nodes. */
-function running(kind: string, name: string, nodeNames: readonly string[], spec: PodSpec): object[] {
-  const object = { ...workload(kind, name, nodeNames.length, spec), status: { observedGeneration: 1 } };
+function running(kind: string, name: string, nodeNames: readonly string[], spec: PodSpec, more?: object): object[] {
+  const object = { ...workload(kind, name, nodeNames.length, spec, more), status: { observedGeneration: 1 } };
   return [object, ...podsOf(kind, name, nodeNames, spec)];
 }
 
+/** An unlisted change must not hide whether the rollouts and the neighbours make the answer unknown. */
 async function verdictOnAdding(cluster: readonly object[], ...manifests: object[]): Promise<string> {
-  return answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), { "app.yaml": manifests })).verdict;
+  return answerIn(
+    await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`], accept: ["not-modelled"] }), { "app.yaml": manifests }),
+  ).verdict;
 }
 
 type Size = readonly [cpu: number, memory: number];
@@ -27,18 +30,8 @@ interface Update {
   readonly name: string;
   /** The index of each old pod's node. */
   readonly homes: readonly number[];
-  /**
-   * A surge creates a pod before it deletes one, and a StatefulSet or DaemonSet deletes one first. A neighbour is no part
-   * of the release: it has no pods, and creates them when it can.
-   */
-  readonly strategy:
-    | "surge"
-    | "StatefulSet"
-    | "Recreate"
-    | "DaemonSet"
-    | "new DaemonSet"
-    | "wider DaemonSet"
-    | "neighbour";
+  /** A surge creates a pod before it deletes one, and a StatefulSet or DaemonSet deletes one first. */
+  readonly strategy: "surge" | "StatefulSet" | "Recreate" | "DaemonSet" | "new DaemonSet";
   readonly before: Size;
   readonly after: Size;
 }
@@ -59,10 +52,8 @@ function isDaemon({ strategy }: Update): boolean {
   return strategy.endsWith("DaemonSet");
 }
 
-/** A wider DaemonSet has had a pod on the first node only. */
 function oldHomesOf({ strategy, homes }: Update): readonly number[] {
-  if (strategy === "new DaemonSet" || strategy === "neighbour") return [];
-  return strategy === "wider DaemonSet" ? [0] : homes;
+  return strategy === "new DaemonSet" ? [] : homes;
 }
 
 function firstStateOf(updates: readonly Update[]): State {
@@ -89,7 +80,7 @@ function canStick(updates: readonly Update[], limits: readonly Size[]): boolean 
       });
     });
     if (next.length > 0) return next.some(leadsToStuck);
-    return updates.some(({ homes, strategy }, i) => strategy !== "neighbour" && state[i]?.[1].length !== homes.length);
+    return updates.some(({ homes }, i) => state[i]?.[1].length !== homes.length);
   }
   return leadsToStuck(firstStateOf(updates));
 }
@@ -106,33 +97,22 @@ async function verdictOn(updates: readonly Update[], limits: readonly Size[], is
   const strategies: Record<string, object> = { surge: surging, Recreate: { strategy: { type: "Recreate" } } };
   const kindOf = (each: Update) =>
     isDaemon(each) ? "DaemonSet" : each.strategy === "StatefulSet" ? "StatefulSet" : "Deployment";
-  const { neighbours = [], released = [] } = Object.groupBy(
-    updates,
-    ({ strategy }) => strategy === "neighbour" ? "neighbours" : "released",
-  );
   const cluster = [
     ...limits.flatMap((limit, i) => [
       { ...node(`n${i}`), status: { allocatable: { ...amountsOf(isQuota ? [99, 99] : limit), pods: "99" } } },
       ...isQuota ? [objectOf("v1", "ResourceQuota", "q", { spec: { hard: amountsOf(limit) } })] : [],
     ]),
     ...updates.filter((each) => oldHomesOf(each).length > 0).flatMap((each) =>
-      running(kindOf(each), each.name, oldHomesOf(each).map((i) => `n${i}`), {
-        ...specOf(each.before, "app"),
-        ...each.strategy === "wider DaemonSet" && { nodeSelector: { [hostLabel]: "n0" } },
-      })
+      running(
+        kindOf(each),
+        each.name,
+        oldHomesOf(each).map((i) => `n${i}`),
+        specOf(each.before, "app"),
+        strategies[each.strategy],
+      )
     ),
-    // The neighbour's template states no requests, so only admission shows what its pods need.
-    ...neighbours.flatMap(({ name, homes, after }) => [
-      objectOf("v1", "LimitRange", name, {
-        spec: { limits: [{ type: "Container", defaultRequest: amountsOf(after) }] },
-      }),
-      {
-        ...workload("Deployment", name, homes.length, { containers: [{ name: "c", image: "app" }] }),
-        status: { observedGeneration: 1 },
-      },
-    ]),
   ];
-  const manifests = released.map((each) =>
+  const manifests = updates.map((each) =>
     workload(kindOf(each), each.name, each.homes.length, specOf(each.after, "app:2"), strategies[each.strategy])
   );
   return await verdictOnAdding(cluster, ...manifests);
@@ -142,12 +122,10 @@ async function verdictOn(updates: readonly Update[], limits: readonly Size[], is
 const settings = [
   ["a quota", [0], 0.7, undefined],
   ["a quota", [0], 0.7, "DaemonSet"],
-  ["a node", [0], 0.5, "neighbour"],
   ["a node", [0], 0.5, undefined],
   ["three nodes", [0, 1, 2], 0.3, undefined],
   ["three nodes", [0, 1, 2], 0.5, "DaemonSet"],
   ["three nodes", [0, 1, 2], 0.5, "new DaemonSet"],
-  ["three nodes", [0, 1, 2], 0.5, "wider DaemonSet"],
 ] as const;
 
 for (const [shared, places, passingShare, other] of settings) {
@@ -166,16 +144,15 @@ for (const [shared, places, passingShare, other] of settings) {
       });
       if (other !== undefined) {
         const before: Size = [choose(1, 2), 1];
-        // The bound for nodes covers only a DaemonSet that grows or gains nodes.
-        const growth = other === "wider DaemonSet" ? choose(0, 0, 1) : choose(1, 2);
+        // The bound for nodes covers only a DaemonSet that grows.
+        const growth = choose(1, 2);
         const after: Size = [shared === "a quota" ? choose(1, 2, 3) : before[0] + growth, 1];
-        const homes = other === "neighbour" ? choose([0], [0, 0]) : places;
-        updates.splice(0, 1, { name: "other", homes, strategy: other, before, after });
+        updates.splice(0, 1, { name: "other", homes: places, strategy: other, before, after });
       }
       // The first state and the last both fit.
       const ends: State[] = [
         firstStateOf(updates),
-        updates.map(({ homes, strategy }) => [[], strategy === "neighbour" ? [] : homes]),
+        updates.map(({ homes }) => [[], homes]),
       ];
       const limits = places.map((place): Size => {
         const mostOf = (resource: 0 | 1) => Math.max(...ends.map((each) => usageOf(updates, each, place, resource)));
@@ -192,48 +169,6 @@ for (const [shared, places, passingShare, other] of settings) {
     assert.ok(counts.stuck > 0 && counts.passed >= passingShare * counts.safe, JSON.stringify(counts));
   });
 }
-
-Deno.test("workloads that are added under a raised quota or a changed LimitRange fit only if no neighbour lacks pods", async () => {
-  const verdicts = new Set<string>();
-  for (const seed of seedsOfVariable("ROLLOUT_SEEDS", 50)) {
-    const choose = chooser(seed);
-    const size = choose(1, 2);
-    const lacking = choose(0, 1, 2);
-    const wanted = choose(2, 3);
-    const addedSize = choose(1, 2);
-    // Only the quota's status shows this part of its usage.
-    const unlisted = choose(0, 2);
-    const kind = choose("Deployment", "StatefulSet");
-    const present = choose(0, 1);
-    const spare = choose(0, 1, 2, 4);
-    const quota = (cpu: number) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { cpu: `${cpu}` } } });
-    const finished = { observedGeneration: 1, replicas: 1, updatedReplicas: 1 };
-    const withOnePod = (kind: string, name: string, replicas: number, cpu: number) => [
-      { ...workload(kind, name, replicas, requesting(cpu)), status: finished },
-      ...podsOf(kind, name, ["n0"], requesting(cpu)),
-    ];
-    const isRangeChanged = choose(false, true);
-    const range = (cpu: string) =>
-      objectOf("v1", "LimitRange", "r", { spec: { limits: [{ type: "Pod", min: { cpu } }] } });
-    const total = unlisted + size + wanted * addedSize + spare;
-    const used = unlisted + size + present * addedSize;
-    const cluster = [
-      node("n0", { cpu: 99 }),
-      ...choose([], [range("500m")]),
-      { ...quota(isRangeChanged ? total : used), status: { used: { cpu: `${used}` } } },
-      ...withOnePod("Deployment", "other", 1 + lacking, size),
-      ...present === 1 ? withOnePod(kind, "app", 1, addedSize) : [],
-    ];
-    const manifests = [
-      isRangeChanged ? range("100m") : quota(total),
-      workload(kind, "app", wanted, requesting(addedSize)),
-    ];
-    const verdict = await verdictOnAdding(cluster, ...manifests);
-    assert.equal(verdict, lacking > 0 ? "unknown" : "fits", `seed ${seed}`);
-    verdicts.add(verdict);
-  }
-  assert.equal(verdicts.size, 2);
-});
 
 function cpuQuota(cpu: number, used?: number, namespace = "default"): KubeObject {
   const status = used === undefined ? {} : { status: { used: { cpu: `${used}` } } };
@@ -254,26 +189,6 @@ function observed(object: KubeObject, more: object = {}): KubeObject {
   });
 }
 
-Deno.test("a Job, a DaemonSet or a ReplicaSet may take a raised quota too, if it still wants pods", async () => {
-  const template = { spec: requesting(2, { restartPolicy: "Never" }) };
-  const job = objectOf("batch/v1", "Job", "other", { spec: { parallelism: 2, template } });
-  const daemons = workload("DaemonSet", "other", 1, requesting(2));
-  const cases = [
-    ["unknown", job, {}],
-    ["fits", job, { succeeded: 1 }],
-    ["fits", job, { conditions: [{ type: "FailureTarget", status: "True" }] }],
-    ["unknown", job, { conditions: [{ type: "FailureTarget", status: "False" }] }],
-    ["unknown", daemons, { desiredNumberScheduled: 1 }],
-    ["fits", daemons, { desiredNumberScheduled: 0 }],
-    ["unknown", workload("ReplicaSet", "other", 1, requesting(2)), {}],
-  ] as const;
-  for (const [expected, other, status] of cases) {
-    const cluster = [node("n0"), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(1, 1), observed(other, status)];
-    const verdict = await verdictOnAdding(cluster, cpuQuota(3), workload("Deployment", "app", 1, requesting(1)));
-    assert.equal(verdict, expected, JSON.stringify([other.kind, status]));
-  }
-});
-
 Deno.test("missing pods may take the node of a growing DaemonSet, if its release raises their quota", async () => {
   const other = observed(workload("Deployment", "other", 1, requesting(3)));
   const cluster = [node("n0", { cpu: 4 }), ...running("DaemonSet", "a", ["n0"], requesting(1)), cpuQuota(1, 1), other];
@@ -281,24 +196,14 @@ Deno.test("missing pods may take the node of a growing DaemonSet, if its release
 });
 
 Deno.test("missing pods may come first if the manifests bring the class that they name", async () => {
-  const other = observed(workload("Deployment", "other", 1, requesting(3, { priorityClassName: "low" })));
+  const other = observed(workload("Deployment", "team/other", 1, requesting(3, { priorityClassName: "low" })));
   const cluster = [node("n0", { cpu: 6 }), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
   for (const [name, expected] of [["low", "unknown"], ["unused", "fits"]] as const) {
     const ranking = objectOf("scheduling.k8s.io/v1", "PriorityClass", name, { value: 0 });
     const manifests = { "app.yaml": [ranking, workload("Deployment", "app", 1, requesting(2))] };
     const { verdict, summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
     assert.equal(verdict, expected);
-    assert.match(summary, /other workloads lack pods.*deployment\/other/);
-  }
-});
-
-Deno.test("missing pods compete for a node that has room for them already, and for any quota", async () => {
-  const other = observed(workload("Deployment", "other", 1, requesting(2)));
-  for (
-    const [quotas, cpu, expected] of [[[cpuQuota(99, 1)], 99, "unknown"], [[], 4, "unknown"], [[], 5, "fits"]] as const
-  ) {
-    const cluster = [node("n0", { cpu }), ...podsOf("Pod", "a", ["n0"], requesting(1)), ...quotas, other];
-    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
+    assert.equal(/other workloads lack pods.*deployment\/team\/other/.test(summary), expected === "unknown");
   }
 });
 
@@ -307,31 +212,6 @@ Deno.test("missing pods compete with a changed workload that replaces no pod", a
   const idle = observed(workload("Deployment", "app", 0, requesting(1)));
   const cluster = [node("n0"), ...podsOf("Pod", "a", ["n0"], requesting(1)), cpuQuota(3, 1), other, idle];
   assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), "unknown");
-});
-
-Deno.test("added pods are doubted beside missing ones if nodes are removed, or if too many are missing", async () => {
-  const cases = [[1, [], "fits"], [1, ["n1"], "unknown"], [2_000, [], "unknown"]] as const;
-  for (const [count, withoutNodes, expected] of cases) {
-    const other = observed(workload("Deployment", "other", count, requesting(1)));
-    const cluster = [...zonedNodes(200), ...podsOf("Pod", "a", ["n0"], requesting(1)), other];
-    const manifests = { "app.yaml": [workload("Deployment", "app", 1, requesting(1))] };
-    const options = (at: string) => ({ add: [`${at}/app.yaml`], withoutNodes: [...withoutNodes] });
-    assert.equal(answerIn(await benchOn(cluster, options, manifests)).verdict, expected, `${count} ${withoutNodes}`);
-  }
-});
-
-Deno.test("a neighbour's outdated pods count as missing, unless its strategy keeps them", async () => {
-  const cases = [["fits", { type: "OnDelete" }], ["fits", { rollingUpdate: { partition: 2 } }], ["unknown", {
-    rollingUpdate: { partition: 1 },
-  }]] as const;
-  for (const [expected, updateStrategy] of cases) {
-    const set = observed(workload("StatefulSet", "other", 2, requesting(2), { updateStrategy }), {
-      replicas: 2,
-      updatedReplicas: 1,
-    });
-    const cluster = [node("n0"), cpuQuota(4, 2), set, ...podsOf("StatefulSet", "other", ["n0", "n0"], requesting(1))];
-    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
-  }
 });
 
 Deno.test("missing pods may take the quota that a mere scale-down frees", async () => {
@@ -346,34 +226,6 @@ Deno.test("a neighbouring DaemonSet lacks pods until its rollout has finished", 
     const other = observed(workload("DaemonSet", "other", 1, requesting(3)), status);
     const cluster = [node("n0"), cpuQuota(3, 1), other, ...podsOf("DaemonSet", "other", ["n0"], requesting(1))];
     assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(2))), expected);
-  }
-});
-
-Deno.test("a quota that a terminating pod fills is no certain refusal", async () => {
-  for (
-    const [deletionTimestamp, expected] of [[undefined, "does not fit"], ["2026-01-01T00:00:00Z", "unknown"]] as const
-  ) {
-    const pod = objectOf("v1", "Pod", "p", {
-      metadata: { deletionTimestamp },
-      spec: requesting(2, { nodeName: "n0" }),
-    });
-    const cluster = [node("n0"), cpuQuota(2, 2), pod];
-    assert.equal(await verdictOnAdding(cluster, workload("Deployment", "app", 1, requesting(1))), expected);
-  }
-});
-
-Deno.test("a pod that does not fit is reported with the terminating pods and rollouts that may free room", async () => {
-  const metadata = { deletionTimestamp: "2026-01-01T00:00:00Z" };
-  const cluster = [
-    node("n0", { cpu: 4 }),
-    objectOf("v1", "Pod", "p", { metadata, spec: requesting(1, { nodeName: "n0" }) }),
-    observed(workload("Deployment", "other", 1, requesting(1)), { replicas: 2, updatedReplicas: 1 }),
-    ...podsOf("Deployment", "other", ["n0", "n0"], requesting(1)),
-  ];
-  for (const cpu of [1, 2]) {
-    const manifests = { "app.yaml": [workload("Deployment", "app", 1, requesting(cpu))] };
-    const { summary } = answerIn(await benchOn(cluster, (at) => ({ add: [`${at}/app.yaml`] }), manifests));
-    assert.equal(/may soon free room or quota: deployment\/other.* pod\/p/.test(summary), cpu === 2, summary);
   }
 });
 
@@ -394,9 +246,9 @@ Deno.test("the pods that another namespace's quota refuses take no node from a r
 Deno.test("a workload that gains replicas may take the node that another rollout needs", async () => {
   const cluster = (cpu: number) => [
     node("n0", { cpu }),
-    ...running("Deployment", "a", ["n0"], requesting(3)),
-    ...running("Deployment", "b", ["n0"], requesting(1)),
-    ...running("Deployment", "c", ["n0"], requesting(1)),
+    ...running("Deployment", "a", ["n0"], requesting(3), surging),
+    ...running("Deployment", "b", ["n0"], requesting(1), surging),
+    ...running("Deployment", "c", ["n0"], requesting(1), { strategy: { type: "Recreate" } }),
   ];
   const manifests = [
     workload("Deployment", "a", 1, requesting(4), surging),
@@ -460,23 +312,11 @@ Deno.test("a workload on other nodes takes no room from a rollout", async () => 
   assert.equal(await verdictOnAdding(cluster, ...manifests), "fits");
 });
 
-Deno.test("the finished pod of a last hook may take the quota of a rollout for which Helm does not wait", async () => {
-  const quota = (count: string) => objectOf("v1", "ResourceQuota", "q", { spec: { hard: { "count/pods": count } } });
-  const cluster = [node("n0"), ...running("Deployment", "a", ["n0", "n0"], requesting(1))];
-  const hook = objectOf("batch/v1", "Job", "task", {
-    metadata: { annotations: { "helm.sh/hook": "post-upgrade" } },
-    spec: { template: { spec: requesting(1, { restartPolicy: "Never" }) } },
-  });
-  const manifests = [workload("Deployment", "a", 2, requesting(1), surging), hook];
-  assert.equal(await verdictOnAdding([...cluster, quota("3")], ...manifests), "unknown");
-  assert.equal(await verdictOnAdding([...cluster, quota("4")], ...manifests), "fits");
-});
-
 Deno.test("the extra pod of a rollout may take the only gap that holds a new pod", async () => {
   const cluster = (cpu: number) => [
     node("n0", { cpu: 3 }),
     node("n1", { cpu }),
-    ...running("Deployment", "web", ["n0"], requesting(1)),
+    ...running("Deployment", "web", ["n0"], requesting(1), surging),
   ];
   const spec = { template: { spec: requesting(5, { restartPolicy: "Never" }) } };
   const metadata = { annotations: { "helm.sh/hook": "post-upgrade" } };

@@ -9,7 +9,7 @@ import { keyOf } from "../../../client/cache.ts";
 import { targetNode } from "../../../controllers/core/daemon_pods.ts";
 import { allowsSurge } from "../../../controllers/core/daemon_rolling.ts";
 import { rolloutLimitsOf } from "../../../controllers/core/rolling.ts";
-import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
+import { ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
 import { ofKind, podPartOf } from "../../objects/objects.ts";
 import { ownerText, type PodOwner, templateHashLabel } from "../../objects/owners.ts";
 import { type ClusterContents, type ClusterPod, isEnding } from "../contents.ts";
@@ -17,7 +17,7 @@ import * as limits from "../limits.ts";
 import { ephemeralClaimsOf } from "../new_pods.ts";
 import { workloadsThatMayLackNode } from "./node_races.ts";
 import { workloadsThatMayLackQuota } from "./quota_races.ts";
-import { type FinishedPods, Quotas } from "./quotas.ts";
+import { Quotas } from "./quotas.ts";
 import type { RolloutPods } from "./rollout_pods.ts";
 import type { PodState, Simulation } from "./simulation.ts";
 
@@ -28,8 +28,6 @@ export interface RolloutPlan {
   readonly earlier: readonly KubeObject[];
   /** The pods for which old ones stand in the final placement. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
-  /** The finished pods that the update deletes or leaves before its rollouts end. */
-  readonly finished?: FinishedPods;
   /** Whether the updates are separate suggestions, and not one release whose rollouts compete. */
   readonly areSeparate?: true;
 }
@@ -59,12 +57,12 @@ export function isUpdatedByHand(workload: KubeObject): boolean {
 
 /** A workload without a status was written by hand, and two pods cannot share the name of an ephemeral claim. */
 export function canRollOut(workload: KubeObject, before: KubeObject | undefined): boolean {
-  return Object.values(getPath(before, "status") ?? {}).some(Boolean) &&
+  return Object.values(getPath(before, "status") ?? {}).some(Boolean) && !isUpdatedByHand(workload) &&
     Number(getPath(workload, "spec", "replicas") ?? 0) <= limits.maxRolloutReplicas &&
     ephemeralClaimsOf(podPartOf(workload)?.pod ?? {}).length === 0;
 }
 
-/** Returns whether a pod lets its rollout go on. An unchecked one does, since `updates.ts` makes that answer `unknown`. */
+/** Returns whether a pod lets its rollout go on. An unchecked one does, since that answer is `unknown` anyway. */
 function isBound({ state }: PodState): boolean {
   return state === "bound" || state === "unchecked";
 }
@@ -142,14 +140,10 @@ export class Rollouts {
       reported: ofKind(plan.earlier, "ResourceQuota"),
       ended: [],
     });
-    if (plan.finished !== undefined) this.#quotas.countFinished(plan.finished);
   }
 
-  /**
-   * Returns the names of the workloads that may not get all their new pods.
-   * @param missing the pods that other workloads lack, by workload
-   */
-  async run(added: ReadonlySet<ClusterPod>, missing: ReadonlyMap<string, readonly Pod[]>): Promise<string[]> {
+  /** Returns the names of the workloads that may not get all their new pods. */
+  async run(added: ReadonlySet<ClusterPod>): Promise<string[]> {
     const { workloads, successors } = this.#plan;
     const replaced = new Set(this.#contents.replaced);
     const rolls = ({ owner }: ClusterPod) => workloads.has(ownerText(owner));
@@ -187,16 +181,7 @@ export class Rollouts {
     );
     const isDaemon = (name: string) => workloads.get(name)?.kind === "DaemonSet";
     const changes = names.map((name) => rolloutPodsOf(name, batchesByName.get(name) ?? []));
-    const heldBack = [...missing].filter(([name]) => !next.has(name))
-      .map(([name, pods]): RolloutPods => ({
-        name,
-        role: "neighbour",
-        old: [],
-        oldNodes: [],
-        next: pods,
-        unavailable: 0,
-      }));
-    const atRisk = this.#atRiskOf(changes, tasksOf(added), heldBack);
+    const atRisk = this.#atRiskOf(changes, tasksOf(added));
     let queues = names.flatMap((name) => {
       const batches = batchesByName.get(name) ?? [];
       // The pods of a DaemonSet do not compete for a node, so their order does not matter.
@@ -216,15 +201,14 @@ export class Rollouts {
   #atRiskOf(
     changes: readonly RolloutPods[],
     tasks: readonly RolloutPods[],
-    heldBack: readonly RolloutPods[],
   ): string[] {
-    if (this.#plan.areSeparate || changes.length + tasks.length + heldBack.length < 2) return [];
+    if (this.#plan.areSeparate || changes.length + tasks.length < 2) return [];
     const changed = new Set(changes.flatMap(({ old }) => old));
     const staying = new Map<string | null, Pod[]>();
     for (const { pod, node } of this.#simulation.pods) if (!changed.has(pod)) staying.getOrInsert(node, []).push(pod);
     return [
       ...workloadsThatMayLackQuota(changes, this.#quotas),
-      ...workloadsThatMayLackNode([...changes, ...tasks, ...heldBack], this.#contents.nodes, staying),
+      ...workloadsThatMayLackNode([...changes, ...tasks], this.#contents.nodes, staying),
     ];
   }
 
@@ -234,9 +218,7 @@ export class Rollouts {
     const set = workload as StatefulSet;
     const isDaemon = workload.kind === "DaemonSet";
     const identify = isDaemon ? targetNode : keyOf;
-    const ordinalOf = ({ metadata }: Pod) =>
-      isDaemon ? 0 : (ordinalOfPodName(set, metadata?.name ?? "") ?? 0) - firstOrdinal(set);
-    const { type, rollingUpdate } = set.spec?.updateStrategy ?? {};
+    const ordinalOf = ({ metadata }: Pod) => isDaemon ? 0 : ordinalOfPodName(set, metadata?.name ?? "") ?? 0;
     const predecessors = Map.groupBy(old, ({ pod }) => identify(pod));
     const wanted = new Set(next.map(({ pod }) => identify(pod)));
     for (const each of old) if (!wanted.has(identify(each.pod))) this.#end(each);
@@ -246,7 +228,6 @@ export class Rollouts {
     );
     const surge = isDaemon && allowsSurge(workload as DaemonSet) ? 1 : 0;
     const replacements = successors
-      .filter(({ pod }) => type !== "OnDelete" && ordinalOf(pod) >= (rollingUpdate?.partition ?? 0))
       .sort((a, b) => ordinalOf(b.pod) - ordinalOf(a.pod))
       .map((each) =>
         batchOf(predecessors.get(identify(each.pod)) ?? [], [surge ? renamed(each, "next") : each], surge, 1 - surge)
@@ -255,16 +236,14 @@ export class Rollouts {
   }
 
   #deploymentBatchesOf(deployment: Deployment, present: readonly PodState[], next: readonly ClusterPod[]): Batch[] {
-    const { spec } = deployment;
     const successors = next.map((each) => renamed(inNewRevision(each, this.#features), "next"));
     const { length } = next;
-    if (spec?.strategy?.type === "Recreate" && !spec.paused) return [batchOf(present, successors, 0, length)];
+    if (deployment.spec?.strategy?.type === "Recreate") return [batchOf(present, successors, 0, length)];
     // The controller gives the old ReplicaSet the new number of replicas before the rollout begins.
     const old = [...present];
     this.#scaleDown(old, length, []);
     const [model] = old;
     const copies = model === undefined ? [] : next.slice(old.length).map((_, i) => renamed(model.source, `${i}`));
-    if (spec?.paused) return [batchOf([], copies, 0, 0)];
     old.push(...copies.filter(({ pod }) => this.#charge(pods, pod)).map((each) => this.#simulation.addWaiting(each)));
     const { surge, unavailable } = rolloutLimitsOf(deployment);
     return [batchOf(old, successors, surge, unavailable)];

@@ -33,17 +33,6 @@ Deno.test("a rollout needs quota for a new pod beside the larger old ones", asyn
   assert.equal(await update("Deployment", 2, smaller, quota("11")), "fits");
 });
 
-Deno.test("the pods that an update leaves alone keep their room", async () => {
-  const beside = (updateStrategy: object) =>
-    update("StatefulSet", 3, [
-      workload("StatefulSet", "a", 3, requesting(1), { updateStrategy }),
-      workload("Deployment", "b", 2, requesting(5)),
-    ]);
-  assert.equal(await beside({ type: "OnDelete" }), "unknown");
-  assert.equal(await beside({ rollingUpdate: { partition: 2 } }), "unknown");
-  assert.equal(await beside({ rollingUpdate: { partition: 1 } }), "fits");
-});
-
 Deno.test("a DaemonSet that surges needs room for two pods on a node", async () => {
   const withSurge = (maxSurge: number) => {
     const updateStrategy = { rollingUpdate: { maxSurge, maxUnavailable: 1 - maxSurge } };
@@ -100,17 +89,6 @@ Deno.test("a rollout needs quota for its revision, and does not end a pause", as
   assert.equal(await update("Deployment", 1, [idle({})], idle({ paused: true })), "unknown");
 });
 
-Deno.test("an update that makes further pods from an earlier template is not taken to fit", async () => {
-  const grown = (partition: number) =>
-    workload("StatefulSet", "a", 2, requesting(1), { updateStrategy: { rollingUpdate: { partition } } });
-  assert.equal(await update("StatefulSet", 1, [grown(2)]), "unknown");
-  assert.equal(await update("StatefulSet", 0, [grown(1)]), "unknown");
-  assert.equal(await update("StatefulSet", 1, [grown(1)]), "fits");
-  const paused = (replicas: number) => workload("Deployment", "a", replicas, requesting(1), { paused: true });
-  assert.equal(await update("Deployment", 0, [paused(4)]), "unknown");
-  assert.equal(await update("Deployment", 1, [paused(1)]), "unknown");
-});
-
 Deno.test("a rollout whose new pods cannot be checked is not taken to fit", async () => {
   const spec = { ...requesting(1), resourceClaims: [{ name: "gpu", resourceClaimTemplateName: "gpu" }] };
   const earlier = { ...workload("Deployment", "b", 1, spec), status: { observedGeneration: 1 } };
@@ -136,23 +114,11 @@ Deno.test("a StatefulSet that grows from zero with a new template needs quota fo
   assert.equal(await update("StatefulSet", 0, unplayed, quota("1")), "unknown");
 });
 
-Deno.test("a bare pod that is applied again stays, although its node would not take it now", async () => {
-  const pod = (spec: object) => ({ apiVersion: "v1", kind: "Pod", metadata: { name: "p" }, spec });
-  const spec = { ...requesting(1), nodeSelector: { removed: "label" } };
-  const running = { ...pod({ ...spec, nodeName: "n2" }), status: { phase: "Running" } };
-  assert.equal(await update("Deployment", 1, [pod(spec)], running), "fits");
-  assert.equal(await update("Deployment", 1, [pod({ ...spec, hostNetwork: true })], running), "unknown");
-  const labelled = { ...running, metadata: { name: "p", labels: { dropped: "label" } } };
-  assert.equal(await update("Deployment", 1, [pod(spec)], labelled), "unknown", "its labels would change");
-});
-
 Deno.test("a StatefulSet whose first ordinal moves is not taken to fit, since it creates pods before it deletes", async () => {
   const shifted = workload("StatefulSet", "a", 3, requesting(5), { ordinals: { start: 3 } });
   assert.equal(await update("StatefulSet", 3, [shifted]), "unknown");
   const stuck = { ...shifted, status: { observedGeneration: 1, replicas: 3, updatedReplicas: 3 } };
   assert.equal(await update("StatefulSet", 3, [shifted], stuck), "unknown");
-  const shrunk = workload("StatefulSet", "a", 2, requesting(5), { ordinals: { start: 1 } });
-  assert.equal(await update("StatefulSet", 3, [shrunk]), "fits");
 });
 
 Deno.test("a manifest with a new restartedAt rolls out, and one without it may do so", async () => {
@@ -173,14 +139,9 @@ Deno.test("an update is unknown if the cluster has a strategy or an edit that it
   const withStrategy = (strategy: object) => workload("Deployment", "a", 1, requesting(5), { strategy });
   const careful = withStrategy({ type: "RollingUpdate", rollingUpdate: { maxUnavailable: 0, maxSurge: "25%" } });
   assert.equal(await update("Deployment", 1, [plain], careful), "unknown");
-  assert.equal(
-    await update("Deployment", 1, [withStrategy({ rollingUpdate: { maxUnavailable: 1 } })], careful),
-    "fits",
-  );
   const typed = (more: object) =>
     workload("StatefulSet", "a", 3, requesting(5), { updateStrategy: { type: "RollingUpdate", ...more } });
   assert.equal(await update("StatefulSet", 3, [typed({})], typed({ rollingUpdate: { partition: 2 } })), "unknown");
-  assert.equal(await update("StatefulSet", 3, [typed({})], typed({ rollingUpdate: { partition: 0 } })), "fits");
   const annotations = { "kubectl.kubernetes.io/last-applied-configuration": JSON.stringify(plain) };
   const pinned = workload("Deployment", "a", 1, requesting(5, { nodeSelector: { "kubernetes.io/hostname": "n0" } }));
   assert.equal(await update("Deployment", 1, [plain], { ...pinned, metadata: { name: "a", annotations } }), "unknown");

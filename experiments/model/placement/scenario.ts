@@ -9,7 +9,7 @@ import { budgetsOf, type TrackedBudget } from "./budgets.ts";
 import { Disks } from "./disks.ts";
 import { drain } from "./drain.ts";
 import { unreachable } from "./hung_nodes.ts";
-import { type Neighbours, neighboursOf } from "./neighbours.ts";
+import { neighboursThatMayStart } from "./neighbours.ts";
 import { type RolloutPlan, Rollouts } from "./rollouts.ts";
 import { type PodState, Simulation, type SimulationDeps } from "./simulation.ts";
 
@@ -39,7 +39,8 @@ export interface ScenarioResult {
   readonly waitingForDeletion?: readonly ClusterPod[];
   /** The names of the workloads that fit in the end, but not at some step on the way. */
   readonly stuckRollouts?: readonly string[];
-  readonly neighbours?: Neighbours;
+  /** The names of the other workloads whose missing pods may start. */
+  readonly neighbours?: readonly string[];
   /** The budgets that stop a drain of the removed nodes. */
   readonly blockingBudgets?: ReadonlySet<TrackedBudget["object"]> | undefined;
   /** The number of orders of arrival that were tried, and of those that left a pod without a node. */
@@ -90,13 +91,12 @@ export async function playScenario(scenario: CapacityScenario, deps: SimulationD
   await remove(order);
   failures.push(hasFailed());
   const unblocked = stillPending.filter(({ state }) => state === "bound").map(({ source }) => source);
-  const neighbours = neighboursOf(scenario, unblocked, deps.features);
   return {
     simulation,
     excused,
     nodeBefore: (pod) => pod.from ?? firstNodes.get(pod) ?? null,
-    stuckRollouts: await stuckRolloutsOf(scenario, simulation, neighbours, deps),
-    neighbours,
+    stuckRollouts: await stuckRolloutsOf(scenario, simulation, deps),
+    neighbours: neighboursThatMayStart(scenario, unblocked),
     waitingForDeletion: unspread.filter(({ state }) => state === "bound").map(({ source }) => source),
     blockingBudgets,
     orders: { tried: failures.length, failed: failures.filter(Boolean).length },
@@ -139,15 +139,14 @@ async function unspreadWhileUnreachable(
 async function stuckRolloutsOf(
   scenario: CapacityScenario,
   final: Simulation,
-  { lacking }: Neighbours,
   deps: SimulationDeps,
 ): Promise<string[]> {
   const { contents, rollouts, added } = scenario;
   const ownersOf = (pods: readonly PodState[]) => pods.map(({ source }) => ownerText(source.owner));
   const unfit = new Set(ownersOf(final.pods.filter(({ state }) => state === "waiting")));
-  if (rollouts.workloads.size + lacking.size === 0) return [];
+  if (rollouts.workloads.size === 0) return [];
   const { simulation } = await replay(scenario, deps);
-  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added, lacking);
+  const stuck = await new Rollouts(simulation, contents, rollouts, deps.features).run(added);
   const preemptors = simulation.victims.length > final.victims.length ? simulation.victims.map(({ by }) => by) : [];
   return [...stuck, ...ownersOf(preemptors)].filter((name) => !unfit.has(name));
 }

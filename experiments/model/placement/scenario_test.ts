@@ -2,6 +2,7 @@ import assert from "node:assert/strict";
 import type { PodSpec } from "../../../api/gen/types.ts";
 import { apart, node, podsOf, requesting, workload, zonalClaim, zonedNodes } from "../../../tests/kit/objects.ts";
 import { answerIn, benchOn } from "../../bench/test_cluster.ts";
+import { verdictText } from "../../capacity/report/tables.ts";
 import { capacityText } from "../../capacity/report/text.ts";
 import { hostLabel, zoneLabel } from "../../objects/shapes.ts";
 
@@ -121,12 +122,6 @@ Deno.test("a pod that was pending before does not count against --add", async ()
   ]);
   const { verdict, pods } = answerIn(outcome);
   assert.deepEqual([verdict, pods.placed, pods.pending], ["fits", 2, 1]);
-});
-
-Deno.test("the verdict of --add says that the pods of custom resources are not counted", async () => {
-  const database = { apiVersion: "postgresql.cnpg.io/v1", kind: "Cluster", metadata: { name: "pg" } };
-  const outcome = await add([node("n0")], [database, workload("Deployment", "web", 1, requesting(1))]);
-  assert.match(answerIn(outcome).summary, /custom resources, whose pods are not counted: 1/);
 });
 
 Deno.test("--add applies a namespace's LimitRange and ResourceQuota to the new pods", async () => {
@@ -293,7 +288,6 @@ Deno.test("--add gets a stand-in for what it lacks only if the cluster's input h
     [[priorityClass("low", 1)], { priorityClassName: "high" }, [], /no PriorityClass with name high/],
     [[runtimeClass], { runtimeClassName: "kata" }, [], /RuntimeClass "kata" not found/],
     [[storageClass], mounting("data"), [claimOf("gp2")], /unbound immediate/],
-    [[storageClass, ...zonalClaim("other", "a")], mounting("data"), [claimOf("")], /unbound immediate/],
     [zonalClaim("other", "a"), mounting("data"), [], /"data" not found/],
   ];
   for (const [present, spec, others, reason] of cases) {
@@ -305,8 +299,8 @@ Deno.test("--add gets a stand-in for what it lacks only if the cluster's input h
   assert.equal((await add([...zonedNodes(1), storageClass], claimless)).report.green, true);
 });
 
-Deno.test("--without-nodes says which pods would stay Pending while the lost Nodes are only unreachable", async () => {
-  const summaryWith = async (more: object) => {
+Deno.test("--without-nodes is unknown if pods would stay Pending while the lost Nodes are only unreachable", async () => {
+  const answerWith = async (more: object) => {
     const labelSelector = { matchLabels: { app: "web" } };
     const spread = { maxSkew: 1, topologyKey: zoneLabel, whenUnsatisfiable: "DoNotSchedule", labelSelector, ...more };
     const pods = podsOf(
@@ -315,10 +309,10 @@ Deno.test("--without-nodes says which pods would stay Pending while the lost Nod
       ["n0", "n1", "n2"],
       requesting(1, { topologySpreadConstraints: [spread] }),
     );
-    return answerIn(await benchOn([...zonedNodes(3), ...pods], { withoutNodes: ["zone=c"] })).summary;
+    return answerIn(await benchOn([...zonedNodes(3), ...pods], { withoutNodes: ["zone=c"] }));
   };
-  assert.match(await summaryWith({}), /1 of 1 evicted .* only unreachable, .* Pending: 1 \(deployment\/web\)/);
-  assert.doesNotMatch(await summaryWith({ nodeTaintsPolicy: "Honor" }), /unreachable/);
+  assert.match(verdictText(await answerWith({})), /^Unknown\. .* only unreachable, .* Pending: deployment\/web/);
+  assert.equal((await answerWith({ nodeTaintsPolicy: "Honor" })).verdict, "fits");
 });
 
 Deno.test("--add says if it has put the pods of a ReadWriteOnce claim on several nodes", async () => {

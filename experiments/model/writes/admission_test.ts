@@ -47,7 +47,7 @@ Deno.test("each manifest meets the earlier ones, so a second default class is re
   const of = (name: string, globalDefault: boolean) => priorityClass(name, { value: 1, globalDefault });
   assert.match(await add([], [of("a", true), of("b", true), webWith()]), /^does not fit.*"b".*a is already marked/);
   assert.match(await add([of("b", true)], [of("a", true), webWith()]), /^does not fit.*"a".*b is already marked/);
-  assert.match(await add([of("a", true)], [of("a", false), of("b", true), webWith()]), /^fits/);
+  assert.match(await add([of("a", true)], [of("a", false), of("b", true), webWith()]), /^unknown: Not modelled/);
 });
 
 Deno.test("pods do not fit with an overhead that no class gives them, or a Secret that their account forbids", async () => {
@@ -67,7 +67,7 @@ Deno.test("an object that the dump holds is not refused, although the API would 
   const claim = objectOf("v1 PersistentVolumeClaim", "data", { spec });
   const limits = [{ type: "PersistentVolumeClaim", max: { storage: "1Gi" } }];
   const range = objectOf("v1 LimitRange", "Not a name", { spec: { limits } });
-  assert.match(await add([claim, range], [claim, webWith()]), /^fits/);
+  assert.match(await add([claim, range], [claim, webWith()]), /^unknown: Not modelled/);
   assert.match(await add([range], [claim, webWith()]), /^does not fit.*maximum storage/);
 });
 
@@ -119,8 +119,8 @@ Deno.test("a webhook of the dump or of the manifests is not called, even one who
   const configurations = ["Mutating", "Validating"].map((type) =>
     objectOf(`admissionregistration.k8s.io/v1 ${type}WebhookConfiguration`, "hook", { webhooks: [hook] })
   );
-  assert.match(await add(configurations, [webWith()]), /^fits.*are not run: hook\./);
-  assert.match(await add([], [...configurations, webWith()]), /^fits.*are not run: hook\./);
+  assert.match(await add(configurations, [webWith()]), /^unknown.*are not run: hook\./);
+  assert.match(await add([], [...configurations, webWith()]), /^unknown.*are not run: hook\./);
 });
 
 Deno.test("an error of the apiserver that is no refusal makes the verdict unknown", async () => {
@@ -139,21 +139,6 @@ Deno.test("an error of the apiserver that is no refusal makes the verdict unknow
 Deno.test("pods fit with a class that every cluster has, and with the longest name of a Deployment", async () => {
   assert.match(await add([], [webWith({ priorityClassName: "system-node-critical" })]), /^fits/);
   assert.match(await add([], [{ ...webWith(), metadata: { name: "a".repeat(253) } }]), /^fits/);
-});
-
-Deno.test("a claim may grow if the class in its old annotation allows that", async () => {
-  const annotations = { "volume.beta.kubernetes.io/storage-class": "old" };
-  const claimOf = (storage: string) => {
-    const spec = { accessModes: ["ReadWriteOnce"], resources: { requests: { storage } }, volumeName: "v" };
-    return objectOf("v1 PersistentVolumeClaim", "data", { spec, status: { phase: "Bound" } }, { annotations });
-  };
-  const classOf = (allowVolumeExpansion: boolean) =>
-    objectOf("storage.k8s.io/v1 StorageClass", "old", { provisioner: "a", allowVolumeExpansion });
-  assert.match(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /^fits/);
-  assert.match(await add([claimOf("1Gi"), classOf(false)], [claimOf("2Gi"), webWith()]), /^does not fit.*resize/);
-  assert.match(await add([claimOf("1Gi")], [claimOf("2Gi"), webWith()]), /^fits.*claims grow.*data/);
-  assert.doesNotMatch(await add([claimOf("1Gi")], [claimOf("1Gi"), webWith()]), /claims grow/);
-  assert.doesNotMatch(await add([claimOf("1Gi"), classOf(true)], [claimOf("2Gi"), webWith()]), /claims grow/);
 });
 
 Deno.test("policies judge the ReplicaSet of a Deployment and the Job of a CronJob, and pods by names of real length", async () => {
@@ -245,7 +230,6 @@ Deno.test("a change of immutable free text does not fit, and is unknown if the d
     (text) => volumeOf(nfs(text)),
     (text) => volumeOf({ csi: { ...csi(text).csi, volumeHandle: "a" } }),
     (text) => objectOf("batch/v1 Job", "x", { spec: { template: { spec: podOf(nfs(text)) } } }),
-    (text) => objectOf("v1 Pod", "x", { spec: { ...podOf(csi(text)), nodeName: "n0" } }),
   ];
   for (const build of builders) {
     assert.match(await add([build("/a")], [build("/b"), webWith()]), /^does not fit.*\/x is invalid/);

@@ -3,7 +3,7 @@ import type { PersistentVolume, PersistentVolumeClaim, Pod } from "../../../api/
 import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Features } from "../../../api/versions/mod.ts";
-import { claimKeysOf, storageClassNameOf } from "../../../api/volume_binding.ts";
+import { storageClassNameOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { keyOf } from "../../../client/cache.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
@@ -18,17 +18,10 @@ import { runsToCompletion } from "../helm/hooks.ts";
 import * as limits from "../limits.ts";
 import { withoutKnownDefaults } from "../default_resources.ts";
 import { injectedBefore, withInjected } from "../injection.ts";
-import { ephemeralClaimsOf, newPodsOf } from "../new_pods.ts";
-import { type FinishedPods, Quotas } from "../placement/quotas.ts";
-import { isUpdatedByHand } from "../placement/rollouts.ts";
+import { newPodsOf } from "../new_pods.ts";
+import { Quotas } from "../placement/quotas.ts";
 import { placesAlike } from "../same_place.ts";
-import {
-  claimsAboutToBind,
-  claimsWithRelevantGuess,
-  claimsWithUncertainVolume,
-  unboundClaimsOf,
-} from "../volume_choice.ts";
-import { byKey, createClaims, withStatedAccess } from "../volumes.ts";
+import { byKey, createClaims } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
 import type { ClusterApi } from "./cluster_api.ts";
 import { daemonNodesOf } from "./namespace_selectors.ts";
@@ -49,26 +42,14 @@ export interface Manifests {
   readonly statedReplicas: ReadonlyMap<string, number>;
   /** The names of the objects that are deleted once the manifests are applied. The pods of such a workload end. */
   readonly deleted: ReadonlySet<string>;
-  /** The finished pods that Helm's first hooks and its deletions remove from the cluster's, and add to them. */
-  readonly finished?: Record<keyof FinishedPods, readonly ClusterPod[]>;
 }
 
 export interface WithObjects {
   readonly contents: ClusterContents;
   /** The API's message for each manifest that it refuses, besides those of `Manifests.refused`, by name. */
   readonly refusals: ReadonlyMap<string, string>;
-  /** The names of those that it refuses only if they are new, which the input does not show. */
-  readonly unsure: readonly string[];
-  /** The names of the claims that Kubernetes may give another volume, with another outcome. */
-  readonly uncertainClaims: readonly string[];
-  /** The names of the other workloads' claims that may get a volume at any time, and so let their pods start. */
-  readonly bindingClaims: readonly string[];
-  /** The names of the dump's claims whose volume is not known, and on which the outcome may depend. */
-  readonly guessedClaims: readonly string[];
   /** The pods that a rollout would put in place of those that stay because they are alike. */
   readonly successors: ReadonlyMap<ClusterPod, Pod>;
-  /** The usage of the quotas afterwards. */
-  readonly quotas: Quotas;
 }
 
 /** A plan is what the controllers would make of some objects if the API accepted everything. */
@@ -110,9 +91,6 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
   const present = new Map(contents.objects.map((each) => [nameOf(each), each]));
   const byName = new Map(present);
   const podsByOwner = Map.groupBy(contents.pods, ({ owner }) => ownerText(owner));
-  const { deleted = [], added = [] } = manifests?.finished ?? {};
-  const finished = new Set([...contents.finished, ...added]).difference(new Set(deleted));
-  const finishedByOwner = Map.groupBy(finished, ({ owner }) => ownerText(owner));
   const assumptions: Assumption[] = [];
   const changes: WorkloadChange[] = [];
   let podCount = 0;
@@ -121,9 +99,6 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
   for (const object of [...ofKind(given, "Namespace"), ...given.filter(({ kind }) => kind !== "Namespace")]) {
     const before = byName.get(nameOf(object));
     if (podPartOf(object) === undefined) {
-      if (object.kind === "PersistentVolumeClaim" && before !== undefined) {
-        byName.set(nameOf(object), withStatedAccess(before, object));
-      }
       const isKept = object.kind === "PersistentVolumeClaim" ||
         object.kind === "PersistentVolume" && before !== undefined;
       if (isKept) continue;
@@ -132,13 +107,12 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
       continue;
     }
     const existing = podsByOwner.get(nameOf(object)) ?? [];
-    if (object.kind === "Pod" && existing.length > 0 && manifests?.unchanged.has(nameOf(object))) continue;
     if (object.kind !== "DaemonSet" && podCount + replicasOf(object) > limits.maxClusterPods) {
       throw usageError(`Too many pods with ${nameOf(object)}: the limit is ${limits.maxClusterPods}`);
     }
     const isBrief = manifests !== undefined && runsToCompletion(object);
     const candidates = before !== undefined && !isBrief && placesAlike(before, object)
-      ? existing.filter(({ pod }) => isUpdatedByHand(object) || !isOfEarlierRevision(pod, before))
+      ? existing.filter(({ pod }) => !isOfEarlierRevision(pod, before))
       : [];
     const namespace = byName.get(objectText("namespace", { name: namespaceOf(object) }));
     const nodes = object.kind === "DaemonSet" ? daemonNodesOf(namespace, contents.nodes) : contents.nodes;
@@ -167,10 +141,9 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
     const staysAsItIs = object.kind?.endsWith("Job") || manifests?.unchanged.has(nameOf(object));
     const dependents = [
       ...staysAsItIs ? [] : fresh.owners,
-      ...precursorsOf(object, before === undefined && existing.length === 0),
+      ...before === undefined && existing.length === 0 ? firstRevisionOf(object) : [],
       ...fresh.claims,
     ];
-    const isMadeAgain = (object.kind === "Job" || object.kind === "Pod") && missing.length > 0 && kept.size === 0;
     changes.push({
       owner,
       changed: manifests?.unchanged.has(nameOf(object)) ? undefined : object,
@@ -178,8 +151,6 @@ function planOf(contents: ClusterContents, given: readonly KubeObject[], manifes
       renewed: staysAsItIs ? new Map() : kept,
       dependents,
       isBrief,
-      expires: typeof getPath(object, "spec", "ttlSecondsAfterFinished") === "number",
-      superseded: isMadeAgain ? podsIn(finishedByOwner.get(nameOf(object))) : [],
     });
     for (const each of fresh.owners) byName.getOrInsert(nameOf(each), each);
     if (object.kind !== "Pod") byName.set(nameOf(object), object);
@@ -208,28 +179,13 @@ function carryOut(
     reported: manifests === undefined ? [] : ofKind(contents.objects, "ResourceQuota"),
     ended: [...ended],
   });
-  quotas.countFinished({ deleted: podsIn(manifests?.finished?.deleted), added: podsIn(manifests?.finished?.added) });
   const writes = new Writes(admission, quotas, present, objects);
   const refusals = new Map<string, string>();
-  const unsure: string[] = [];
-  const isUpgrade = given.some((each) => podsByOwner.has(nameOf(each)));
   for (const object of given.filter(({ kind }) => kind !== "Pod")) {
     const name = nameOf(object);
     const refusal = writes.write(object, !manifests?.names.has(name) || podsByOwner.has(name));
-    if (refusal === undefined || manifests?.refused.has(name)) continue;
-    if (isUpgrade && !listedKinds.has(object.kind ?? "")) unsure.push(name);
-    else refusals.set(name, refusal);
+    if (refusal !== undefined && !manifests?.refused.has(name)) refusals.set(name, refusal);
   }
-  // Helm deletes after it has created, and the controllers retry what a quota has refused until then.
-  const deleted = [...manifests?.deleted ?? []].flatMap((name) => present.get(name) ?? []);
-  const mounted = new Set(contents.pods.filter((each) => !replaced.has(each)).flatMap(({ pod }) => claimKeysOf(pod)));
-  for (const each of deleted) {
-    if (each.kind !== "PersistentVolumeClaim" || !mounted.has(keyOf(each))) quotas.release(each);
-  }
-  // The new pod of a StatefulSet takes over the name of an ephemeral claim, and so counts as having it.
-  const unclaimed = [...renewed, ...replaced.values().filter(({ owner }) => owner.kind !== "StatefulSet")]
-    .flatMap(({ pod }) => ephemeralClaimsOf(pod).flatMap((each) => present.get(nameOf(each)) ?? []));
-  for (const each of unclaimed) quotas.release(each);
   const nodesByName = byKey(contents.nodes);
   const outdated = changes.map((change) => ({ change, pods: writes.outdatedPodsOf(change, nodesByName) }));
   const added = outdated.flatMap(({ change, pods }) =>
@@ -243,22 +199,10 @@ function carryOut(
   }
   const staying = contents.pods.filter((each) => !replaced.has(each));
   // The volume controller looks at a new claim at once, and at a waiting one only in its next periodic sync.
-  const updated = byKey(ofKind<PersistentVolumeClaim>(objects, "PersistentVolumeClaim"));
-  const waiting = waitingClaimsOf(contents.objects).map((each) => updated.get(keyOf(each)) ?? each);
-  const storage = createClaims([...writes.claims, ...waiting], { objects, listedKinds });
-  const pending = [...byKey(ofKind<PersistentVolumeClaim>(contents.objects, "PersistentVolumeClaim")).values()]
-    .filter(({ metadata, status }) => status?.phase === "Pending" && metadata?.deletionTimestamp === undefined)
-    .map((each) => updated.get(keyOf(each)) ?? each);
-  const unbound = unboundClaimsOf(writes.claims, pending, given, [...staying, ...added], waiting);
-  const isNew = (object: KubeObject) => !present.has(nameOf(object));
+  const storage = createClaims([...writes.claims, ...waitingClaimsOf(contents.objects)], { objects, listedKinds });
   return {
     refusals,
-    unsure,
-    uncertainClaims: claimsWithUncertainVolume(unbound, objects, isNew),
-    bindingClaims: claimsAboutToBind(unbound, objects, isNew),
-    guessedClaims: claimsWithRelevantGuess(contents.volumeGuesses, unbound, objects, added),
     successors: writes.successors,
-    quotas,
     contents: {
       ...contents,
       pods: [...staying, ...added],
@@ -307,15 +251,11 @@ function waitingClaimsOf(objects: readonly KubeObject[]): PersistentVolumeClaim[
   );
 }
 
-/** Returns the Job of a CronJob, or the first revision of another new workload, as far as a quota looks at it. */
-function precursorsOf(workload: KubeObject, isNew: boolean): KubeObject[] {
-  const metadata = {
-    namespace: namespaceOf(workload),
-    name: `${workload.metadata?.name}-new-${workload.kind?.toLowerCase()}`,
-  };
-  if (workload.kind === "CronJob") return [{ apiVersion: "batch/v1", kind: "Job", metadata }];
-  const hasRevisions = workload.kind === "StatefulSet" || workload.kind === "DaemonSet";
-  return isNew && hasRevisions ? [{ apiVersion: "apps/v1", kind: "ControllerRevision", metadata }] : [];
+/** Returns the first revision of a new workload, as far as a quota looks at it. */
+function firstRevisionOf({ kind = "", metadata }: KubeObject): KubeObject[] {
+  const own = { ...metadata, name: `${metadata?.name}-new-${kind.toLowerCase()}` };
+  const hasRevisions = kind === "StatefulSet" || kind === "DaemonSet";
+  return hasRevisions ? [{ apiVersion: "apps/v1", kind: "ControllerRevision", metadata: own }] : [];
 }
 
 /** Returns whether a StatefulSet's unfinished update has yet to replace a pod. */

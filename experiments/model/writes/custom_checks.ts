@@ -1,22 +1,11 @@
 /** Asks the apiserver whether it accepts a CRD, and whether one CRD accepts a custom resource. */
 import { versionInfo } from "../../../api/custom_resources.ts";
 import type { CustomResourceDefinition as Definition } from "../../../api/gen/types.ts";
-import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { ResourceInfo } from "../../../api/resources.ts";
 import type { Status } from "../../../api/status.ts";
-import { decodeNestedSchemas } from "../../../apiserver/crd/nested_schemas.ts";
 import type { InMemoryApiServer } from "./in_memory_apiserver.ts";
 import { errorTypesOf, invalidFieldsOf } from "./refusal_text.ts";
-
-export interface CustomCheck {
-  /** The reason why the API refuses to create the resource for any client. */
-  readonly error?: string | undefined;
-  /** Whether the error comes from admission and not from the CRD, so that an update may pass. */
-  readonly isDenial?: true;
-  /** The paths of the fields that only some clients get past the API: unknown ones, and nulls that they leave out. */
-  readonly doubtfulFields: readonly string[];
-}
 
 type Version = Definition["spec"]["versions"][number];
 
@@ -28,15 +17,6 @@ export function servedVersionOf({ spec }: Definition, { apiVersion }: KubeObject
 /** A manifest may have a status with empty names, which the API ignores. */
 export function infoOfVersion({ spec }: Definition, version: Version): ResourceInfo {
   return versionInfo({ spec }, version);
-}
-
-/** Returns a copy whose nested schemas are as the API stores them. */
-export function withDecodedSchemas(given: Definition): Definition {
-  const definition = clone(given);
-  for (const { schema } of definition.spec.versions) {
-    if (schema?.openAPIV3Schema !== undefined) decodeNestedSchemas(schema.openAPIV3Schema);
-  }
-  return definition;
 }
 
 export class CustomChecks {
@@ -53,24 +33,14 @@ export class CustomChecks {
     return refusal && (schemaErrorOf(refusal) ?? refusal.message);
   }
 
-  async check(given: KubeObject, definition: Definition): Promise<CustomCheck> {
+  /** Returns why the API refuses to create a custom resource. */
+  async resourceError(given: KubeObject, definition: Definition): Promise<string | undefined> {
     const version = servedVersionOf(definition, given);
-    if (version === undefined) return { error: `its CRD does not serve ${given.apiVersion}`, doubtfulFields: [] };
+    if (version === undefined) return `its CRD does not serve ${given.apiVersion}`;
     await this.#server.hold([this.#serving.getOrInsertComputed(version, () => servingOnly(version, definition))]);
-    const { refusal, unknownFields } = await this.#server.create(given);
-    if (refusal?.reason === "BadRequest") return { error: "its metadata cannot be decoded", doubtfulFields: [] };
-    if (refusal !== undefined) {
-      const error = schemaErrorOf(refusal);
-      return {
-        error: error ?? refusal.message,
-        ...error === undefined && { isDenial: true },
-        doubtfulFields: unknownFields,
-      };
-    }
-    // Server-side apply, which Helm 4 uses, keeps the nulls that other requests lose.
-    const applied = await this.#server.create(given, { keepsNulls: true });
-    const nulls = applied.refusal === undefined ? [] : checkedFieldsOf(applied.refusal);
-    return { error: undefined, doubtfulFields: [...unknownFields, ...nulls.map(({ field = "" }) => field)] };
+    const { refusal } = await this.#server.create(given);
+    if (refusal?.reason === "BadRequest") return "its metadata cannot be decoded";
+    return refusal && (schemaErrorOf(refusal) ?? refusal.message);
   }
 }
 

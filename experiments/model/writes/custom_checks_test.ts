@@ -21,21 +21,19 @@ const definition: CustomResourceDefinition = {
   },
 };
 
-Deno.test("a custom resource needs a served version and valid fields, and its unknown or null ones are doubtful", async () => {
+Deno.test("a custom resource needs a served version and valid fields", async () => {
   await using server = await InMemoryApiServer.start(defaultFeatures);
   await server.hold([{ apiVersion: "v1", kind: "Namespace", metadata: { name: "default" } }]);
   const checks = new CustomChecks(server);
   const cases = [
-    ["v1", { size: 1 }, undefined, []],
-    ["v2", {}, "its CRD does not serve example.com/v2", []],
-    ["v1", { size: "hunter2" }, "size: Invalid value", []],
-    ["v1", { sise: 1 }, undefined, ["sise"]],
-    ["v1", { size: null }, undefined, ["size"]],
+    ["v1", { size: 1 }, undefined],
+    ["v2", {}, "its CRD does not serve example.com/v2"],
+    ["v1", { size: "hunter2" }, "size: Invalid value"],
   ] as const;
-  for (const [version, fields, error, doubtfulFields] of cases) {
-    assert.deepEqual(await checks.check(objectOf(`example.com/${version}`, "Widget", "a", fields), definition), {
+  for (const [version, fields, error] of cases) {
+    assert.equal(
+      await checks.resourceError(objectOf(`example.com/${version}`, "Widget", "a", fields), definition),
       error,
-      doubtfulFields,
-    });
+    );
   }
 });

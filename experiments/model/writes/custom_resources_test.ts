@@ -3,7 +3,7 @@ import type { KubeObject } from "../../../api/meta.ts";
 import { defaultFeatures } from "../../../api/versions/mod.ts";
 import { objectOf } from "../../../tests/kit/objects.ts";
 import type { Release } from "../helm/releases.ts";
-import { asHook, releaseWith } from "../helm/testing.ts";
+import { releaseWith } from "../helm/testing.ts";
 import { customResourceRemarks } from "./custom_resources.ts";
 import { InMemoryApiServer } from "./in_memory_apiserver.ts";
 
@@ -23,45 +23,26 @@ function crdOf(kind: string, { type = "integer", version = "v1", scope = "Namesp
   });
 }
 
-Deno.test("a custom resource is judged by the CRD that is in force when Helm sends it", async () => {
+Deno.test("a custom resource is refused only if it is new, and one CRD certainly is in force", async () => {
   await using server = await InMemoryApiServer.start(defaultFeatures);
   await server.hold([objectOf("v1", "Namespace", "default")]);
   const own = crdOf("Widget");
-  const other = crdOf("Gadget");
   const invalid = crdOf("Widget", { type: "nonsense" });
   const widget = objectOf("example.com/v1", "Widget", "a", { size: 1 });
   const wrong = objectOf("example.com/v1", "Widget", "a", { size: "large" });
-  const job = objectOf("batch/v1", "Job", "a");
-  const role = asHook(
-    objectOf("rbac.authorization.k8s.io/v1", "ClusterRole", "a", {
-      rules: [{ apiGroups: ["*"], resources: ["*"], verbs: ["*"] }],
-    }),
-  );
   // These releases have the CRD in the directory crds, and the others among their templates.
   const install = { skippedIfPresent: new Set([own, invalid]) };
-  const upgrade = { ...install, isUpgrade: true, changesChart: true };
   const cases: [given: KubeObject[], Partial<Release>, cluster: KubeObject[], codes: string][] = [
-    [[own, widget], {}, [], "crd-too-late"],
-    [[own, widget], {}, [widget], ""],
-    [[own, widget], {}, [crdOf("Widget")], ""],
-    [[own, widget], {}, [crdOf("Widget", { version: "v0" })], "crd-too-late"],
-    [[own, widget], { isUpgrade: true }, [], ""],
-    [[own, widget], { isUpgrade: true }, [other], "crd-too-late"],
-    [[own, widget], upgrade, [other], "crd-never-created"],
-    [[own, asHook(widget)], upgrade, [other], "crd-absent"],
-    [[own, widget, asHook(job), role], upgrade, [], "crd-unlisted"],
-    [[own, widget, asHook(job)], upgrade, [], "crd-outdated"],
-    [[own, widget, job, role], upgrade, [], "crd-outdated"],
-    [[own, wrong], install, [crdOf("Widget"), widget], "custom-refused"],
-    [[own, wrong], install, [crdOf("Widget", { type: "string" })], "custom-perhaps-refused,crd-overwritten"],
+    [[own, widget], install, [], ""],
+    [[own, wrong], install, [], "custom-refused"],
+    [[wrong], {}, [own], "custom-refused"],
+    [[wrong], { isUpgrade: true }, [own], ""],
+    [[own, wrong], install, [crdOf("Widget", { type: "string" })], ""],
     [[invalid], install, [], "custom-refused"],
-    [[invalid], install, [own], "custom-perhaps-refused"],
+    [[invalid], install, [own], ""],
   ];
   for (const [i, [given, fields, cluster, expected]] of cases.entries()) {
-    const remarks = await customResourceRemarks(given, releaseWith(given, fields), cluster, server, false);
-    assert.deepEqual([i, remarks.map(({ code }) => code).filter((code) => code !== "custom-pods-not-counted").join()], [
-      i,
-      expected,
-    ]);
+    const remarks = await customResourceRemarks(given, releaseWith(given, fields), cluster, server);
+    assert.equal(remarks.map(({ code }) => code).join(), expected, `case ${i}`);
   }
 });

@@ -30,7 +30,6 @@ import { createMetrics } from "../../../platform/metrics.ts";
 import type { Timers } from "../../../platform/mod.ts";
 import { createSimRandom } from "../../../platform/sim/world.ts";
 import { createLocalStore, type LocalStore } from "../../../store/local.ts";
-import { unknownFieldOf } from "../../input/api_rules.ts";
 import { infoOfObject, nameOf, namespaceOf } from "../../objects/objects.ts";
 import type { Mention } from "../remark.ts";
 
@@ -41,8 +40,6 @@ export interface DryRun {
   readonly refusal?: Status;
   /** The name of the ValidatingAdmissionPolicyBinding from which the refusal comes, if it comes from one. */
   readonly deniedBy?: string | undefined;
-  /** The paths of the fields that the API has dropped. */
-  readonly unknownFields: readonly string[];
 }
 
 /** No dry run depends on time, so it stands still, and a request that would wait for it fails instead. */
@@ -73,8 +70,6 @@ const settings = {
 export class InMemoryApiServer implements AsyncDisposable {
   /** The objects for which the server gave an error that is no refusal. Nothing is known about them. */
   readonly failures: Mention[] = [];
-  /** The names of the ValidatingAdmissionPolicyBindings that have denied a request. */
-  readonly deniers = new Set<string>();
   /** Returns an object as its client would send it for creation. */
   sentFormOf: (object: KubeObject) => KubeObject = (object) => object;
   readonly #store: LocalStore;
@@ -121,13 +116,11 @@ export class InMemoryApiServer implements AsyncDisposable {
     await this.hold(byKey.values());
   }
 
-  /** @param keepsNulls whether a custom resource keeps its nulls, as it does in a server-side apply */
-  create(object: KubeObject, { keepsNulls = false } = {}): Promise<DryRun> {
-    const form = this.sentFormOf(object);
-    return this.#dryRun(form, (context, strategy, decoded) => {
-      const sent = keepsNulls && strategy.codec.decodeApplied?.({ ...form }, "result") || decoded;
-      return create(this.#parts, context, strategy, namespaceFor(strategy, object), sent);
-    });
+  create(object: KubeObject): Promise<DryRun> {
+    return this.#dryRun(
+      this.sentFormOf(object),
+      (context, strategy, decoded) => create(this.#parts, context, strategy, namespaceFor(strategy, object), decoded),
+    );
   }
 
   /** Replaces `before` by the object, whichever version the server holds otherwise. */
@@ -152,26 +145,22 @@ export class InMemoryApiServer implements AsyncDisposable {
     object: KubeObject,
     send: (context: WriteContext, strategy: Strategy, decoded: KubeObject) => Promise<WriteResult>,
   ): Promise<DryRun> {
-    let unknownFields: readonly string[] = [];
     try {
       const strategy = this.#strategyOf(object);
       if (strategy === undefined) throw new Error(`it does not serve ${object.apiVersion} ${object.kind}`);
       await strategy.prepare?.();
       const decoded = strategy.codec.decodeValue(object, "Warn");
-      unknownFields = decoded.warnings.map(unknownFieldOf);
       const { bytes } = await send({ user: loopbackUser, dryRun: true, warnings: [] }, strategy, decoded.object);
       // The cast is safe, because the server has encoded an object.
-      return { stored: () => parseObject(bytes) as KubeObject, unknownFields };
+      return { stored: () => parseObject(bytes) as KubeObject };
     } catch (error) {
       if (error instanceof ApiError && isRefusal(error.status)) {
-        const deniedBy = denyingBindingOf(error.status);
-        if (deniedBy !== undefined) this.deniers.add(deniedBy);
-        return { refusal: error.status, deniedBy, unknownFields };
+        return { refusal: error.status, deniedBy: denyingBindingOf(error.status) };
       }
       // The name is looked up only after admission and validation have accepted the object.
       const isTaken = error instanceof ApiError && error.reason === "AlreadyExists";
       if (!isTaken) this.failures.push({ object: nameOf(object), reason: errorMessage(error) });
-      return { unknownFields };
+      return {};
     }
   }
 

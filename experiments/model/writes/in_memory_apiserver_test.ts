@@ -21,6 +21,6 @@ Deno.test("a request that gets no verdict is a failure, and neither accepted nor
   await using server = await InMemoryApiServer.start(defaultFeatures);
   await server.hold([namespace]);
   // The ServiceAccount plug-in would wait for the account `default`.
-  assert.deepEqual(await server.create(pod), { unknownFields: [] });
+  assert.deepEqual(await server.create(pod), {});
   assert.deepEqual(server.failures, [{ object: "pod/a", reason: "the request would have to wait" }]);
 });

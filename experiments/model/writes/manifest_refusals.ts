@@ -3,7 +3,6 @@ import type { Service } from "../../../api/gen/types.ts";
 import { equalJson } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import type { Status } from "../../../api/status.ts";
-import { storageClassNameOf } from "../../../api/volume_binding.ts";
 import { isBuiltIn, nameOf, ofKind } from "../../objects/objects.ts";
 import { isHook } from "../helm/hooks.ts";
 import type { ClusterApi } from "./cluster_api.ts";
@@ -38,7 +37,10 @@ export async function manifestRefusalsOf(
   const present = new Map(cluster.filter(isBuiltIn).map((each) => [nameOf(each), each]));
   const refused = new Map<string, string>();
   const immutable = new Map<string, string>();
-  await api.server.hold([...addressRangesFor(given), ...expandingClassesFor(given, present)]);
+  await api.server.hold(addressRangesFor(given));
+  // A dump without any StorageClass does not show whether a claim may grow.
+  const hasClasses = ofKind([...cluster, ...given], "StorageClass").length > 0;
+  const isComparable = ({ kind }: KubeObject) => hasClasses || kind !== "PersistentVolumeClaim";
   const sent = given.filter((each) => isBuiltIn(each) && !otherKinds.includes(each.kind ?? ""));
   for (const object of sent.sort((a, b) => rankOf(a) - rankOf(b))) {
     const name = nameOf(object);
@@ -48,7 +50,9 @@ export async function manifestRefusalsOf(
     if (before === undefined) {
       const { refusal } = await api.server.create(object);
       if (refusal !== undefined) refused.set(name, textOf(object, refusal));
-    } else if (before.apiVersion === object.apiVersion && (ofHelm.has(object) || !isSame(next, before))) {
+    } else if (
+      before.apiVersion === object.apiVersion && isComparable(object) && (ofHelm.has(object) || !isSame(next, before))
+    ) {
       const { message, fields } = await updateRefusalOf(api.server, sendable(next), sendable(before));
       if (message !== undefined) refused.set(name, message);
       if (fields !== undefined) immutable.set(name, fields);
@@ -69,7 +73,7 @@ function textOf(object: KubeObject, refusal: Status): string {
 }
 
 /** A claim has no free text, and an old one has its class in an annotation. */
-export function sendable(object: KubeObject): KubeObject {
+function sendable(object: KubeObject): KubeObject {
   return object.kind === "PersistentVolumeClaim" ? object : comparable(object);
 }
 
@@ -108,23 +112,4 @@ function addressRangesFor(given: readonly KubeObject[]): KubeObject[] {
     metadata: { name: `range-${i}` },
     spec: { cidrs: [`${address}/${address.includes(":") ? 64 : 8}`] },
   }));
-}
-
-/** A dump without any StorageClass was probably made without that kind, so its claims are taken to be able to grow. */
-export function assumesExpansion(objects: readonly KubeObject[]): boolean {
-  return ofKind(objects, "StorageClass").length === 0;
-}
-
-function expandingClassesFor(given: readonly KubeObject[], present: ReadonlyMap<string, KubeObject>): KubeObject[] {
-  if (!assumesExpansion([...present.values(), ...given])) return [];
-  return ofKind(given, "PersistentVolumeClaim").flatMap((each) =>
-    storageClassNameOf(present.get(nameOf(each)) ?? {}) || []
-  )
-    .map((name) => ({
-      apiVersion: "storage.k8s.io/v1",
-      kind: "StorageClass",
-      metadata: { name },
-      provisioner: "unknown",
-      allowVolumeExpansion: true,
-    }));
 }

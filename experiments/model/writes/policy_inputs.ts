@@ -3,7 +3,7 @@ import type { ValidatingAdmissionPolicy, ValidatingAdmissionPolicyBinding } from
 import { getPath, items } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { nameOf, ofKind, podPartOf } from "../../objects/objects.ts";
-import { minimumsIn } from "./kept_fields.ts";
+import { minimumsIn } from "../../objects/workloads.ts";
 
 export interface UnknownInput {
   /** It is undefined if the input is unknown in every request. */

@@ -7,7 +7,6 @@ import { clone } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { podTemplateHash } from "../../../api/pods.ts";
 import { setPodDefaults } from "../../../api/rules/pod_defaults.ts";
-import { claimKeysOf } from "../../../api/volume_binding.ts";
 import { must } from "../../../base/assert.ts";
 import { copyField } from "../../../base/objects.ts";
 import { keyOf } from "../../../client/cache.ts";
@@ -64,7 +63,6 @@ export async function admissionOfTemplates(
   }
   const refusals = new Map([
     ...await newClaimRefusalsOf(server, changes, present, hasPolicies),
-    ...await bindingRefusalsOf(server, changes, present),
     ...refused,
   ]);
   return {
@@ -180,24 +178,6 @@ async function newClaimRefusalsOf(
       if (message === undefined) continue;
       for (const each of alike) refusals.push([nameOf(each), renamed(message, name, each)]);
     }
-  }
-  return refusals;
-}
-
-/** Binding updates a claim of the cluster, which admission refuses if the claim violates a later LimitRange. */
-async function bindingRefusalsOf(
-  server: InMemoryApiServer,
-  changes: readonly WorkloadChange[],
-  present: readonly KubeObject[],
-): Promise<[name: string, refusal: string][]> {
-  const used = new Set(
-    changes.flatMap(({ missing, renewed }) => [...missing, ...renewed.values()].flatMap(claimKeysOf)),
-  );
-  const refusals: [string, string][] = [];
-  for (const claim of ofKind<PersistentVolumeClaim>(present, "PersistentVolumeClaim")) {
-    if (claim.spec?.volumeName || !used.has(keyOf(claim))) continue;
-    const { message } = (await server.update(claim, claim)).refusal ?? {};
-    if (message !== undefined) refusals.push([nameOf(claim), message]);
   }
   return refusals;
 }

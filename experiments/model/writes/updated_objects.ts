@@ -3,14 +3,14 @@ import { difference, type FieldSet, formatPaths, intersection, union } from "../
 import { removePaths } from "../../../api/apply/merge.ts";
 import type { ApplyType } from "../../../api/apply/mod.ts";
 import { childType, fieldSetOf, isLeaf, itemsByKey } from "../../../api/apply/walk.ts";
-import { asRecord, clone, getPath, items, setOwnProperty } from "../../../api/json_value.ts";
+import { asRecord, clone, getPath, setOwnProperty } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { defaultRules } from "../../input/api_rules.ts";
 import { compareKeys } from "../../input/atomic_maps.ts";
 import { editsOf, followsManifest } from "../../input/field_origins.ts";
 import type { Input, SourceObject } from "../../input/types.ts";
 import { type Assumption, assumption } from "../../objects/assumption.ts";
-import { isBuiltIn, nameOf, podPartOf } from "../../objects/objects.ts";
+import { isBuiltIn, nameOf } from "../../objects/objects.ts";
 
 export interface ObjectUpdate {
   readonly before: KubeObject;
@@ -24,8 +24,6 @@ export interface ObjectUpdate {
   readonly unsure: readonly string[];
   /** The paths of the fields that others have set, and to which `object` gives other values. */
   readonly overwritten: readonly string[];
-  /** The objects that the API may get instead of the manifest, one for each way of applying. It is empty without edits. */
-  readonly merges: readonly KubeObject[];
 }
 
 export interface UpdateOptions {
@@ -33,15 +31,11 @@ export interface UpdateOptions {
   readonly keepsEdits: boolean;
   /** The manifest without the API's defaults, if that is known. */
   readonly written?: KubeObject | undefined;
-  /** Whether the cluster's object may have edits that the dump does not show. */
-  readonly mayHideEdits?: boolean | undefined;
 }
 
 interface MergeRules {
   /** Whether a map such as `nodeSelector` is replaced as a whole, as by server-side apply. */
   readonly replacesAtomicMaps: boolean;
-  /** Whether a field stays although the manifest removes its parent, as with server-side apply. */
-  readonly keepsOrphans?: boolean;
 }
 
 /** These fields change neither where a pod fits, nor when it serves, nor how it is rolled out. */
@@ -59,10 +53,9 @@ export function effectOf(path: string): "nothing" | "serving" | "placement" {
 export function updateOf(
   manifest: KubeObject,
   before: KubeObject,
-  { keepsEdits, written, mayHideEdits = false }: UpdateOptions,
+  { keepsEdits, written }: UpdateOptions,
 ): ObjectUpdate {
   const fields = editedFieldsOf(before);
-  const merges = mergesOf(manifest, before, written, mayHideEdits);
   if (fields === undefined) {
     return {
       before,
@@ -71,7 +64,6 @@ export function updateOf(
       kept: [],
       unsure: defaultedStrategyOf(manifest, before, written),
       overwritten: [],
-      merges,
     };
   }
   const isMerged = keepsEdits && followsManifest(manifest);
@@ -94,53 +86,7 @@ export function updateOf(
     kept: outermostPathsOf(union(changes.added, changes.modified)),
     unsure: [...new Set(unsure)],
     overwritten: pathsOf(intersection(editsOf(before)?.fields ?? fields, modified)),
-    merges,
   };
-}
-
-/** The fields are merged before the API's defaults are added, because those depend on them. */
-function mergesOf(
-  manifest: KubeObject,
-  before: KubeObject,
-  written: KubeObject | undefined,
-  mayHideEdits: boolean,
-): KubeObject[] {
-  const edits = editsOf(before);
-  if (edits === null && !mayHideEdits) return [];
-  const rules = defaultRules();
-  const type = rules.applyTypeOf(manifest);
-  const stated = { ...written ?? manifest, metadata: manifest.metadata ?? {} };
-  const fields = edits?.fields ?? withoutListItems(fieldSetOf({ spec: getPath(before, "spec") ?? {} }, type));
-  const byClient = clone(stated);
-  copyMissing(before, byClient, fields, type, { replacesAtomicMaps: false });
-  retainStatedKeys(byClient, stated);
-  const byServer = clone(stated);
-  copyMissing(before, byServer, fields, type, { replacesAtomicMaps: true, keepsOrphans: true });
-  // Without a record, the stricter merge would doubt ordinary upgrades, such as one that changes a volume's source.
-  return (edits === null ? [byClient] : [byClient, byServer]).map((each) => rules.decode(each).object);
-}
-
-/** Returns a set that has every field with its parents, but no list and no item of one, which upgrades often remove. */
-function withoutListItems({ children }: FieldSet, key = ""): FieldSet {
-  return {
-    member: key.startsWith("f:") && children.keys().every((each) => each.startsWith("f:")),
-    children: new Map([...children].map(([name, child]) => [name, withoutListItems(child, name)])),
-  };
-}
-
-/** A client's patch clears the other keys of a volume and of a Deployment's strategy (`retainKeys`), in place. */
-function retainStatedKeys(merged: KubeObject, stated: KubeObject): void {
-  const partsOf = (object: KubeObject) => [
-    object.kind === "Deployment" ? getPath(object, "spec", "strategy") : undefined,
-    ...items(podPartOf(object)?.pod.spec?.volumes),
-  ];
-  // The merge appends the volumes that it keeps, so the stated ones have their indexes.
-  const parts = partsOf(merged).map(asRecord);
-  for (const [i, own] of partsOf(stated).entries()) {
-    const part = parts[i];
-    if (part === undefined || own === undefined) continue;
-    for (const key of Object.keys(part)) if (getPath(own, key) === undefined) delete part[key];
-  }
 }
 
 function withEdits(manifest: KubeObject, before: KubeObject, fields: FieldSet, written?: KubeObject): KubeObject {
@@ -236,11 +182,6 @@ function copyMissing(from: unknown, to: unknown, fields: FieldSet, type: ApplyTy
     if (inner === undefined || innerType === undefined) continue;
     if (getPath(to, name) !== undefined) copyMissing(value, getPath(to, name), inner, innerType, rules);
     else if (inner.member) setOwnProperty(asRecord(to), name, clone(value));
-    else if (rules.keepsOrphans) {
-      const parent = Array.isArray(value) ? [] : {};
-      copyMissing(value, parent, inner, innerType, rules);
-      if (Object.keys(parent).length > 0) setOwnProperty(asRecord(to), name, parent);
-    }
   }
 }
 
@@ -266,7 +207,7 @@ function copyMissingKeys(from: unknown, to: unknown, { children }: FieldSet): vo
   }
 }
 
-function outermostPathsOf(set: FieldSet): string[] {
+export function outermostPathsOf(set: FieldSet): string[] {
   const pruned = ({ member, children }: FieldSet): FieldSet => ({
     member,
     children: new Map(member ? [] : [...children].map(([key, child]) => [key, pruned(child)])),

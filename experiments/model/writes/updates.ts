@@ -1,160 +1,105 @@
-/** Plans the rollouts of the workloads that a cluster has already, and says what playing them cannot show. */
-import type { Deployment, ResourceQuota, StatefulSet } from "../../../api/gen/types.ts";
+/** Says what manifests do to the objects that the cluster has already, and plans the rollouts of the workloads. */
 import type { KubeObject } from "../../../api/meta.ts";
-import { podCondition } from "../../../api/pods.ts";
-import { firstOrdinal, ordinalOfPodName } from "../../../controllers/core/stateful_pods.ts";
-import { type Input, nameOf } from "../../input/mod.ts";
-import { namespaceOf, ofKind, podPartOf } from "../../objects/objects.ts";
+import { ValueError } from "../../../base/values/mod.ts";
+import { isJobFinished } from "../../../controllers/core/job_observation.ts";
+import type { ApiRules } from "../../input/api_rules.ts";
+import type { Input, SourceObject } from "../../input/types.ts";
+import { storageKinds } from "../../input/value_hashes.ts";
+import { isBuiltIn, nameOf } from "../../objects/objects.ts";
 import { ownerText } from "../../objects/owners.ts";
 import { replicasOf } from "../../objects/workloads.ts";
-import type { ClusterContents, ClusterPod } from "../contents.ts";
-import { ephemeralClaimsOf } from "../new_pods.ts";
-import { canRollOut, isUpdatedByHand } from "../placement/rollouts.ts";
-import { reasonUnchecked } from "../placement/simulation.ts";
-import { type Remark, remarkOn } from "../remark.ts";
-import { keepsBarePod, keepsPendingPod, keepsPods } from "./template_changes.ts";
+import type { ClusterContents } from "../contents.ts";
+import { isHook } from "../helm/hooks.ts";
+import { canRollOut } from "../placement/rollouts.ts";
+import { type Mention, type Remark, remarkAbout, remarkOn } from "../remark.ts";
+import { changedValueOf, keepsPods } from "./template_changes.ts";
+import { type ObjectUpdate, updateOf } from "./updated_objects.ts";
+
+/** Returns what each manifest does to the cluster's object of its name, if there is one. */
+export function objectUpdatesOf(
+  manifests: readonly SourceObject[],
+  present: ReadonlyMap<string, KubeObject>,
+  keepsEdits: boolean,
+): Map<KubeObject, ObjectUpdate> {
+  return new Map(manifests.flatMap(({ object, written }) => {
+    const before = present.get(nameOf(object));
+    // Helm deletes a hook before it creates it again.
+    if (before === undefined || before.apiVersion !== object.apiVersion || isHook(object)) return [];
+    return [[object, updateOf(object, before, { keepsEdits, written })] as const];
+  }));
+}
+
+export function unchangedWorkloadsOf(updates: readonly ObjectUpdate[], { valueHashes }: Input): Set<string> {
+  const unchanged = updates.filter(({ object, before }) => keepsPods(object, before, valueHashes?.get(nameOf(object))));
+  return new Set(unchanged.map(({ object }) => nameOf(object)));
+}
+
+/** @param immutable the API's explanation for each update that it finds invalid, by name */
+export function invalidUpdatesOf(
+  updates: readonly ObjectUpdate[],
+  immutable: ReadonlyMap<string, string>,
+  { valueHashes }: Input,
+  rules: ApiRules,
+): Mention[] {
+  return updates.flatMap(({ object, before }) => {
+    const name = nameOf(object);
+    // The apiserver gets placeholders for the free text, which is immutable in these kinds.
+    const isFixed = object.kind === "Job" || storageKinds.includes(object.kind ?? "");
+    const changed = isFixed ? changedValueOf(object, before, valueHashes?.get(name)) : undefined;
+    const reason = changed === undefined ? immutable.get(name) : `an update cannot change ${changed}`;
+    return reason === undefined || isSketch(before, rules)
+      ? []
+      : { object: name, reason: `${name} is invalid: ${reason}` };
+  });
+}
+
+/** Returns whether an object was written by hand, and so briefly that no cluster can hold it as it is. */
+function isSketch(object: KubeObject, rules: ApiRules): boolean {
+  if (object.metadata?.uid !== undefined) return false;
+  try {
+    rules.validate(object);
+    return false;
+  } catch (error) {
+    if (error instanceof ValueError) return true;
+    throw error;
+  }
+}
 
 interface Update {
-  readonly cluster: Input;
+  readonly present: ReadonlyMap<string, KubeObject>;
   readonly before: ClusterContents;
-  readonly after: ClusterContents;
   /** The names of the workloads whose pods stay as they are. */
   readonly unchanged: ReadonlySet<string>;
   readonly playsRollouts: boolean;
 }
 
-export function unchangedWorkloadsOf(given: readonly KubeObject[], { objects, valueHashes }: Input): Set<string> {
-  const present = new Map(objects.map(({ object }) => [nameOf(object), object]));
-  const isUnchanged = (object: KubeObject) => {
-    const before = present.get(nameOf(object));
-    const keeps = object.kind === "Pod" ? keepsBarePod : keepsPods;
-    return before !== undefined && keeps(object, before, valueHashes?.get(nameOf(object)));
-  };
-  return new Set(given.filter(isUnchanged).map(nameOf));
-}
-
-/** Returns the new versions of the workloads whose rollouts are played, by name, and remarks on all updates. */
-export function updatesOf(
+/** Returns the new versions of the workloads whose rollouts are played, by name, and remarks on the other updates. */
+export function rolloutsOf(
   applied: readonly KubeObject[],
-  { cluster, before, after, unchanged, playsRollouts }: Update,
+  { present, before, unchanged, playsRollouts }: Update,
 ): { readonly rollouts: ReadonlyMap<string, KubeObject>; readonly remarks: readonly Remark[] } {
-  const byName = new Map(applied.map((each) => [nameOf(each), each]));
-  const earlier = new Map(cluster.objects.map(({ object }) => [nameOf(object), object]));
-  const podsByOwner = Map.groupBy(before.pods, ({ owner }) => ownerText(owner));
-  const upgraded = [...byName.values()].filter((each) =>
-    /^(Deployment|StatefulSet|DaemonSet)$/.test(each.kind ?? "") &&
-    (podsByOwner.has(nameOf(each)) || earlier.has(nameOf(each)) && replicasOf(each) > 0)
+  const withPods = new Set(before.pods.map(({ owner }) => ownerText(owner)));
+  const changed = applied.filter((each) =>
+    /^(Deployment|StatefulSet|DaemonSet)$/.test(each.kind ?? "") && !unchanged.has(nameOf(each)) &&
+    (withPods.has(nameOf(each)) || present.has(nameOf(each)) && replicasOf(each) > 0)
   );
-  const changed = upgraded.filter((each) => !unchanged.has(nameOf(each)));
-  const played = changed.filter((each) => playsRollouts && canRollOut(each, earlier.get(nameOf(each))));
+  const played = changed.filter((each) => playsRollouts && canRollOut(each, present.get(nameOf(each))));
   const rollouts = new Map(played.map((each) => [nameOf(each), each]));
-  const unready = before.pods.filter(({ pod, owner }) =>
-    owner.kind === "StatefulSet" && pod.metadata?.deletionTimestamp === undefined && rollouts.has(ownerText(owner)) &&
-    podCondition(pod, "Ready")?.status === "False"
+  const finished = applied.filter((each) =>
+    each.kind === "Job" && !isHook(each) && isJobFinished(present.get(nameOf(each)) ?? {})
   );
-  const stuck = [...after.replaced.filter(({ from, isNew }) => from === null && !isNew), ...unready]
-    .filter(({ pod, owner }) => keepsPendingPod(byName.get(ownerText(owner)) ?? {}, pod));
-  const withPods = (workloads: readonly KubeObject[]) => workloads.map(nameOf).filter((name) => podsByOwner.has(name));
-  const unplayed = changed.filter((each) => !rollouts.has(nameOf(each)));
-  const quotas = ofKind<ResourceQuota>(after.objects, "ResourceQuota");
-  const limited = new Set(quotas.filter(countsRevisions).map(namespaceOf));
-  const withClaimQuota = new Set(quotas.filter(countsClaims).map(namespaceOf));
-  const withReplacedPods = new Set(after.replaced.map(({ owner }) => ownerText(owner)));
-  const byHand = changed.filter(isUpdatedByHand);
-  const shrinking = ofKind<StatefulSet>(upgraded, "StatefulSet")
-    .filter((each) =>
-      withClaimQuota.has(namespaceOf(each)) && deletesClaims(each, podsByOwner.get(nameOf(each)) ?? [])
-    );
   const remarks = [
-    ...remarkOn(
-      "unknown",
-      "pod-not-replaced",
-      stuck.map(({ pod, owner }) => ({ object: nameOf(pod), workload: ownerText(owner) })),
-    ),
-    ...remarkOn(
-      "unknown",
-      "grows-below-partition",
-      ofKind<StatefulSet>(changed, "StatefulSet")
-        .filter((each) => growsBelowPartition(each, podsByOwner.get(nameOf(each)) ?? [])).map(nameOf),
-    ),
-    ...remarkOn(
-      "unknown",
-      "ordinals-exchanged",
-      withPods(
-        ofKind<StatefulSet>(upgraded, "StatefulSet").filter((each) =>
-          exchangesOrdinals(each, podsByOwner.get(nameOf(each)) ?? [])
-        ),
-      ),
-    ),
-    ...remarkOn(
-      "unknown",
-      "paused",
-      ofKind<Deployment>(applied, "Deployment").filter((each) => each.spec?.paused && replicasOf(each) > 0)
-        .map(nameOf).filter((name) => !unchanged.has(name)),
-    ),
-    ...remarkOn(
-      "unknown",
-      "rollout-unchecked",
-      withPods(changed.filter((each) => reasonUnchecked(podPartOf(each)?.pod ?? {}, () => true) !== null)),
-    ),
-    ...remarkOn(
-      "unknown",
-      "revision-quota-unchecked",
-      unplayed.filter((each) => limited.has(namespaceOf(each))).map(nameOf),
-    ),
-    // A simulation leaves a new pod the ephemeral volumes of the old one.
-    ...remarkOn(
-      "unknown",
-      "claim-renewal-unchecked",
-      withPods(
-        changed.filter((each) => replicasOf(each) > 0 && ephemeralClaimsOf(podPartOf(each)?.pod ?? {}).length > 0),
-      ),
-    ),
-    ...remarkOn("fits", "surge-unchecked", withPods(unplayed)),
-    ...remarkOn(
-      "fits",
-      "updated-by-hand",
-      withPods(byHand),
-    ).map((each) => ({ ...each, overcount: { workloads: byHand.filter((one) => withReplacedPods.has(nameOf(one))) } })),
-    ...remarkOn("fits", "claim-quota-kept", shrinking.map(nameOf))
-      .map((each) => ({ ...each, overcount: { workloads: shrinking } })),
-    ...remarkOn(
-      "fits",
-      "rollout-assumed",
-      withPods(upgraded).filter((name) => earlier.has(name) && cluster.valueHashes?.has(name) === false),
-    ),
+    ...remarkOn("surge-unchecked", changed.map(nameOf).filter((name) => withPods.has(name) && !rollouts.has(name))),
+    // Neither Helm nor kubectl creates such a Job again, so its pods may need no room.
+    ...remarkOn("recreated", finished.map(nameOf)).map((each): Remark => ({ ...each, doubtsRefusal: "of pods" })),
   ];
   return { rollouts, remarks };
 }
 
-function countsRevisions({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
-  return "count/replicasets.apps" in hard || "count/controllerrevisions.apps" in hard;
-}
-
-function countsClaims({ spec: { hard = {} } = {} }: ResourceQuota): boolean {
-  return Object.keys(hard).some((name) => /(persistentvolumeclaims|requests\.storage)$/.test(name));
-}
-
-/** Returns whether a StatefulSet shrinks, and deletes the claims of the pods that it removes. */
-function deletesClaims(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
-  return set.spec?.persistentVolumeClaimRetentionPolicy?.whenScaled === "Delete" && pods.length > replicasOf(set);
-}
-
-/** A dump lacks the ControllerRevision from which such pods come. */
-function growsBelowPartition(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
-  const held = Math.min(replicasOf(set), set.spec?.updateStrategy?.rollingUpdate?.partition ?? 0);
-  return countBelow(held, set, pods) < held;
-}
-
-/** A StatefulSet deletes the pods outside its range of ordinals only when it has created all inside it. */
-function exchangesOrdinals(set: StatefulSet, pods: readonly ClusterPod[]): boolean {
-  const running = pods.filter(({ from }) => from !== null);
-  const inside = countBelow(replicasOf(set), set, running);
-  return inside < replicasOf(set) && inside < running.length;
-}
-
-/** Counts the pods that have one of the StatefulSet's first ordinals. */
-function countBelow(count: number, set: StatefulSet, pods: readonly ClusterPod[]): number {
-  const indexes = pods.map(({ pod }) => (ordinalOfPodName(set, pod.metadata?.name ?? "") ?? -1) - firstOrdinal(set));
-  return indexes.filter((index) => index >= 0 && index < count).length;
+/** The API refuses updates for more reasons than are modelled, so the summary of one says how to ask the API. */
+export function uncomparedRemark(given: readonly KubeObject[], cluster: readonly KubeObject[]): Remark {
+  // The reader removes the contents of these kinds, and of custom resources.
+  const kinds = new Set(cluster.filter(isBuiltIn).map(({ kind }) => kind)).difference(new Set(["Secret", "ConfigMap"]));
+  const others = given.filter((each) => !isHook(each) && (!isBuiltIn(each) || !kinds.has(each.kind)));
+  return remarkAbout("update-partly-checked", others.map((each) => ({ object: nameOf(each) })));
 }

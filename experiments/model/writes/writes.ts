@@ -8,8 +8,8 @@ import { infoOfObject, nameOf, objectText } from "../../objects/objects.ts";
 import { ownerText, type PodOwner } from "../../objects/owners.ts";
 import type { ClusterPod } from "../contents.ts";
 import { withInjected } from "../injection.ts";
-import { ephemeralClaimsOf, needsMore } from "../new_pods.ts";
-import { asFinished, type Quotas } from "../placement/quotas.ts";
+import { needsMore } from "../new_pods.ts";
+import { type Quotas } from "../placement/quotas.ts";
 import { isKeptOff } from "../same_place.ts";
 import { classDefaulterOf } from "../volumes.ts";
 import type { Admission } from "./admission.ts";
@@ -22,14 +22,10 @@ export interface WorkloadChange {
   readonly missing: readonly Pod[];
   /** The pods that a rollout would replace by alike ones, each with its successor. */
   readonly renewed: ReadonlyMap<ClusterPod, Pod>;
-  /** The ReplicaSet or Job, and the claims, that its controllers need. */
+  /** The ReplicaSet or revision, and the claims, that its controllers need. */
   readonly dependents: readonly KubeObject[];
-  /** Whether its pods end soon, and so give their quota back, except for `count/pods`. */
+  /** Whether its pods end soon, and so give their quota back. */
   readonly isBrief: boolean;
-  /** Whether its pods are deleted some time after they end. */
-  readonly expires: boolean;
-  /** The finished pods that are deleted with an earlier Job or pod of its name. */
-  readonly superseded: readonly Pod[];
 }
 
 export class Writes {
@@ -81,34 +77,26 @@ export class Writes {
       const next = this.#admission.prepare(successor, owner);
       this.successors.set(old, next.pod);
       return next.refusal !== undefined || needsMore(next.pod, pod) || isKeptOff(next.pod, nodes.get(from ?? "")) ||
-        ephemeralClaimsOf(successor).some((each) => this.#admit(this.#withClass(each)) !== undefined) ||
         this.#quotas.charge(resources.pods, withInjected(next.pod, pod)) !== undefined;
     };
     return new Map(renewed.entries().filter(isOutdated));
   }
 
-  /** Creates pods of a workload, after the ReplicaSet or Job and the claims that each needs. */
-  createPods({ owner, dependents, isBrief, expires, superseded }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
-    for (const each of superseded) this.#quotas.release(each);
+  /** Creates pods of a workload, after the ReplicaSet or revision and the claims that each needs. */
+  createPods({ owner, dependents, isBrief }: WorkloadChange, pods: readonly Pod[]): ClusterPod[] {
     const absent = dependents.filter((each) => !this.#present.has(nameOf(each)));
     const byName = new Map(absent.map((each) => [nameOf(each), each]));
     const controllers = absent.filter(({ kind }) => kind !== "PersistentVolumeClaim");
     const ownerRefusal = this.#refusals.get(ownerText(owner));
     return pods.map((given) => {
       const claims = claimKeysOf(given).map((key) => objectText("persistentvolumeclaim", splitKey(key)))
-        .flatMap((name) => byName.get(name) ?? this.#unboundClaim(name) ?? []);
-      // The ephemeral claim of an earlier pod with this name is deleted with that pod, and must be created again.
-      const renewalRefusal = ephemeralClaimsOf(given).filter((each) => this.#present.has(nameOf(each)))
-        .map((each) => this.#admission.refusalOf(this.#withClass(each))).find(Boolean);
+        .flatMap((name) => byName.get(name) ?? []);
       const prepared = this.#admission.prepare(given, owner);
       const refusal = ownerRefusal ?? [...controllers, ...claims].values().map((each) =>
         this.write(each)
       ).find(Boolean) ??
-        renewalRefusal ?? prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
-      if (isBrief && refusal === undefined) {
-        this.#quotas.release(prepared.pod);
-        if (!expires) this.#quotas.count(asFinished(prepared.pod));
-      }
+        prepared.refusal ?? this.#quotas.charge(resources.pods, prepared.pod);
+      if (isBrief && refusal === undefined) this.#quotas.release(prepared.pod);
       return { pod: prepared.pod, owner, from: null, isNew: true, ...refusal !== undefined && { refusal } };
     });
   }
@@ -116,11 +104,5 @@ export class Writes {
   #admit(object: KubeObject, before?: KubeObject): string | undefined {
     const info = infoOfObject(object);
     return this.#admission.refusalOf(object, before) ?? (info && this.#quotas.charge(info, object, before));
-  }
-
-  /** Binding updates a claim of the cluster, which admission refuses if the claim violates a later LimitRange. */
-  #unboundClaim(name: string): PersistentVolumeClaim | undefined {
-    const claim: PersistentVolumeClaim | undefined = this.#present.get(name);
-    return claim?.spec?.volumeName ? undefined : claim;
   }
 }

@@ -59,7 +59,7 @@ export const ofRuns = {
   "outage-unexplained": { meaning: "Part of an outage has no cause in the faults.", harmless: harmless.cautious },
   "probe-left-down": { meaning: "A fault lasted until the end, and a probe was still down." },
   "recovery-unchecked": {
-    meaning: "A fault lasted until the end, so no recovery followed.",
+    meaning: "A fault lasted until the end, or added workloads have unready pods, and no recovery was checked.",
     harmless: harmless.chosen,
   },
   "early-election": { meaning: "The store noticed a loss of power by closed connections, and elected too soon." },

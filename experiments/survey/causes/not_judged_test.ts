@@ -125,6 +125,6 @@ Deno.test("notJudged adds up the injected containers of all updated workloads un
 Deno.test("notJudged warns of an update of which the model does not know what a webhook makes", async () => {
   const { scene } = await fixture([app()], asManifests);
   const countWith = (remarks: Remark[]) => unjudgeableOf({ ...scene.subject, remarks }).length;
-  assert.equal(countWith(remarkOn("unknown", "injection-of-fields", ["deployment/web"])), 1);
-  assert.equal(countWith(remarkOn("fits", "injection-copied", ["deployment/web"])), 0);
+  assert.equal(countWith(remarkOn("injection-of-fields", ["deployment/web"])), 1);
+  assert.equal(countWith(remarkOn("injection-copied", ["deployment/web"])), 0);
 });

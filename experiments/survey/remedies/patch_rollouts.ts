@@ -43,7 +43,7 @@ export async function unsafeRolloutsOf(
     { workloads, earlier: earlier.objects, successors, areSeparate: true },
     defaultFeatures,
   );
-  for (const name of await simulation.trial(() => rollouts.run(new Set(), new Map()))) {
+  for (const name of await simulation.trial(() => rollouts.run(new Set()))) {
     reasons.set(name, "a step of its rollout finds no free node or quota");
   }
   return reasons;

@@ -234,7 +234,6 @@ function unevaluatedPolicy(draft: AdmissionDraft, seed: number): void {
     draft.shape = draft.earlierShape = { ...draft.shape, replicas: 3 };
     draft.losesNodes = true;
   }
-  draft.mayBeUnknown = mismatch === undefined;
 }
 
 /** Gives the cluster a policy that denies the requests in the draft's namespace for which the expression is false. */
@@ -273,7 +272,6 @@ function policyOnAddedField(seed: number): Installation {
   const own = ofController[kind] ?? "!has(object.metadata.ownerReferences)";
   const expression = pick(random, [own, own, own, tolerates, tolerates, mountsToken, isManaged]);
   deny(draft, "CREATE", "pods", random.int(2) === 0 ? expression : `!(${expression})`);
-  draft.mayBeUnknown = expression === isManaged;
   return installationOf(draft);
 }
 
@@ -285,7 +283,6 @@ function policyOnScale(seed: number): Installation {
   const spec = { scaleTargetRef: { apiVersion: "apps/v1", kind, name }, minReplicas, maxReplicas: 9 };
   draft.others.push(draft.object("autoscaling/v2 HorizontalPodAutoscaler", name, { spec }));
   deny(draft, "UPDATE", "deployments/scale", `object.spec.replicas <= ${pick(random, [2, 2, 3])}`);
-  draft.mayBeUnknown = minReplicas > 2;
   return installationOf(draft);
 }
 
@@ -301,7 +298,6 @@ function policyOnDeletion(seed: number): Installation {
   }
   const resource = pick(random, ["serviceaccounts", "serviceaccounts", "services"]);
   deny(draft, "DELETE", resource, "false");
-  draft.mayBeUnknown = resource === "serviceaccounts";
   return releaseOf(draft);
 }
 
@@ -312,7 +308,6 @@ function policyOnUnseenRelease(seed: number): Installation {
   draft.dropped.push(draft.needed("ConfigMap", "passing"));
   const resource = pick(draft.random, ["configmaps", "configmaps", "services"]);
   deny(draft, "DELETE", resource, "false");
-  draft.mayBeUnknown = resource === "configmaps";
   return releaseOf(draft);
 }
 
@@ -340,7 +335,6 @@ function policyOnEveryOperation(seed: number): Installation {
   const draft = new Draft(seed, undefined, "Deployment");
   draft.earlierShape = draft.shape = { ...draft.shape, cpu: "100m" };
   deny(draft, "*", "pods", pick(draft.random, ["object.spec.containers.size() > 0", "true"]));
-  draft.mayBeUnknown = true;
   return installationOf(draft);
 }
 
@@ -359,7 +353,6 @@ function policyOnNewNamespace(seed: number): Installation {
   draft.shape = { ...draft.shape, cpu: "100m" };
   const resource = pick(draft.random, ["serviceaccounts", "serviceaccounts", "services"]);
   deny(draft, "CREATE", resource, "false");
-  draft.mayBeUnknown = resource === "serviceaccounts";
   const installation = installationOf(draft);
   const [namespace, ...present] = installation.present;
   return { ...installation, present, application: [must(namespace, "it comes first"), ...installation.application] };
@@ -372,7 +365,7 @@ function policyOnReplicas(seed: number): Installation {
   draft.earlierShape = { ...draft.shape, cpu: "100m", replicas: 3 };
   draft.shape = { ...draft.earlierShape, replicas: pick(random, [1, 3, 5]) };
   draft.keepsAnnotation = draft.shape.replicas !== 3;
-  draft.surges = draft.mayBeUnknown = true;
+  draft.surges = true;
   if (draft.shape.replicas === 1) deny(draft, "DELETE", "pods", "false");
   else deny(draft, "*", "replicasets", "object.spec.replicas == 3");
   return installationOf(draft);
@@ -382,7 +375,6 @@ function policyOnReplicas(seed: number): Installation {
 function policyOnLaterRequest(seed: number): Installation {
   const draft = new ReleaseDraft(seed, "Deployment");
   draft.shape = { ...draft.shape, cpu: "100m", replicas: 2 };
-  draft.mayBeUnknown = true;
   const resource = pick(draft.random, ["replicasets", "persistentvolumeclaims", "secrets"] as const);
   const expressions = {
     replicasets: "object.spec.template.spec.containers[0].env[0].value == 'a'",
@@ -399,7 +391,6 @@ function policyOnLaterRequest(seed: number): Installation {
 function policyBeforeNamespace(seed: number): Installation {
   const draft = new Draft(seed, undefined, "Deployment");
   draft.shape = { ...draft.shape, cpu: "100m" };
-  draft.mayBeUnknown = true;
   deny(draft, "CREATE", "serviceaccounts", "false");
   const { present: [namespace, ...others], rules, ...installation } = installationOf(draft);
   return { ...installation, present: [...rules, ...others], rules: [must(namespace, "it comes first")] };

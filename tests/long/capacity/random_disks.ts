@@ -25,8 +25,6 @@ function droppedClass(seed: number): Installation {
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 2 };
   draft.earlierShape = { ...draft.shape, replicas: 1 };
   draft.isNeverPiped = true;
-  // The new claim may get its volume just before Helm deletes the class.
-  draft.mayBeUnknown = !isKept;
   return releaseOf(draft);
 }
 
@@ -65,7 +63,6 @@ function lateVolume(seed: number): Installation {
   const capacity = { storage: pick(random, ["1Gi", "4Gi", "4Gi"]) };
   const spec = { accessModes: ["ReadWriteOnce"], capacity, storageClassName: name, hostPath: { path: "/data" } };
   draft.others.push(Object.assign({ apiVersion: "v1", kind: "PersistentVolume", metadata: { name } }, { spec }));
-  draft.mayBeUnknown = capacity.storage !== "1Gi";
   draft.claim = "named";
   draft.shape = { ...draft.shape, cpu: "500m", replicas: 1 };
   return installationOf(draft);
@@ -113,9 +110,6 @@ export function randomDisks(seed: number): Installation {
   draft.surges = random.int(3) > 0;
   const isPinned = random.int(5) === 0;
   if (isPinned) draft.pod.nodeSelector = { [hostLabel]: `${namespace}-0` };
-  const isChanged = !draft.keepsAnnotation || draft.earlierShape?.cpu !== draft.shape.cpu;
-  const overlaps = replicas > 1 || draft.surges && draft.earlierShape !== undefined && isChanged;
-  draft.mayBeUnknown = overlaps && isDisk && !isPinned;
   if (lacksDriver) {
     for (const [i, { metadata: { name = "" } = {} }] of nodes.entries()) {
       const spec = { drivers: hasDriver(i) ? [{ name: provisioner, nodeID: name }] : [] };
@@ -123,7 +117,6 @@ export function randomDisks(seed: number): Installation {
         Object.assign({ apiVersion: "storage.k8s.io/v1", kind: "CSINode", metadata: { name } }, { spec }),
       );
     }
-    draft.mayBeUnknown = true;
   }
   if (isStatic) {
     const spec = {

@@ -17,18 +17,10 @@ export interface Installation {
   /** The objects of an earlier version of the application, which is installed before the rules come. */
   readonly earlier: readonly KubeObject[];
   readonly rules: readonly KubeObject[];
-  /** The strategic merge patches that somebody sends to objects of the earlier version. */
-  readonly patches?: readonly { readonly object: KubeObject; readonly patch: object }[];
-  /** Whether the dump is made without `--show-managed-fields`. */
-  readonly lacksManagedFields?: boolean;
   readonly isNamespaceDeleted: boolean;
   readonly application: readonly KubeObject[];
   /** If this is set, the question is whether the earlier version survives the loss of those nodes. */
   readonly loss: Loss | undefined;
-  /** Whether no dump shows the outcome, or `bench` checks it only roughly, so that `unknown` is a right answer too. */
-  readonly mayBeUnknown: boolean;
-  /** Whether `unknown` is a right answer too if the application does not run. */
-  readonly mayDoubtFailure: boolean;
 }
 
 export interface Loss {
@@ -76,8 +68,6 @@ export class Draft {
   earlierShape: Shape | undefined;
   isNamespaceDeleted = false;
   losesNodes = false;
-  mayBeUnknown = false;
-  mayDoubtFailure = false;
   /** Otherwise a Deployment's old pods end first. */
   surges = false;
   /** Whether the earlier version has the annotation of the new one, so that their templates may be equal. */
@@ -325,7 +315,7 @@ function smallChange(draft: Draft): void {
 
 function surge(draft: Draft): void {
   if (draft.kind !== "Deployment" || draft.earlierShape === undefined || draft.keepsAnnotation) return;
-  draft.surges = draft.mayBeUnknown = !draft.losesNodes;
+  draft.surges = !draft.losesNodes;
 }
 
 /** A feature has the percentage of the cases that have it. */
@@ -371,9 +361,6 @@ export function installationOf(draft: Draft): Installation {
   };
   return {
     loss: draft.losesNodes ? loss : undefined,
-    // The guide leaves the update of a bare pod unknown.
-    mayBeUnknown: draft.mayBeUnknown || draft.kind === "Pod" && earlierShape !== undefined && !draft.losesNodes,
-    mayDoubtFailure: draft.mayDoubtFailure,
     namespace,
     nodes,
     present: [{ apiVersion: "v1", kind: "Namespace", metadata: { name: namespace, annotations } }, ...present],

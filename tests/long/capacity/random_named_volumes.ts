@@ -59,7 +59,6 @@ export function randomNamedVolume(seed: number): Installation {
     { hostPath: { path: "/data", type: "Directory" } },
     { persistentVolumeReclaimPolicy: "Delete" },
   ]);
-  draft.mayDoubtFailure = isUpdate;
   const installation = installationOf(draft);
   const { earlier, application } = installation;
   for (const claim of ofKind<PersistentVolumeClaim>([...earlier, ...application], "PersistentVolumeClaim")) {

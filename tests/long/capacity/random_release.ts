@@ -1,5 +1,4 @@
 /** Generates a release of Helm with hooks, and with objects that an upgrade deletes or that belong to another. */
-import { getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { must } from "../../../base/assert.ts";
 import { podPartOf } from "../../../experiments/objects/objects.ts";
@@ -10,12 +9,6 @@ import { upgradeFeatures } from "./upgrade_features.ts";
 
 export interface Release extends Installation {
   readonly hooks: readonly KubeObject[];
-  /** If there are any, an upgrade that adds these to the earlier version or replaces its objects fails first. */
-  readonly failed: readonly KubeObject[];
-  /** Whether Helm 4 merges its updates on the client, as Helm 3 does. */
-  readonly isClientSide: boolean;
-  /** Whether the outcome may depend on which revision has created an object, which no dump shows. */
-  readonly mayNeedDeletion: boolean;
   /** Whether `bench` gets the output of `helm template`, and not the chart. */
   readonly isPiped: boolean;
   /** Whether the chart has its CRDs in the directory `crds`, and not among its templates. */
@@ -64,11 +57,9 @@ function hookThatNeedsAnObject(draft: ReleaseDraft): void {
   // With --wait, Helm would wait for a claim of the release that only a later hook uses.
   const isHook = random.int(3) > 0 || needed.kind === "PersistentVolumeClaim" && events.startsWith("post");
   const policy = pick(random, ["before-hook-creation", "hook-succeeded"]);
-  draft.mayBeUnknown ||= isHook && needed.kind === "PersistentVolumeClaim" && policy === "hook-succeeded";
   if (isHook) draft.hooks.push(asHook(needed, events, pick(random, [-1, 0, 0, 1]), policy));
   else if (needed.kind !== "PersistentVolumeClaim") draft.others.push(needed);
   else draft.present.push(needed);
-  draft.mayBeUnknown ||= command === "upgrade" && (needed.kind === "Secret" || needed.kind === "ConfigMap");
 }
 
 function workloadThatNeedsAnObject(draft: ReleaseDraft): void {
@@ -82,7 +73,6 @@ function workloadThatNeedsAnObject(draft: ReleaseDraft): void {
     return;
   }
   draft.dropped.push(random.int(3) === 0 ? annotated(needed, { "helm.sh/resource-policy": "keep" }) : needed);
-  draft.mayBeUnknown ||= needed.kind === "Secret" || needed.kind === "ConfigMap";
 }
 
 function objectThatExists(draft: ReleaseDraft): void {
@@ -102,7 +92,6 @@ function objectThatExists(draft: ReleaseDraft): void {
 function droppedWorkload(draft: ReleaseDraft): void {
   if (draft.earlierShape === undefined || draft.keepsAnnotation) return;
   draft.dropped.push(draft.deployment("old", "2400m"));
-  draft.mayNeedDeletion = true;
   draft.shape = { ...draft.shape, cpu: "2" };
 }
 
@@ -150,9 +139,6 @@ function customResource(draft: ReleaseDraft): void {
   ]);
   draft.added.push(draft.object(`${group}/${version} Widget`, "a", { spec }));
   // Helm 3 and Helm 4 differ in these, and the apiserver takes a moment to serve a changed CRD.
-  const isPlain = version === "v1" && getPath(spec, "size") === 1;
-  const isKept = place === "cluster" || place === "crds" && command === "upgrade";
-  draft.mayBeUnknown ||= !("size" in spec) || !isKept && (!isPlain || (place === "templates" ? !hadOlder : hadOlder));
   // The output of Helm does not show whether the directory's CRDs are applied.
   draft.isNeverPiped = place === "crds";
 }
@@ -160,19 +146,17 @@ function customResource(draft: ReleaseDraft): void {
 function absentScheduler(draft: ReleaseDraft): void {
   if (draft.command === "upgrade") return;
   draft.pod.schedulerName = "absent";
-  draft.mayBeUnknown = true;
 }
 
 function repeatedVariable(draft: ReleaseDraft): void {
   const env = ["a", "b"].map((value) => ({ name: "MODE", value }));
   draft.pod.initContainers = [{ name: "init", image: "app", env }];
-  draft.isNeverPiped = draft.mayBeUnknown = true;
+  draft.isNeverPiped = true;
 }
 
 function dualStackService(draft: ReleaseDraft): void {
   const spec = { ports: [{ port: 80 }], ipFamilyPolicy: pick(draft.random, ["RequireDualStack", "PreferDualStack"]) };
   draft.added.push(draft.object("v1 Service", "dual", { spec }));
-  draft.mayBeUnknown = spec.ipFamilyPolicy === "RequireDualStack";
 }
 
 /** A Job of another application has no pod, because the API refuses it. */
@@ -224,16 +208,11 @@ export function releaseOf(draft: ReleaseDraft): Release {
     for (const needed of draft.needs) use(podPartOf(workload)?.pod.spec, needed);
   }
   draft.edit?.(must(earlier.at(-1), "it is an upgrade"), must(application.at(-1), "the workload comes last"));
-  const edited = draft.failedEdit === undefined ? [] : structuredClone(earlier.slice(-1));
-  for (const each of edited) draft.failedEdit?.(each);
   return {
     ...installation,
     earlier: [...dropped, ...earlier],
     application: [...draft.added, ...application],
     hooks,
-    failed: [...draft.failed, ...edited],
-    isClientSide: edited.length > 0,
-    mayNeedDeletion: draft.mayNeedDeletion,
     hasCrdDirectory: draft.hasCrdDirectory,
     reusesValues: draft.reusesValues,
     // The output of Helm may be only a part of a release, so `bench` leaves the room to the workloads that it lacks.

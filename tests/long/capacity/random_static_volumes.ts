@@ -36,7 +36,6 @@ function stuckClaim(draft: Draft): Installation {
   );
   draft.others.push(volumeOf(draft));
   draft.claim = "named";
-  draft.mayDoubtFailure = hasNode;
   return installationOf(draft);
 }
 
@@ -46,7 +45,6 @@ function claimOnOtherNode(draft: Draft): Installation {
   draft.present.push(waitingClassOf(draft, diskDriver));
   draft.pod.nodeSelector = { [hostLabel]: `${name}-${pick(random, [1, 1, 2])}` };
   draft.claim = "own";
-  draft.mayBeUnknown = true;
   const installation = installationOf(draft);
   for (const { metadata = {} } of ofKind(installation.application, "PersistentVolumeClaim")) {
     metadata.annotations = { [bindingAnnotations.selectedNode]: `${name}-0` };
@@ -67,7 +65,6 @@ function unblockedNeighbour(draft: Draft): Installation {
   draft.claim = "own";
   draft.present.push(waitingClassOf(draft, "kubernetes.io/no-provisioner"), ...neighbourOf(draft));
   draft.claim = undefined;
-  draft.mayBeUnknown = true;
   draft.others.push(volumeOf(draft));
   return installationOf(draft);
 }
@@ -79,7 +76,6 @@ function contestedVolume(draft: Draft): Installation {
   const form = pick(draft.random, ["new", "named", "present"]);
   // A volume of the cluster comes after the waiting pod, which the scheduler may not have retried when the dump is made.
   (form === "present" ? draft.rules : draft.others).push(volumeOf(draft));
-  draft.mayBeUnknown = true;
   const installation = installationOf(draft);
   for (const claim of ofKind<PersistentVolumeClaim>(installation.application, "PersistentVolumeClaim")) {
     if (form === "named") claim.spec = { ...claim.spec, volumeName: draft.namespace };
@@ -95,7 +91,6 @@ function equalVolumes(draft: Draft): Installation {
   }
   draft.pod.nodeSelector = { [hostLabel]: `${draft.namespace}-${pick(draft.random, [0, 2])}` };
   draft.claim = "own";
-  draft.mayBeUnknown = true;
   return installationOf(draft);
 }
 
@@ -106,7 +101,6 @@ function relabelledVolume(draft: Draft): Installation {
   draft.others.push(volumeOf(draft, after === undefined ? {} : { [zoneLabel]: after }));
   draft.claim = "own";
   draft.earlierShape = draft.shape;
-  draft.mayBeUnknown = after !== before;
   const installation = installationOf(draft);
   const { earlier, application } = installation;
   for (const { metadata = {} } of ofKind(earlier, "PersistentVolume")) metadata.labels = { [zoneLabel]: before };

@@ -1,11 +1,9 @@
 /** Writes generated releases as charts, and lets Helm install them into a real control plane. */
-import assert from "node:assert/strict";
 import type { KubeObject } from "../../../api/meta.ts";
 import { secrets } from "../../../api/resources.ts";
 import { kebabCase } from "../../../base/values/mod.ts";
 import { fetchedTool, helmTool, olderHelmTool } from "../../../cli/npm_tools.ts";
 import type { BenchOptions } from "../../../experiments/bench/setup.ts";
-import { nameOf } from "../../../experiments/objects/objects.ts";
 import { programPath } from "../../../platform/deno/test_tools.ts";
 import { until } from "../../../platform/deno/test_wait.ts";
 import type { Installation } from "./random_installation.ts";
@@ -111,24 +109,14 @@ export class RealHelm implements AsyncDisposable {
     const chart = `${this.#chartOf(release)}-earlier`;
     await this.#writeChart(release, chart, release.earlier);
     // The API may refuse a part of it, and Helm upgrades a failed release too.
-    const mode = release.isClientSide && Deno.env.get("INSTALLATION_HELM") !== "3" ? ["--server-side=false"] : [];
     // No pod starts until the cluster settles, so a hook makes the installation fail.
     const hasHook = release.earlier.some(({ metadata }) => metadata?.annotations?.["helm.sh/hook"] !== undefined);
-    await this.#spawn(release, "install", chart, ...mode, ...hasHook ? ["--timeout=1s"] : []).output();
-    if (release.failed.length === 0) return;
-    const objects = new Map([...release.earlier, ...release.failed].map((each) => [nameOf(each), each]));
-    await this.#writeChart(release, chart, [...objects.values()]);
-    const { stderr } = await this.#spawn(release, "upgrade", chart, "--wait", "--timeout=1s").output();
-    // Helm reports its timeout in other words if its client's rate limiter notices the deadline first.
-    assert.match(
-      new TextDecoder().decode(stderr),
-      /UPGRADE FAILED.*(deadline exceeded|would exceed context deadline)/s,
-    );
+    await this.#spawn(release, "install", chart, ...hasHook ? ["--timeout=1s"] : []).output();
   }
 
   /** Returns once Helm has ended or has recorded the revision. Its hooks finish only while the cluster settles. */
   async start(release: Release): Promise<void> {
-    const { namespace, application, hooks, earlier, failed } = release;
+    const { namespace, application, hooks, earlier } = release;
     await this.#writeChart(release, this.#chartOf(release), [...application, ...hooks]);
     // Without --wait, a later hook races with the workload for room.
     const waits = hooks.some(({ metadata }) => metadata?.annotations?.["helm.sh/hook"]?.startsWith("post"));
@@ -136,7 +124,7 @@ export class RealHelm implements AsyncDisposable {
     const process = this.#spawn(release, verb, this.#chartOf(release), "--timeout=1h", ...waits ? ["--wait"] : []);
     const run: Run = { process, output: process.output().then((result) => run.result = result) };
     this.#runs.set(release, run);
-    const labelSelector = `owner=helm,version=${1 + Math.sign(earlier.length) + Math.sign(failed.length)}`;
+    const labelSelector = `owner=helm,version=${1 + Math.sign(earlier.length)}`;
     await until(
       async () =>
         run.result !== undefined ||

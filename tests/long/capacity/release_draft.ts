@@ -14,8 +14,6 @@ export class ReleaseDraft extends Draft {
   readonly hooks: KubeObject[] = [];
   /** The objects that only the earlier version has. */
   readonly dropped: KubeObject[] = [];
-  /** The objects that only a failed upgrade of the earlier version has. */
-  readonly failed: KubeObject[] = [];
   /** The objects that the workload's pods need. */
   readonly needs: KubeObject[] = [];
   /** The objects that only the new version has. */
@@ -25,9 +23,6 @@ export class ReleaseDraft extends Draft {
   hasCrdDirectory = false;
   reusesValues = false;
   isNeverPiped = false;
-  mayNeedDeletion = false;
-  /** Changes the earlier workload, in place, for an upgrade that fails. Helm then merges on the client. */
-  failedEdit: ((workload: KubeObject) => void) | undefined;
 
   constructor(seed: number, kind?: string) {
     super(seed, ["zone-a"], kind);

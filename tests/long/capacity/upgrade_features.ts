@@ -27,11 +27,10 @@ function droppedClaim(draft: ReleaseDraft): void {
   if (isCreatedByHelm) draft.added.push(draft.needed("PersistentVolumeClaim", "new"));
   draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { persistentvolumeclaims: "2" } } }));
   draft.isNeverPiped = true;
-  draft.mayNeedDeletion = !isCreatedByHelm;
 }
 
 function reusedValues(draft: ReleaseDraft): void {
-  draft.reusesValues = draft.mayBeUnknown = true;
+  draft.reusesValues = true;
 }
 
 /** The new version leaves out a field that cannot be cleared, or that the API keeps and that does not go with the rest. */
@@ -53,13 +52,12 @@ function droppedField(draft: ReleaseDraft): void {
   }
   draft.dropped.push(draft.object(type, "kept", { spec: before }));
   draft.added.push(draft.object(type, "kept", { spec: after }));
-  draft.mayBeUnknown = !("clusterIP" in before);
 }
 
 /** The new version's claim names no class, and the earlier one's got the default by its name or from admission. */
 function defaultClass(draft: ReleaseDraft): void {
   const { storageClassName: _own, ...spec } = draft.claimSpec("1Gi");
-  const isStated = draft.mayBeUnknown = draft.random.int(2) === 0;
+  const isStated = draft.random.int(2) === 0;
   const earlier = isStated ? { ...spec, storageClassName: defaultClassName } : spec;
   draft.dropped.push(draft.object("v1 PersistentVolumeClaim", "kept", { spec: earlier }));
   draft.added.push(draft.object("v1 PersistentVolumeClaim", "kept", { spec }));
@@ -78,13 +76,12 @@ function droppedReplicas(draft: ReleaseDraft): void {
   if (draft.kind === "DaemonSet") return;
   draft.earlierShape = { ...draft.shape, cpu: "250m", replicas: pick(draft.random, [0, 3]) };
   draft.shape = { ...draft.shape, cpu: pick(draft.random, ["3", "5"]), replicas: undefined };
-  draft.mayBeUnknown = true;
 }
 
 /** The earlier version leaves the strategy to the API, and the new one turns rolling updates off. */
 function changedStrategy(draft: ReleaseDraft): void {
   if (draft.kind === "DaemonSet") return;
-  draft.mayBeUnknown = draft.isNeverPiped = true;
+  draft.isNeverPiped = true;
   draft.edit = (earlier, later) => {
     delete asRecord(getPath(earlier, "spec"))["strategy"];
     if (draft.kind === "StatefulSet") asRecord(getPath(later, "spec"))["updateStrategy"] = { type: "OnDelete" };
@@ -95,7 +92,6 @@ function changedStrategy(draft: ReleaseDraft): void {
 function annotatedClaimTemplate(draft: ReleaseDraft): void {
   if (draft.kind !== "StatefulSet") return;
   draft.claim = "template";
-  draft.mayBeUnknown = true;
   const name = pick(draft.random, ["helm.sh/resource-policy", "example.com/backup", "example.com/backup"]);
   const annotate = (set: KubeObject, value: string) => {
     const [claim] = items(getPath(set, "spec", "volumeClaimTemplates"));
@@ -110,7 +106,6 @@ function annotatedClaimTemplate(draft: ReleaseDraft): void {
 /** The earlier version's pod is too large, and an ordered StatefulSet waits for it even after an update. */
 function pendingPod(draft: ReleaseDraft): void {
   draft.earlierShape = { ...draft.shape, cpu: "5" };
-  draft.mayBeUnknown = draft.kind === "StatefulSet";
   draft.edit = (...versions) => {
     for (const each of versions) delete asRecord(getPath(each, "spec"))["podManagementPolicy"];
   };
@@ -161,7 +156,6 @@ function brokenAffinity(draft: ReleaseDraft): void {
     return { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [term] } };
   };
   const avoider = pick(draft.random, ["workload", "neighbour", "neither"]);
-  draft.mayDoubtFailure = true;
   draft.pod.affinity = avoiding(avoider === "workload" ? "neighbour" : "absent");
   draft.earlierShape = draft.shape;
   const affinity = avoiding(avoider === "neighbour" ? draft.shape.app : "absent");
@@ -181,9 +175,6 @@ function tightRollout(draft: ReleaseDraft): void {
   const [before = 1, after = 1] = kind === "DaemonSet" ? [] : [1 + random.int(3), 1 + random.int(3)];
   draft.earlierShape = filling(before);
   draft.shape = filling(after);
-  draft.mayDoubtFailure = true;
-  // The controller scales the old pods up too, and those race with the new ones for room.
-  draft.mayBeUnknown = after > before;
   if (random.int(3) === 0) {
     draft.rules.push(draft.object("v1 ResourceQuota", "quota", { spec: { hard: { cpu: "3" } } }));
   }
@@ -202,7 +193,7 @@ function scaledByHand(draft: ReleaseDraft): void {
   const [workload] = draft.objectsOf({ ...draft.shape, cpu: "250m", replicas: 2 }, {});
   draft.rules.push(must(workload, "it is the only object"));
   draft.shape = { ...draft.shape, replicas: pick(draft.random, [1, 2]) };
-  draft.mayDoubtFailure = draft.isNeverPiped = true;
+  draft.isNeverPiped = true;
 }
 
 /** Somebody changes a field outside a spec, which conflicts with Helm 4 unless the new version has the same value. */
@@ -212,7 +203,7 @@ function editedAccount(draft: ReleaseDraft): void {
   draft.dropped.push(accountWith(true));
   draft.rules.push(accountWith(false));
   draft.added.push(accountWith(draft.random.int(2) === 0));
-  draft.mayDoubtFailure = draft.isNeverPiped = true;
+  draft.isNeverPiped = true;
 }
 
 /** Somebody gives the earlier version a field that no manifest has, and that keeps its pods from being replaced. */
@@ -224,7 +215,7 @@ function heldByHand(draft: ReleaseDraft): void {
       pick<Partial<PodSpec>>(draft.random, [{ priorityClassName: "absent" }, { runtimeClassName: "absent" }]),
     );}
   draft.rules.push(workload);
-  draft.mayDoubtFailure = draft.isNeverPiped = true;
+  draft.isNeverPiped = true;
 }
 
 /** Somebody makes the earlier version's strategy stricter than the default, which neither manifest overrides. */
@@ -234,7 +225,6 @@ function patchedStrategy(draft: ReleaseDraft): void {
   const patched = must(draft.objectsOf(draft.shape, {})[0], "it is the only object");
   asRecord(getPath(patched, "spec"))["strategy"] = { rollingUpdate: { maxUnavailable: 0 } };
   draft.rules.push(patched);
-  draft.mayDoubtFailure = true;
   draft.edit = (...versions) => {
     for (const each of versions) delete asRecord(getPath(each, "spec"))["strategy"];
   };
@@ -250,10 +240,8 @@ function countedRevisions(draft: ReleaseDraft): void {
   const isIdle = draft.kind !== "DaemonSet" && draft.random.int(3) === 0;
   if (draft.kind === "StatefulSet" && draft.random.int(3) === 0) {
     draft.claim = "ephemeral";
-    draft.mayBeUnknown = true;
   }
   draft.earlierShape = isIdle ? { ...draft.shape, replicas: 0 } : draft.shape;
-  draft.mayDoubtFailure = true;
 }
 
 /** The workload grows while a partition or a pause keeps its earlier template, whose pods are too large for that. */
@@ -261,7 +249,6 @@ function grownWithEarlierTemplate(draft: ReleaseDraft): void {
   if (draft.kind === "DaemonSet") return;
   draft.earlierShape = { ...draft.shape, cpu: "2500m", replicas: draft.random.int(2) };
   draft.shape = { ...draft.shape, cpu: "250m", replicas: 2 };
-  draft.mayDoubtFailure = true;
   const hold = draft.kind === "Deployment" ? { paused: true } : { updateStrategy: { rollingUpdate: { partition: 2 } } };
   draft.edit = (_earlier, later) => Object.assign(asRecord(getPath(later, "spec")), hold);
 }
@@ -270,7 +257,6 @@ function grownWithEarlierTemplate(draft: ReleaseDraft): void {
 function shiftedOrdinals(draft: ReleaseDraft): void {
   if (draft.kind !== "StatefulSet") return;
   draft.earlierShape = draft.shape = { ...draft.shape, cpu: "2500m", replicas: 1 };
-  draft.mayDoubtFailure = true;
   draft.edit = (earlier, later) => {
     for (const each of [earlier, later]) delete asRecord(getPath(each, "spec"))["podManagementPolicy"];
     asRecord(getPath(later, "spec"))["ordinals"] = { start: 1 };
@@ -284,7 +270,6 @@ function movedNodePort(draft: ReleaseDraft): void {
     draft.object("v1 Service", name, { spec: { type: "NodePort", ports: [{ port: 80, nodePort }] } });
   draft.dropped.push(on("a", port), on("b", port + 1));
   draft.added.push(on("a", draft.random.int(2) === 0 ? port + 1 : undefined), on("b", port));
-  draft.mayBeUnknown = true;
 }
 
 export const upgradeFeatures: readonly ((draft: ReleaseDraft) => void)[] = [
