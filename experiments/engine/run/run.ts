@@ -532,7 +532,7 @@ class Run {
             !this.#sources.some(({ count }, i) => count > 0 && this.#variant.traffic[i]?.kind === "pod"),
         });
       case "lease":
-        return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, events: this.#timeline.events });
+        return startLeaseTraffic(traffic, { view, clock: subject.platform.clock, faults: this.#steps.faultLog });
       case "workload":
         return startWorkloadTraffic(traffic, { subject, view });
       case "api":

@@ -1,5 +1,6 @@
 /** Records when each fault of a run took effect, and watches the election that follows it. */
 import { parseTime } from "../../../api/time.ts";
+import type { LeaseObject } from "../../../client/mod.ts";
 import {
   type ComponentState,
   type Fault,
@@ -19,8 +20,9 @@ import { rolePeriodMs } from "../limits.ts";
 import type { ClusterView } from "../observers/cluster_view.ts";
 import { storeStates } from "../observers/recovery.ts";
 import type { Timeline } from "../observers/timeline.ts";
-import type { FaultRecord } from "../recording/rows.ts";
+import type { FaultRecord, Span } from "../recording/rows.ts";
 import { componentsOf, type Subject } from "../subjects/subject.ts";
+import type { FaultTimes } from "../traffic/lease_samples.ts";
 import type { StepTarget } from "./step_targets.ts";
 
 /** Polling costs the simulator more than it would gain in resolution. */
@@ -46,7 +48,7 @@ export interface ComingFault {
   injected(appliedAtMs: number | undefined): void;
 }
 
-export class FaultLog {
+export class FaultLog implements FaultTimes {
   readonly #subject: Subject;
   readonly #view: ClusterView;
   readonly #timeline: Timeline;
@@ -54,6 +56,7 @@ export class FaultLog {
   readonly records: OpenRecord[] = [];
   /** The faults by the components that they are aimed at. `key` is that of the fault's words. */
   readonly spans: (Omit<FaultSpan, "toMs"> & { toMs: number; readonly key: string })[] = [];
+  readonly hindrancesAtMs: number[] = [];
   /** Is called with the states of the members, as often as they are read while an election is watched. */
   onStates: (states: readonly ComponentState[]) => void = () => {};
   /** Is called when a fault has taken effect. */
@@ -80,6 +83,10 @@ export class FaultLog {
     this.#subject = subject;
     this.#view = view;
     this.#timeline = timeline;
+  }
+
+  get wrongClocks(): Span[] {
+    return this.spans.filter(({ what }) => what === "clock");
   }
 
   /** Notes the state before a fault, so that nothing slow comes between the fault and its watch. */
@@ -111,6 +118,7 @@ export class FaultLog {
         const target = named.map(({ name }) => name).join(", ");
         const record: OpenRecord = { target, at, newLeader: null, notes: [], hasSettled: false };
         this.records.push(record);
+        if (verb !== "clock") this.hindrancesAtMs.push(at);
         for (const fault of faults) this.#openSpan(fault, named, at);
         this.onInjected();
         for (const state of restarting) if (killed.has(state.name)) this.#watchRestart(state).catch(() => {});
@@ -118,7 +126,7 @@ export class FaultLog {
         const closesConnections = verb === "kill" && named.some(({ kind }) => kind === "component");
         const watch = hitsStore
           ? this.#watchStore(record, storeLeader, { closesConnections, hitsLeader })
-          : holder && this.#watchLease(record, holder, wallMs);
+          : holder && this.#watchLease(record, holder, wallMs, verb === "kill" || verb === "shutdown");
         const ended = watch?.catch(() => {});
         if (verb === "kill" && ended && (hitsLeader || !hitsStore)) this.#certainElection = ended;
       },
@@ -237,18 +245,30 @@ export class FaultLog {
     if (isBack) this.#timeline.add("restarted", name, "by itself, because the kill has no for");
   }
 
-  /** The timeline sees this election in the Lease by itself. The successor may be the restarted target. */
-  async #watchLease(record: OpenRecord, holder: Instance, sinceWallMs: number): Promise<void> {
+  /**
+   * The timeline sees this election in the Lease by itself.
+   * @param endsProcess whether a renewal by the same name comes from a successor, and not from a leader that goes on
+   */
+  async #watchLease(record: OpenRecord, holder: Instance, sinceWallMs: number, endsProcess: boolean): Promise<void> {
     const { platform } = this.#subject;
-    const name = await poll(platform, this.#polling(), () => this.#holderOf(holder, sinceWallMs));
+    const acquisitions = () => this.#leasesOf(holder).map((lease) => lease?.acquireTime).join();
+    const before = acquisitions();
+    const name = await poll(
+      platform,
+      this.#polling(),
+      () => endsProcess ? this.#holderOf(holder, sinceWallMs) : acquisitions() !== before && this.#holderOf(holder),
+    );
     if (name !== undefined) record.newLeader = { at: platform.clock.monotonic(), name };
   }
 
+  #leasesOf({ kind }: Instance): LeaseObject["spec"][] {
+    return (components[kind].leases ?? []).map((name) => this.#view.leases.get(`kube-system/${name}`)?.spec);
+  }
+
   /** Returns who holds the Lease of an instance's kind, and has renewed it since a time of the wall clock. */
-  #holderOf({ kind }: Instance, sinceWallMs = 0): string | undefined {
-    const leases = (components[kind].leases ?? []).map((name) => this.#view.leases.get(`kube-system/${name}`)?.spec);
+  #holderOf(instance: Instance, sinceWallMs = 0): string | undefined {
     const isRenewed = (renewTime = "") => (parseTime(renewTime) ?? 0) > sinceWallMs;
-    const holders = leases.filter((lease) => isRenewed(lease?.renewTime)).map((lease) =>
+    const holders = this.#leasesOf(instance).filter((lease) => isRenewed(lease?.renewTime)).map((lease) =>
       holderNameOf(lease?.holderIdentity ?? "")
     );
     return holders.find((holder) => this.#subject.cluster.instances.some(({ name }) => name === holder));
