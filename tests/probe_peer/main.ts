@@ -5,7 +5,8 @@
 import { createInterface } from "node:readline";
 import { Readable } from "node:stream";
 import { caseName, failureCases, parseCases } from "../../experiments/chaos/failure_cases.ts";
-import { probeNames, resolutionOf } from "../../experiments/engine/clients/probe_paces.ts";
+import { resolutionOf } from "../../experiments/engine/clients/probe_paces.ts";
+import { probeNames } from "../../experiments/engine/clients/probes.ts";
 import type { Span } from "../../experiments/engine/recording/rows.ts";
 import type { ExperimentReport } from "../../experiments/mod.ts";
 import { root, run, succeeded, TestHome } from "../e2e/harness.ts";

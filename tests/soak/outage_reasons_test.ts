@@ -4,7 +4,7 @@ import { prng } from "../../base/prng.ts";
 import { controlPlaneExperiment, type ControlPlaneSettings } from "../../experiments/chaos/control_plane.ts";
 import { caseName, parseCases } from "../../experiments/chaos/failure_cases.ts";
 import type { ProbeOutage } from "../../experiments/engine/analysis/availability.ts";
-import { probeNames } from "../../experiments/engine/clients/probe_paces.ts";
+import { probeNames } from "../../experiments/engine/clients/probes.ts";
 import { runPipeline } from "../../experiments/engine/pipeline.ts";
 import { pick } from "../kit/random.ts";
 import { seedsOfVariable } from "../kit/seeds.ts";

@@ -1,5 +1,6 @@
-/** The outages of a control plane's five probes, and what their figures leave open. */
-import { type ProbeName, probeNames, type ProbePace } from "../clients/probe_paces.ts";
+/** The outages of a control plane's probes, and what their figures leave open. */
+import type { ProbePace } from "../clients/probe_paces.ts";
+import { type ByProbe, type ProbeName, probeNames } from "../clients/probes.ts";
 import { baselineMs } from "../limits.ts";
 import { requestErrors, type RunRecording, type Span, type TrafficRecording } from "../recording/rows.ts";
 import type { Caveat } from "./caveats.ts";
@@ -20,7 +21,7 @@ export interface ProbeAvailability extends ProbePace {
   readonly hasRecovered: boolean;
 }
 
-export type Availability = Readonly<Record<ProbeName, ProbeAvailability>>;
+export type Availability = ByProbe<ProbeAvailability>;
 
 /** A run that has seen its probes recover may still end with a slow operation, which must not reopen an earlier outage. */
 export function withEndedOutages(recording: RunRecording): RunRecording {
@@ -41,7 +42,7 @@ export function availabilityOf(recording: RunRecording): Availability | undefine
       ? []
       : [[traffic.probe.name, ofProbe(traffic, traffic.probe, recording)] as const]
   );
-  // The cast is safe, because each of the five names has an entry.
+  // The cast is safe, because each name has an entry.
   return entries.length < probeNames.length ? undefined : Object.fromEntries(entries) as Availability;
 }
 

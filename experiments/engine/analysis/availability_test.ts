@@ -1,5 +1,5 @@
 import { deepStrictEqual as equal, match } from "node:assert/strict";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import {
   type ControlPlaneRecording,
   requestErrors,

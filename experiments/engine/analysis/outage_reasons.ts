@@ -1,7 +1,8 @@
 /** Finds the election, timer or health check that ended an outage of a control plane's probe. */
 import { silentApiServerMs } from "../../../client/limits.ts";
 import { storeLimits } from "../../../store/limits.ts";
-import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { controlPlaneProbes, type ProbeName } from "../clients/probes.ts";
 import { rolePeriodMs } from "../limits.ts";
 import type { ControlPlaneRecording, OutageEnding, RunRecording, Span } from "../recording/rows.ts";
 import { timerText } from "./causes.ts";
@@ -31,7 +32,9 @@ const takeoverTailMs = 500;
 /** One apiserver of three, and an election beside it, make fewer operations fail. */
 const oneApiServerShareMax = 0.7;
 
-const componentOf: Partial<Record<ProbeName, string>> = { schedule: "scheduler", reconcile: "controller manager" };
+function componentOf(probe: Probe): string | undefined {
+  return controlPlaneProbes.find(({ name }) => name === probe.name)?.component?.replace("-", " ");
+}
 
 /** @param last the last operation of the outage */
 export function explain(outage: Outage, last: OutageEdge, probe: Probe, recording: RunRecording): Explanation {
@@ -118,7 +121,7 @@ function timeoutText(
   controlPlane: ControlPlaneRecording,
 ): string | null {
   const { fromMs, toMs } = outage;
-  const component = componentOf[probe.name];
+  const component = componentOf(probe);
   const hasMoved = component !== undefined &&
     controlPlane.withBadApiServer.some((span) =>
       span.fromMs <= endMs && endMs <= Math.min(span.toMs, span.fromMs + silentApiServerMs + sightingMs)
@@ -145,7 +148,7 @@ function ofEnding(
   { endings, withoutQuorum, withBadApiServer }: ControlPlaneRecording,
   hasRateLimits: boolean,
 ): Explanation {
-  const component = componentOf[probe.name];
+  const component = componentOf(probe);
   const awaitedQuorum = withoutQuorum.some((span) =>
     span.fromMs < span.toMs && span.toMs >= fromMs && span.toMs <= ending.atMs
   );

@@ -1,6 +1,6 @@
 import assert from "node:assert/strict";
 import { silentApiServerMs } from "../../../client/limits.ts";
-import type { ProbeName } from "../clients/probe_paces.ts";
+import type { ProbeName } from "../clients/probes.ts";
 import type { ControlPlaneRecording, OutageEnding, RunRecording, Setup } from "../recording/rows.ts";
 import { explain } from "./outage_reasons.ts";
 import type { OutageEdge } from "./outages.ts";

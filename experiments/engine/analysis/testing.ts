@@ -1,5 +1,5 @@
 import { readTimer, timerNames, timersOf } from "../../../cluster/model/mod.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import type { RunRecording, Setup } from "../recording/rows.ts";
 
 export const setup: Setup = {

@@ -8,8 +8,30 @@ import { isReady } from "../../../cluster/model/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
 import { errorTextOf } from "./api_registers.ts";
 import type { Connections } from "./connections.ts";
+import { followObjects } from "./follow_objects.ts";
 import * as limits from "./limits.ts";
+import type { ProbeDefinition } from "./probe_definition.ts";
+import { podPace } from "./probe_paces.ts";
 import { endOperation, type Probe, type ProbeRecord, startProbe } from "./probe_series.ts";
+
+export const scheduleProbe = {
+  name: "schedule",
+  component: "scheduler",
+  pace: podPace,
+  start: startOf("bind"),
+} as const satisfies ProbeDefinition;
+
+export const reconcileProbe = {
+  name: "reconcile",
+  component: "controller-manager",
+  pace: podPace,
+  start: startOf("reconcile"),
+} as const satisfies ProbeDefinition;
+
+function startOf(kind: PodProbeKind): ProbeDefinition["start"] {
+  return ({ namespace, idlePod, connections, time }, { intervalMs }) =>
+    startPodProbe({ kind, namespace, intervalMs, idlePod }, connections, time);
+}
 
 export type PodProbeKind = "bind" | "reconcile";
 
@@ -75,23 +97,9 @@ export async function startPodProbe(
     );
   }
 
-  async function watch(client: RestClient): Promise<void> {
-    const selected = { namespace, labelSelector: `${probeLabel}=${kind}` };
-    const { signal } = stopped;
-    while (!signal.aborted) {
-      try {
-        // A pod that was bound while the watch was down counts as bound when the list shows it.
-        const { items, metadata: { resourceVersion = "" } } = await client.list<Pod>(pods, selected);
-        for (const pod of items) onPodChange(pod, client);
-        for await (const change of client.watch<Pod>(pods, { ...selected, resourceVersion, signal })) {
-          if (change.type === "ERROR") break;
-          if (change.type === "ADDED" || change.type === "MODIFIED") onPodChange(change.object, client);
-        }
-      } catch {
-        // The apiserver that served the watch is down.
-      }
-      await timers.sleep(limits.watchRetryMs, signal).catch(() => {});
-    }
+  function watch(client: RestClient): Promise<void> {
+    const followed = { info: pods, selection: { namespace, labelSelector: `${probeLabel}=${kind}` } };
+    return followObjects<Pod>(client, followed, (pod) => onPodChange(pod, client), { timers, signal: stopped.signal });
   }
 
   function create(client: RestClient, name: string): Promise<unknown> {

@@ -1,8 +1,5 @@
-/** The five probes of a control plane, and how often each asks. */
+/** How often a probe of a control plane asks. */
 import type { TimerProfile } from "../../../cluster/model/mod.ts";
-
-export const probeNames = ["write", "read", "watch", "schedule", "reconcile"] as const;
-export type ProbeName = typeof probeNames[number];
 
 export interface ProbePace {
   /** The time between two operations. */
@@ -24,8 +21,22 @@ const paces: Readonly<Record<TimerProfile, { readonly request: ProbePace; readon
 /** On two cores, a process that starts or collects its garbage holds healthy requests up for nearly this long. */
 const leastLiveLateMs = { request: 250, pod: 500 };
 
-export function probePaceOf(probe: ProbeName, profile: TimerProfile, clock: "live" | "virtual"): ProbePace {
-  const kind = probe === "schedule" || probe === "reconcile" ? "pod" : "request";
+export interface PaceSetting {
+  readonly profile: TimerProfile;
+  readonly clock: "live" | "virtual";
+}
+
+/** Returns the pace of a probe whose operation is one request. */
+export function requestPace(setting: PaceSetting): ProbePace {
+  return paceOf("request", setting);
+}
+
+/** Returns the pace of a probe that waits for a pod. */
+export function podPace(setting: PaceSetting): ProbePace {
+  return paceOf("pod", setting);
+}
+
+function paceOf(kind: "request" | "pod", { profile, clock }: PaceSetting): ProbePace {
   const { intervalMs, lateMs } = paces[profile][kind];
   return { intervalMs, lateMs: clock === "live" ? Math.max(lateMs, leastLiveLateMs[kind]) : lateMs };
 }

@@ -1,31 +1,38 @@
 /** The probes `write`, `read` and `watch`. Their operations join the history of the load, and are checked with it. */
 import { latest, type RestClient } from "../../../client/mod.ts";
-import type { Clock, Timers } from "../../../platform/mod.ts";
 import { apiRegisters } from "./api_registers.ts";
-import type { Connections } from "./connections.ts";
 import * as limits from "./limits.ts";
-import type { Load } from "./load.ts";
+import type { ProbeContext, ProbeDefinition } from "./probe_definition.ts";
+import { type ProbePace, requestPace } from "./probe_paces.ts";
 import { endOperation, isUnderWay, type Probe, type ProbeRecord, startProbe } from "./probe_series.ts";
 import type { Registers } from "./registers.ts";
 import { watchConfigMaps, type Watcher } from "./watchers.ts";
 
-export interface RequestProbeConfig {
-  readonly namespace: string;
-  readonly intervalMs: number;
-  readonly load: Pick<Load, "perform">;
-  /** The watcher of each kept connection. */
-  readonly watchers: readonly Watcher[];
+export const writeProbe = requestProbe("write");
+export const readProbe = requestProbe("read");
+export const watchProbe = requestProbe("watch");
+
+type RequestProbes = Readonly<Record<"write" | "read" | "watch", Probe>>;
+
+/** The three probes of a run share their keys, so the first to be started starts all. */
+const started = new WeakMap<ProbeContext, RequestProbes>();
+
+function requestProbe<Name extends keyof RequestProbes>(name: Name) {
+  return {
+    name,
+    pace: requestPace,
+    start: (context, pace) => started.getOrInsertComputed(context, () => startRequestProbes(context, pace))[name],
+  } as const satisfies ProbeDefinition;
 }
 
 /**
  * An operation of `watch` lasts until the watch of a connection shows the change that `write` has made over it, so it
  * also fails when no change can be made.
  */
-export function startRequestProbes(
-  { namespace, intervalMs, load, watchers }: RequestProbeConfig,
-  connections: Connections,
-  time: { readonly clock: Clock; readonly timers: Timers },
-): Readonly<Record<"write" | "read" | "watch", Probe>> {
+function startRequestProbes(
+  { namespace, load, watchers, connections, time }: ProbeContext,
+  { intervalMs }: ProbePace,
+): RequestProbes {
   const { clock, timers } = time;
   const changes: ProbeRecord[] = [];
   /** Each function ends the wait for a value, if the watcher is that of the value's connection. */

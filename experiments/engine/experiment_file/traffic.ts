@@ -1,7 +1,7 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
 import { objectText } from "../../objects/objects.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import * as limits from "../limits.ts";
 import { readClientPod, readExactTexts } from "./commands.ts";
 import { type FieldValues, readFields, trafficFields } from "./fields.ts";

@@ -9,6 +9,7 @@ import type { Doubt } from "../../report/doubts.ts";
 import * as causes from "../analysis/causes.ts";
 import { type FaultSpan, lanesOf, type RoleChange, spansWhere } from "../analysis/lanes.ts";
 import { leavesQuorum } from "../analysis/quorum.ts";
+import { controlPlaneProbes } from "../clients/probes.ts";
 import { maxRoleChanges } from "../limits.ts";
 import type { ControlPlaneRecording, OutageEnding, Span, TimelineEvent } from "../recording/rows.ts";
 import type { BalancerChange, Subject } from "../subjects/subject.ts";
@@ -16,11 +17,6 @@ import type { ClusterView } from "./cluster_view.ts";
 
 /** The kinds of process that have a lane, in the order of the lanes. */
 const laneKinds = ["store", "apiserver", "scheduler", "controller-manager"] as const;
-/** The probe that needs each elected kind. */
-const probeOfKind: Readonly<Record<string, "schedule" | "reconcile">> = {
-  scheduler: "schedule",
-  "controller-manager": "reconcile",
-};
 
 const balancerEvents = {
   admitted: "admitted",
@@ -220,7 +216,7 @@ export class ControlPlaneLog {
   #leaseEndings(elections: readonly LeaseElection[]): OutageEnding[] {
     return elections.map(({ atMs, kind, evidence, sinceQuorumMs }) => {
       const holder = this.#namesOf(kind).includes(evidence.holder) ? evidence.holder : `another ${kind}`;
-      const probe = probeOfKind[kind];
+      const probe = controlPlaneProbes.find(({ component }) => component === kind)?.name;
       const cause = sinceQuorumMs === undefined
         ? causes.ofLeaseElection(this.#timers, { ...evidence, holder })
         : causes.ofLeaseAfterQuorumLoss(this.#timers, holder, sinceQuorumMs);

@@ -4,7 +4,7 @@ import { shareText, timeText } from "../../report/text.ts";
 import type { Dots } from "../analysis/dots.ts";
 import { absentRoles } from "../analysis/lanes.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import type { ProcessLane, Span } from "../recording/rows.ts";
 import { isPartial, reasonText } from "./grid.ts";
 

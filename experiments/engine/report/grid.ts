@@ -5,7 +5,8 @@ import { harmText, isHarmed } from "../analysis/harm.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { openOnChecks } from "../analysis/touched_figures.ts";
-import { type ProbeName, probeNames, resolutionOf } from "../clients/probe_paces.ts";
+import { resolutionOf } from "../clients/probe_paces.ts";
+import { type ByProbe, byProbe, controlPlaneProbes, type ProbeName, probeNames } from "../clients/probes.ts";
 
 export interface GridCell {
   /** The median of the runs' `downMs`, which is the higher one of an even number, and their least and greatest. */
@@ -23,7 +24,7 @@ export interface GridRow {
   /** The run that stands for the row: one with a problem, or else the median one. */
   readonly run: RunResult | undefined;
   /** It is null if no run measured anything. */
-  readonly cells: Readonly<Record<ProbeName, GridCell>> | null;
+  readonly cells: ByProbe<GridCell> | null;
   /** Whether it is about Kubernetes, beside the same case on Sauropod. */
   readonly isPeer: boolean;
   /** Whether it only adds the longest times to the row above, which has the checks. */
@@ -60,7 +61,7 @@ export function gridOf(report: ExperimentReport): GridRow[] {
       variant,
       label: isPeer ? peerLabel : failure === undefined ? variant || "this run" : `${failure.target} ${failure.fault}`,
       run: troubled ?? harmed ?? median,
-      cells: measured.length === 0 ? null : cellsOf(cellOf),
+      cells: measured.length === 0 ? null : byProbe(cellOf),
       isPeer,
       checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : isUnsure ? "unsure" : "ok",
     };
@@ -85,17 +86,7 @@ function worstRow(row: GridRow, runs: readonly RunResult[]): GridRow[] {
   if (!isHidden) return [];
   const label = `${row.isPeer ? "  " : ""}  the longest of ${runs.length}`;
   const run = runs.at(-1) === row.run ? undefined : runs.at(-1);
-  return [{ ...row, label, run, isWorst: true, cells: cellsOf((probe) => summaryOf(longestOf(probe))) }];
-}
-
-function cellsOf(cellOf: (probe: ProbeName) => GridCell): Record<ProbeName, GridCell> {
-  return {
-    write: cellOf("write"),
-    read: cellOf("read"),
-    watch: cellOf("watch"),
-    schedule: cellOf("schedule"),
-    reconcile: cellOf("reconcile"),
-  };
+  return [{ ...row, label, run, isWorst: true, cells: byProbe((probe) => summaryOf(longestOf(probe))) }];
 }
 
 const peerLabel = "  on Kubernetes";
@@ -133,11 +124,15 @@ export function gridLegend({ runs, repeat, interrupted }: ExperimentReport): str
     [
       ...new Set(runs.flatMap(({ availability }) => availability ? timeText(resolutionOf(availability[probe])) : [])),
     ].join(" or ");
+  // Probes with the same pace share a clause, and those of the first clause are not named.
+  const clauses = [...Map.groupBy(controlPlaneProbes, ({ pace }) => pace).values()].flatMap((own, i) =>
+    own.slice(0, 1).map(({ name }) =>
+      resolutions(name) + (i === 0 ? "" : ` for ${own.map(({ name }) => name).join(" and ")}`)
+    )
+  );
   return `A cell is the time for which a probe was down${median}. ` +
     "A percentage marks a partial outage, and is the share of operations that failed or were late. " +
-    (runs.some(({ availability }) => availability)
-      ? `The resolution is ${resolutions("write")}, and ${resolutions("schedule")} for schedule and reconcile.`
-      : "");
+    (runs.some(({ availability }) => availability) ? `The resolution is ${clauses.join(", and ")}.` : "");
 }
 
 /** The outages of one run that have the same reason. */

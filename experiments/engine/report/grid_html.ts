@@ -4,7 +4,7 @@ import { shareText, type Table, timeText } from "../../report/text.ts";
 import { harmText } from "../analysis/harm.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { type ProbeName, probeNames } from "../clients/probe_paces.ts";
+import { type ProbeName, probeNames } from "../clients/probes.ts";
 import { cellText, type GridCell, gridLegend, type GridRow, isPartial, reasonText } from "./grid.ts";
 import { zeroOf } from "./tables.ts";
 

@@ -1,7 +1,7 @@
 /** The grid of a control plane's probes as text, which fits 100 columns. */
 import { timeText, wrapped } from "../../report/text.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import { cellText, explainedOutages, gridLegend, gridOf, type GridRow } from "./grid.ts";
 
 export const textWidth = 100;

@@ -1,7 +1,7 @@
 import { deepStrictEqual as equal, doesNotMatch, match } from "node:assert/strict";
 import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import { gridParagraphs } from "./grid_text.ts";
 import { availabilityWith, eventAt, expectationOf, outageOf, reportWith, runDownFor, runOf } from "./testing.ts";
 

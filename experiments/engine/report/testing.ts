@@ -4,7 +4,7 @@ import type { Availability, ProbeAvailability, ProbeOutage } from "../analysis/a
 import type { ExpectationResult, ExperimentReport, TrafficSummary, VariantSummary } from "../analysis/report.ts";
 import { resultOf, type RunResult, type TrafficResult } from "../analysis/run_result.ts";
 import { recordingOf, setup } from "../analysis/testing.ts";
-import type { ProbeName } from "../clients/probe_paces.ts";
+import { byProbe, type ProbeName } from "../clients/probes.ts";
 import type { EventName, TimelineEvent } from "../recording/rows.ts";
 
 const quietRun = resultOf({ run: 1, variant: "", seed: 7 }, recordingOf(-1));
@@ -80,21 +80,15 @@ export function outageOf(lengthMs: number, fields: Partial<ProbeOutage> = {}): P
 
 /** Each probe has a resolution of 120 ms. */
 export function availabilityWith(
-  byProbe: Partial<Record<ProbeName, readonly ProbeOutage[]>>,
+  outagesOf: Partial<Record<ProbeName, readonly ProbeOutage[]>>,
   unrecovered?: ProbeName,
 ): Availability {
   function of(probe: ProbeName): ProbeAvailability {
-    const outages = byProbe[probe] ?? [];
+    const outages = outagesOf[probe] ?? [];
     const downMs = outages.reduce((sum, { fromMs, toMs }) => sum + toMs - fromMs, 0);
     return { intervalMs: 20, lateMs: 100, downMs, outages, hasRecovered: probe !== unrecovered };
   }
-  return {
-    write: of("write"),
-    read: of("read"),
-    watch: of("watch"),
-    schedule: of("schedule"),
-    reconcile: of("reconcile"),
-  };
+  return byProbe(of);
 }
 
 /** Returns a run in which only writes were down. */

@@ -2,7 +2,7 @@ import { assumptionLines } from "../../report/assumptions.ts";
 import { counted, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
-import { probeNames } from "../clients/probe_paces.ts";
+import { probeNames } from "../clients/probes.ts";
 import { answerOf } from "./answer.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
 import { hasGrid } from "./grid.ts";

@@ -1,6 +1,7 @@
 /** Turns the operations of a probe into the rows of a traffic. */
 import { probeTroubleMs } from "../clients/limits.ts";
-import { type ProbeName, type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import { type ProbePace, resolutionOf } from "../clients/probe_paces.ts";
+import type { ProbeName } from "../clients/probes.ts";
 import { isUnderWay, type ProbeRecord } from "../clients/probe_series.ts";
 import { requestErrors, type RequestRow, type Span } from "../recording/rows.ts";
 

@@ -4,11 +4,11 @@ import { latest } from "../../../client/mod.ts";
 import { balancedUsers } from "../clients/api_users.ts";
 import * as limits from "../clients/limits.ts";
 import { type Load, type LoadConfig, type LoadRecord, startLoad } from "../clients/load.ts";
-import { type PodProbeKind, startPodProbe } from "../clients/pod_probes.ts";
-import { type ProbeName, probeNames, probePaceOf } from "../clients/probe_paces.ts";
+import { startPodProbe } from "../clients/pod_probes.ts";
+import type { ProbeContext } from "../clients/probe_definition.ts";
+import { controlPlaneProbes } from "../clients/probes.ts";
 import type { Probe } from "../clients/probe_series.ts";
 import type { Registers } from "../clients/registers.ts";
-import { startRequestProbes } from "../clients/request_probes.ts";
 import type { RegisterUsers } from "../clients/users.ts";
 import { drainWatchers, startWatcher, type Watcher } from "../clients/watchers.ts";
 import { probeTrafficName } from "../experiment_file/traffic.ts";
@@ -119,28 +119,30 @@ async function startProbes(
 ): Promise<(RunningProbe & Pick<Probe, "stop">)[]> {
   if (traffic.probe === undefined && !traffic.probesControlPlane) return [];
   const { namespace, connections } = must(users.probing, "only traffic to the API has probes");
-  const startPods = (kind: PodProbeKind, intervalMs: number) =>
-    startPodProbe({ kind, namespace, intervalMs, idlePod: guest?.idlePod }, connections, platform);
+  const idlePod = guest?.idlePod;
   if (traffic.probe !== undefined) {
     const { probePeriodMs: intervalMs } = limits;
-    const name = probeTrafficName(traffic, traffic.probe);
-    return [{ ...await startPods(traffic.probe, intervalMs), name, intervalMs, timeoutMs: traffic.timeoutMs }];
+    const probe = await startPodProbe({ kind: traffic.probe, namespace, intervalMs, idlePod }, connections, platform);
+    return [{ ...probe, name: probeTrafficName(traffic, traffic.probe), intervalMs, timeoutMs: traffic.timeoutMs }];
   }
-  const clock = system === "virtual" ? system : "live";
-  const ownPace = (name: ProbeName) => ({ name, ...probePaceOf(name, cluster.spec.timers, clock) });
-  const all = {
-    schedule: await startPods("bind", ownPace("schedule").intervalMs),
-    reconcile: await startPods("reconcile", ownPace("reconcile").intervalMs),
-    ...startRequestProbes(
-      { namespace, intervalMs: ownPace("write").intervalMs, load, watchers },
-      connections,
-      platform,
-    ),
+  const context: ProbeContext = {
+    profile: cluster.spec.timers,
+    clock: system === "virtual" ? system : "live",
+    time: platform,
+    namespace,
+    connections,
+    load,
+    watchers,
+    idlePod,
   };
-  return probeNames.map((name) => ({
-    ...controlPlaneProbe(probeTrafficName(traffic, name), all[name].records, ownPace(name)),
-    stop: all[name].stop,
-  }));
+  const running = new Map<string, RunningProbe & Pick<Probe, "stop">>();
+  // The probe of a component may have objects to set up, and the requests for those must not make another probe late.
+  for (const probe of controlPlaneProbes.toSorted((a, b) => Number("component" in b) - Number("component" in a))) {
+    const pace = { name: probe.name, ...probe.pace(context) };
+    const { records, stop } = await probe.start(context, pace);
+    running.set(probe.name, { ...controlPlaneProbe(probeTrafficName(traffic, probe.name), records, pace), stop });
+  }
+  return controlPlaneProbes.flatMap(({ name }) => running.get(name) ?? []);
 }
 
 /** Starts the load at the traffic's rate, and adds a row to the log for each operation that counts as a request. */

@@ -6,7 +6,7 @@ import { failureCases, parseCases } from "../../../experiments/chaos/failure_cas
 import { reportOf } from "../../../experiments/engine/analysis/report.ts";
 import { resultOf, type RunResult } from "../../../experiments/engine/analysis/run_result.ts";
 import { recordingOf } from "../../../experiments/engine/analysis/testing.ts";
-import { probeNames } from "../../../experiments/engine/clients/probe_paces.ts";
+import { probeNames } from "../../../experiments/engine/clients/probes.ts";
 import { experimentFormat } from "../../../experiments/engine/experiment_file/fields.ts";
 import { readExperiment } from "../../../experiments/engine/experiment_file/read.ts";
 import { requireSound, runPipeline } from "../../../experiments/engine/pipeline.ts";
