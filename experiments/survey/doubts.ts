@@ -1,15 +1,23 @@
 /** Says why a survey may have missed an error, and which of those doubts the team has accepted. */
-import { canChangeAnswer, type Doubt as CodedDoubt, type ReportedDoubt } from "../report/doubts.ts";
+import { canChangeAnswer, type Doubt, type ReportedDoubt } from "../report/doubts.ts";
 import { type Accepted, accepts } from "./accepted.ts";
 import { notJudged } from "./causes/not_judged.ts";
 import { updateIncomplete } from "./causes/update_incomplete.ts";
 import type { TriedDrain } from "./eviction_policies.ts";
 import type { SurveyInput } from "./input/input.ts";
-import type { Finding } from "./survey.ts";
+import type { Severity } from "./weakness.ts";
 
-export interface SurveyDoubt extends CodedDoubt {
+export interface SurveyDoubt extends Doubt {
   /** The name of the object that it is about, or "". */
   readonly object: string;
+}
+
+interface JudgedFinding {
+  readonly cause: string;
+  readonly severity: Severity;
+  readonly object: string;
+  readonly explanation: string;
+  readonly accepted: string | null;
 }
 
 /** A cluster's pods are placed, evicted and reached without regard to any other resource. */
@@ -33,7 +41,7 @@ export function inputDoubtsOf({ gaps, knowsBudgets }: SurveyInput, drains: reado
  */
 export function weighDoubts(
   given: readonly SurveyDoubt[],
-  findings: readonly Pick<Finding, "cause" | "severity" | "object" | "explanation" | "accepted">[],
+  findings: readonly JudgedFinding[],
   accepted: readonly Accepted[],
 ): { doubts: (SurveyDoubt & ReportedDoubt)[]; entries: Accepted[] } {
   const ofUpdates = findings.filter(({ cause, severity }) => cause === updateIncomplete.name && severity === "warning")

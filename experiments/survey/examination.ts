@@ -5,7 +5,7 @@ import type { Setup } from "../engine/recording/rows.ts";
 import type { VirtualPool } from "../engine/run/virtual_pool.ts";
 import type { PodState } from "../model/placement/simulation.ts";
 import { nameOf } from "../objects/objects.ts";
-import type { Doubt as RunDoubt } from "../report/doubts.ts";
+import type { Doubt } from "../report/doubts.ts";
 import { type Damage, damagesOf } from "./damage.ts";
 import type { Evidence } from "./evidence.ts";
 import { named, namedOfKind, type Workload } from "./input/application.ts";
@@ -56,7 +56,7 @@ export interface Examination {
   readonly scarce: ReadonlySet<string>;
   readonly runs: number;
   readonly notes: readonly string[];
-  readonly doubts: readonly RunDoubt[];
+  readonly doubts: readonly Doubt[];
   /** A sentence for each run that says nothing about some workload. */
   readonly problems: readonly string[];
   readonly unfinished: readonly Unfinished[];

@@ -30,7 +30,7 @@ export interface Diagnosis {
 }
 
 /** A weakness that no loss here can show, because it depends on the application's code or on a later day. */
-export interface Doubt extends Diagnosis {
+export interface Suspicion extends Diagnosis {
   readonly blamed: Named;
   readonly workload?: Workload | undefined;
   /** This part concerns more than the blamed workload, so no selection of objects leaves it out. */
@@ -45,10 +45,10 @@ export interface Cause {
   readonly checks: Partial<Record<Loss["kind"], "workload" | "served workload" | "service" | "budget">>;
   /** Each function claims a damage by returning its diagnosis. */
   readonly explains?: ByDamage<Scene, Diagnosis | undefined>;
-  readonly doubts?: (scene: Scene) => Doubt[];
+  readonly doubts?: (scene: Scene) => Suspicion[];
 }
 
-export interface Weakness extends Doubt {
+export interface Weakness extends Suspicion {
   readonly cause: string;
   /** It is undefined for a doubt. */
   readonly damage: Damage | undefined;

@@ -1,6 +1,7 @@
 /** Says what a run's faults and traffic did not test. */
 import { canChangeAnswer, type Doubt, type DoubtCode } from "../../report/doubts.ts";
-import type { RunDoubt, RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
+import type { RunRecording, StepReach, StepRow, TrafficRecording } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 
 /** A caveat is a doubt with the figures that it touches. */
 export interface Caveat extends Doubt {

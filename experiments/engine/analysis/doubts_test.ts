@@ -1,7 +1,8 @@
 import assert from "node:assert/strict";
 import { canChangeAnswer, type DoubtCode, doubtCodes } from "../../report/doubts.ts";
 import type { Expectations } from "../experiment_file/types.ts";
-import type { RunDoubt, RunRecording } from "../recording/rows.ts";
+import type { RunRecording } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 import { experimentJunit } from "../report/junit.ts";
 import { reportWith } from "../report/testing.ts";
 import { experimentText } from "../report/text.ts";

@@ -2,7 +2,7 @@
 import type { DoubtCode } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { PodTraffic } from "../experiment_file/types.ts";
-import type { RunDoubt } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 import { batchMs, type ClientHistory } from "./client_lines.ts";
 import type { ClientEnd } from "./client_pod.ts";
 import { registerGrammar } from "./register_lines.ts";

@@ -7,7 +7,7 @@ import type { Input, ManifestOptions } from "../../input/types.ts";
 import type { Assumption } from "../../objects/assumption.ts";
 import type { DoubtCode } from "../../report/doubts.ts";
 import type { ProgramFlags } from "../kubernetes/flags.ts";
-import type { RunDoubt } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 
 export interface Experiment {
   readonly file: string;

@@ -1,7 +1,8 @@
 /** Notices when the process that sends a live run's requests does not run, as on a busy machine or after Ctrl-Z. */
 import type { Platform, Timer } from "../../../platform/mod.ts";
 import * as limits from "../limits.ts";
-import type { RunDoubt, Span } from "../recording/rows.ts";
+import type { Span } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 
 const tickMs = 20;
 /** A timer that is less late than this was only waiting for its turn. */

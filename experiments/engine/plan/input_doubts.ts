@@ -7,7 +7,8 @@ import type { Assumption } from "../../objects/assumption.ts";
 import { nameOf, namespaceOf, objectText, ofKind, podPartOf } from "../../objects/objects.ts";
 import { allStepsOf } from "../experiment_file/steps.ts";
 import type { Traffic, Variant } from "../experiment_file/types.ts";
-import type { RunDoubt, System } from "../recording/rows.ts";
+import type { System } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 
 /** The cluster writes these while it replaces a pod. */
 const recoveryResources =

@@ -1,6 +1,5 @@
 /** The recording of a run, which is all that analysis and reports read. Times are milliseconds since the run began. */
 import type { TimerName, TimerProfile } from "../../../cluster/model/mod.ts";
-import type { Doubt } from "../../report/doubts.ts";
 import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { LoadRecord } from "../clients/load.ts";
 import type { ProbePace } from "../clients/probe_paces.ts";
@@ -8,6 +7,7 @@ import type { ProbeName } from "../clients/probes.ts";
 import type { ProbeRecord } from "../clients/probe_series.ts";
 import type { WatchedEvent, WatchRecord } from "../clients/watchers.ts";
 import type { Step, Traffic } from "../experiment_file/types.ts";
+import type { RunDoubt } from "./run_doubt.ts";
 
 /** The system under test: our processes, our components on virtual time, or the programs of Kubernetes. */
 export type System = "live" | "virtual" | "kubernetes" | "context";
@@ -209,16 +209,6 @@ export interface StepReach {
   readonly otherPods: number;
   /** Whether it lies between several sides, of which at most one has such pods or a component. */
   readonly separatesNothing?: true;
-}
-
-/** A doubt of a run touches every figure and check, and one of a traffic every figure of that, unless these fields narrow it. */
-export interface RunDoubt extends Doubt {
-  /** The names of the items of traffic that it touches, with their probes. */
-  readonly traffic?: readonly string[];
-  /** The data are the lost writes and stale reads of client pods. */
-  readonly touches?: "data" | "checks";
-  /** It touches only the limits that an outage of this length would break. */
-  readonly unmeasuredMs?: number;
 }
 
 export interface TrafficRecording {

@@ -42,15 +42,8 @@ import { StallMonitor } from "../observers/stalls.ts";
 import { Timeline } from "../observers/timeline.ts";
 import { isSentByPod } from "../plan/check_commands.ts";
 import { unmodelledDoubtsOf } from "../plan/input_doubts.ts";
-import type {
-  PodRow,
-  RunDoubt,
-  RunRecording,
-  Setup,
-  Span,
-  TimelineEvent,
-  TrafficRecording,
-} from "../recording/rows.ts";
+import type { PodRow, RunRecording, Setup, Span, TimelineEvent, TrafficRecording } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 import { awaitBarePods, awaitCustomResources, type InstallContext } from "../setup/installation.ts";
 import { restore } from "../setup/restore.ts";
 import { FoundTargets } from "../steps/found_targets.ts";

@@ -2,7 +2,8 @@
 import { poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 import type { Traffic } from "../experiment_file/types.ts";
-import type { RequestRow, RunDoubt, TrafficRecording } from "../recording/rows.ts";
+import type { RequestRow, TrafficRecording } from "../recording/rows.ts";
+import type { RunDoubt } from "../recording/run_doubt.ts";
 import type { TrafficSource } from "./traffic_source.ts";
 
 /** A primary that was replaced during a partition hears of it within this time after the partition's end. */

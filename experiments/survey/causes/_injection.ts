@@ -15,7 +15,7 @@ import type { Workload } from "../input/application.ts";
 import type { SurveySubject } from "../input/input.ts";
 import { maximumOf } from "../losses.ts";
 import { advice } from "../remedies/remedies.ts";
-import type { Doubt } from "../weakness.ts";
+import type { Suspicion } from "../weakness.ts";
 
 /** A workload of the manifests, with the pods that it has in the cluster. */
 interface Change {
@@ -30,11 +30,11 @@ interface Change {
 const unknownInjections = new Set<Remark["code"]>(["injection-changed", "injection-mixed", "injection-of-fields"]);
 
 /** Returns at most one doubt for each updated workload. */
-export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
+export function injectionDoubtsOf(subject: SurveySubject): Suspicion[] {
   const { remarks = [], application: { workloads } } = subject;
   const unknown = new Set(remarks.filter(({ code }) => unknownInjections.has(code)).flatMap(objectsOf));
   return [
-    ...workloads.filter(({ name }) => unknown.has(name)).map((workload): Doubt => ({
+    ...workloads.filter(({ name }) => unknown.has(name)).map((workload): Suspicion => ({
       blamed: workload,
       workload,
       severity: "warning",
@@ -46,7 +46,7 @@ export function injectionDoubtsOf(subject: SurveySubject): Doubt[] {
 }
 
 /** Returns a doubt for each updated workload whose namespace may refuse its new pods with their injected containers. */
-function refusalDoubtsOf(subject: SurveySubject): Doubt[] {
+function refusalDoubtsOf(subject: SurveySubject): Suspicion[] {
   const changes = changesOf(subject);
   const injections = changes.filter(({ injected, makesPods }) => injected !== undefined && makesPods);
   if (injections.length === 0) return [];
@@ -91,7 +91,7 @@ function refusalDoubtsOf(subject: SurveySubject): Doubt[] {
     return hasRoom(atFirst, 0, peak - running.length) && hasRoom(atLast, countOf(change), peak);
   }
 
-  return injections.filter((each) => !admitsAll(each)).map(({ workload, injected: { spec } = {} }): Doubt => {
+  return injections.filter((each) => !admitsAll(each)).map(({ workload, injected: { spec } = {} }): Suspicion => {
     const names = [...allContainers(spec), ...spec?.volumes ?? []].map(({ name }) => name).join(", ");
     return {
       blamed: workload,

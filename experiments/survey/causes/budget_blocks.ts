@@ -7,7 +7,7 @@ import type { Budget } from "../input/application.ts";
 import { keptBy } from "../input/workloads.ts";
 import { advice, allowOneEviction } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Diagnosis, Doubt } from "../weakness.ts";
+import type { Cause, Diagnosis, Suspicion } from "../weakness.ts";
 import { limitText } from "./_sentences.ts";
 
 /** These operators move a database's primary, or release a storage agent's budget, when its node is cordoned. */
@@ -49,7 +49,7 @@ function uncountable(why: string): Diagnosis {
 }
 
 /** The pods of a CronJob stay after they have finished, so its first run stops every later drain. */
-function futureJobsOf(budget: Budget, { podsAndTemplates }: Scene): Doubt[] {
+function futureJobsOf(budget: Budget, { podsAndTemplates }: Scene): Suspicion[] {
   const [workload] = budget.workloads;
   const job = podsAndTemplates.select(budget.namespace, budget.object.spec?.selector)
     .find((each) => each.kind === "CronJob" && !getPath(each, "spec", "suspend"));

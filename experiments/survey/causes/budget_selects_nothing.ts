@@ -1,7 +1,7 @@
 import type { Budget } from "../input/application.ts";
 import { advice, patchOf } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Doubt } from "../weakness.ts";
+import type { Cause, Suspicion } from "../weakness.ts";
 import { mayGetPods, meantBy } from "./_selectors.ts";
 
 export const budgetSelectsNothing: Cause = {
@@ -14,7 +14,7 @@ export const budgetSelectsNothing: Cause = {
       .map((budget) => doubtAbout(budget, scene)),
 };
 
-function doubtAbout(budget: Budget, scene: Scene): Doubt {
+function doubtAbout(budget: Budget, scene: Scene): Suspicion {
   const { application, isRunning } = scene.subject;
   const { matchLabels = {} } = budget.object.spec?.selector ?? {};
   const uncovered = isRunning

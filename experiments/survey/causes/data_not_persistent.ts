@@ -8,7 +8,7 @@ import type { SurveySubject } from "../input/input.ts";
 import { workloadNameOf } from "../input/running_application.ts";
 import { isJob } from "../input/workloads.ts";
 import { advice } from "../remedies/remedies.ts";
-import type { Cause, Doubt } from "../weakness.ts";
+import type { Cause, Suspicion } from "../weakness.ts";
 
 interface Database {
   readonly name: string;
@@ -53,13 +53,13 @@ export const dataNotPersistent: Cause = {
 };
 
 /** Only a running cluster has such claims. For an update, the model's remarks name them. */
-function ofDeletedClaims({ contents, application }: SurveySubject): Doubt[] {
+function ofDeletedClaims({ contents, application }: SurveySubject): Suspicion[] {
   const deleted = new Set(ofKind(contents?.objects ?? [], "PersistentVolumeClaim").filter(isBeingDeleted).map(keyOf));
   if (contents === undefined || deleted.size === 0) return [];
   // A pod that is ending too, as in a scale-down, was meant to lose its claim.
   const lasting = contents.pods.filter(({ pod, from }) => from !== null && !isBeingDeleted(pod));
   const podsByWorkload = Map.groupBy(lasting, ({ owner }) => workloadNameOf(owner));
-  return application.workloads.flatMap((workload): Doubt[] => {
+  return application.workloads.flatMap((workload): Suspicion[] => {
     const mounted = new Set(podsByWorkload.get(workload.name)?.flatMap(({ pod }) => claimKeysOf(pod)));
     const claims = [...mounted.intersection(deleted)];
     return claims.length === 0 ? [] : [{
@@ -72,7 +72,7 @@ function ofDeletedClaims({ contents, application }: SurveySubject): Doubt[] {
   });
 }
 
-function doubtsOf(workload: Workload): Doubt[] {
+function doubtsOf(workload: Workload): Suspicion[] {
   const { containers = [], volumes = [] } = workload.template.spec ?? {};
   if (rolesWithoutData.test(workload.name)) return [];
   const [place] = containers.flatMap((each) => placeText(each, volumes) ?? []);

@@ -2,7 +2,7 @@ import type { Container } from "../../../api/gen/types.ts";
 import { isMetricsPort, type SurveyedService, targetOfPort, type Workload } from "../input/application.ts";
 import { hasProbe, servingContainer } from "../input/workloads.ts";
 import { containerPatch } from "../remedies/remedies.ts";
-import type { Cause, Doubt, Suggestion } from "../weakness.ts";
+import type { Cause, Suggestion, Suspicion } from "../weakness.ts";
 import { probesPort } from "./_ports.ts";
 
 export const noReadinessProbe: Cause = {
@@ -27,9 +27,9 @@ export const noReadinessProbe: Cause = {
 };
 
 /** All simulated containers start at once, so no run shows that a sidecar's probe passes before the server is up. */
-function unprobedServersOf(service: SurveyedService): Doubt[] {
+function unprobedServersOf(service: SurveyedService): Suspicion[] {
   const isProbed = ({ readinessProbe, startupProbe }: Container) => (readinessProbe ?? startupProbe) !== undefined;
-  return service.workloads.flatMap((workload): Doubt[] => {
+  return service.workloads.flatMap((workload): Suspicion[] => {
     const server = targetOfPort(workload, service.port);
     const probed = workload.template.spec?.containers.find(isProbed);
     if (

@@ -14,7 +14,7 @@ import { mayBringPods } from "../input/custom_workloads.ts";
 import type { SurveySubject } from "../input/input.ts";
 import { workloadNameOf } from "../input/running_application.ts";
 import { advice } from "../remedies/remedies.ts";
-import type { Cause, Doubt } from "../weakness.ts";
+import type { Cause, Suspicion } from "../weakness.ts";
 import { injectionDoubtsOf } from "./_injection.ts";
 
 export const notJudged: Cause = {
@@ -25,7 +25,7 @@ export const notJudged: Cause = {
 };
 
 /** A running cluster shows the pods of every custom resource, whereas manifests do not. */
-export function unjudgeableOf(subject: SurveySubject): Doubt[] {
+export function unjudgeableOf(subject: SurveySubject): Suspicion[] {
   const { own, given, application: { workloads }, isRunning, contents } = subject;
   const hasConflict = conflictingDefaultsTestOf(given.map(({ object }) => object));
   // A running pod also shows the defaults that its injected containers take.
@@ -60,7 +60,9 @@ export function unjudgeableOf(subject: SurveySubject): Doubt[] {
     ];
   }
   const known = new Set(workloads.map(({ name }) => name));
-  const hidden = own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((each): Doubt => ({
+  const hidden = own.filter(({ object }) => mayBringPods(object) && !known.has(nameOf(object))).map((
+    each,
+  ): Suspicion => ({
     blamed: named(each),
     severity: "warning",
     explanation: "Its operator does not run here, so the workloads that it may make were not judged.",
@@ -69,7 +71,7 @@ export function unjudgeableOf(subject: SurveySubject): Doubt[] {
   return [...hidden, ...atRandom, ...injectionDoubtsOf(subject)];
 }
 
-function unplaceable(workload: Workload): Doubt[] {
+function unplaceable(workload: Workload): Suspicion[] {
   const why = reasonUnchecked(workload.template, () => true);
   return why === null ? [] : [{
     blamed: workload,
@@ -80,7 +82,7 @@ function unplaceable(workload: Workload): Doubt[] {
   }];
 }
 
-function withEditedImage(workload: Workload): Doubt {
+function withEditedImage(workload: Workload): Suspicion {
   return {
     blamed: workload,
     workload,
@@ -90,7 +92,7 @@ function withEditedImage(workload: Workload): Doubt {
   };
 }
 
-function withPendingInjection(workload: Workload): Doubt {
+function withPendingInjection(workload: Workload): Suspicion {
   return {
     blamed: workload,
     workload,
@@ -101,7 +103,7 @@ function withPendingInjection(workload: Workload): Doubt {
   };
 }
 
-function withConflictingDefaults(workload: Workload): Doubt {
+function withConflictingDefaults(workload: Workload): Suspicion {
   return {
     blamed: workload,
     workload,
@@ -112,7 +114,7 @@ function withConflictingDefaults(workload: Workload): Doubt {
   };
 }
 
-function withDefaultsInDoubt(workload: Workload): Doubt {
+function withDefaultsInDoubt(workload: Workload): Suspicion {
   return {
     blamed: workload,
     workload,
@@ -127,7 +129,7 @@ function withDefaultsInDoubt(workload: Workload): Doubt {
 }
 
 /** A dump without RuntimeClasses does not show whether they were left out, or the last one was deleted. */
-function withUnknownRuntimeClass(workload: Workload): Doubt[] {
+function withUnknownRuntimeClass(workload: Workload): Suspicion[] {
   const name = workload.template.spec?.runtimeClassName;
   return name === undefined ? [] : [{
     blamed: workload,

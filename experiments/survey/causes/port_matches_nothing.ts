@@ -3,7 +3,7 @@ import { podPartOf } from "../../objects/objects.ts";
 import { type SurveyedService, targetOfPort, type Workload } from "../input/application.ts";
 import { advice, changeService } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Doubt } from "../weakness.ts";
+import type { Cause, Suspicion } from "../weakness.ts";
 import { isMentioned, probesPort } from "./_ports.ts";
 
 const correction = "Correct its targetPort, or declare that port in the container.";
@@ -38,7 +38,7 @@ export const portMatchesNothing: Cause = {
 };
 
 /** A container may listen on a number that it does not declare, and a headless Service's clients choose their port. */
-function strayNumberOf(service: SurveyedService, scene: Scene): Doubt[] {
+function strayNumberOf(service: SurveyedService, scene: Scene): Suspicion[] {
   const { workloads, isHeadless, object } = service;
   const stray = object.spec?.ports?.find((port) => {
     const { targetPort = port.port } = port;

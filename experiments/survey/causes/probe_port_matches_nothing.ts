@@ -3,7 +3,7 @@ import { unknownPortOf } from "../../../kubelet/portable.ts";
 import type { Workload } from "../input/application.ts";
 import { containerPatch } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Doubt, Suggestion } from "../weakness.ts";
+import type { Cause, Suggestion, Suspicion } from "../weakness.ts";
 import { isMentioned, probedPortOf, type ProbeField, probeFields } from "./_ports.ts";
 
 export const probePortMatchesNothing: Cause = {
@@ -34,13 +34,13 @@ export const probePortMatchesNothing: Cause = {
     scene.subject.isRunning ? [] : scene.subject.application.workloads.flatMap((each) => strayProbesOf(each, scene)),
 };
 
-function strayProbesOf(workload: Workload, scene: Scene): Doubt[] {
+function strayProbesOf(workload: Workload, scene: Scene): Suspicion[] {
   const { containers = [] } = workload.template.spec ?? {};
   const known = [
     ...containers.flatMap(({ ports = [] }) => ports.map((each) => each.containerPort)),
     ...workload.services.flatMap(({ object }) => object.spec?.ports?.map((each) => each.targetPort ?? each.port) ?? []),
   ];
-  return containers.flatMap((container): Doubt[] => {
+  return containers.flatMap((container): Suspicion[] => {
     const stray = probeFields.filter((field) => {
       const port = probedPortOf(container, field);
       if (typeof port !== "number") return field === "livenessProbe" && unknownPortOf(container, container[field]);

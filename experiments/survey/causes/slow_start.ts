@@ -4,7 +4,7 @@ import { probeKillOf, simulatedStartMs, slowStartKill, unlessInvalid } from "../
 import { isCommonPath } from "../../input/placeholders.ts";
 import type { Workload } from "../input/application.ts";
 import { containerPatch } from "../remedies/remedies.ts";
-import type { Cause, Doubt, Suggestion } from "../weakness.ts";
+import type { Cause, Suggestion, Suspicion } from "../weakness.ts";
 
 export const slowStart: Cause = {
   name: "slow start",
@@ -31,9 +31,9 @@ export const slowStart: Cause = {
   doubts: ({ subject }) => subject.isRunning ? [] : subject.application.workloads.flatMap(impatientProbesOf),
 };
 
-function impatientProbesOf(workload: Workload): Doubt[] {
+function impatientProbesOf(workload: Workload): Suspicion[] {
   if (workload.template.metadata?.annotations?.["sauropod.dev/start-time"] !== undefined) return [];
-  return (workload.template.spec?.containers ?? []).flatMap((container): Doubt[] => {
+  return (workload.template.spec?.containers ?? []).flatMap((container): Suspicion[] => {
     const kill = probeKillOf(container);
     const expectedMs = (container.readinessProbe?.initialDelaySeconds ?? 0) * 1_000;
     if (kill?.kind !== "liveness" || kill.afterMs >= expectedMs) return [];

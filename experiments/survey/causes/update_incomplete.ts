@@ -12,7 +12,7 @@ import { changesTemplate, isHeld, type WorkloadUpdate } from "../input/updates.t
 import { whyQuorum } from "../input/workloads.ts";
 import { advice } from "../remedies/remedies.ts";
 import type { Scene } from "../scene.ts";
-import type { Cause, Diagnosis, Doubt, Risk, Severity } from "../weakness.ts";
+import type { Cause, Diagnosis, Risk, Severity, Suspicion } from "../weakness.ts";
 
 export const updateIncomplete: Cause = {
   name: "update incomplete",
@@ -39,7 +39,7 @@ export const updateIncomplete: Cause = {
     );
     const doubts = new Set(remarks.map(({ doubtsRefusal }) => doubtsRefusal));
     const isCertain = ({ code }: Remark) => !doubts.has(true) && !(doubts.has("of pods") && code === "pods-do-not-fit");
-    return objects.flatMap((each): Doubt[] => {
+    return objects.flatMap((each): Suspicion[] => {
       const update = updates.get(nameOf(each.object));
       const own = remarksByName.get(nameOf(each.object)) ?? [];
       if (update === undefined && own.length === 0) return [];

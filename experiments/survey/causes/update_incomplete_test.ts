@@ -2,14 +2,14 @@ import assert from "node:assert/strict";
 import type { Remark } from "../../model/remark.ts";
 import type { WorkloadUpdate } from "../input/updates.ts";
 import { app, type AppShape, fixture, type Objects, quorum, service } from "../testing.ts";
-import type { Doubt } from "../weakness.ts";
+import type { Suspicion } from "../weakness.ts";
 import { updateIncomplete } from "./update_incomplete.ts";
 
 async function doubtsOf(
   objects: Objects,
   facts: Partial<WorkloadUpdate> = {},
   remarks: Remark[] = [],
-): Promise<readonly Doubt[]> {
+): Promise<readonly Suspicion[]> {
   const [before = {}] = app();
   const update = {
     before,
