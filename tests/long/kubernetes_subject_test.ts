@@ -1,13 +1,14 @@
 /** The smallest run on Kubernetes's programs. tests/soak/kubernetes_faults_test.ts tries every fault on three control planes. */
 import assert from "node:assert/strict";
 import type { ExperimentReport } from "../../experiments/mod.ts";
-import { testWith } from "../../platform/deno/test_tools.ts";
-import { succeeded, TestHome } from "../e2e/harness.ts";
+import { skipIf, testWith } from "../../platform/deno/test_tools.ts";
+import { TestHome } from "../e2e/harness.ts";
+import { installPackage, pack, runPackaged, tarballName, whyCannotPack } from "./packed.ts";
 import { upstreamPrograms } from "./upstream.ts";
 
 testWith(
   [...upstreamPrograms(), "etcdctl"],
-  "--subject kubernetes cuts a link, runs commands, and leaves nothing",
+  skipIf(whyCannotPack, "the installed package cuts a link of Kubernetes, runs commands, and leaves nothing"),
   async () => {
     await using test = await TestHome.make();
     const file = `${test.home}/experiment.json`;
@@ -26,11 +27,11 @@ testWith(
       ],
     };
     await Deno.writeTextFile(file, JSON.stringify(experiment));
-    const ran = await test.cluster(["chaos", "run", file, "--subject", "kubernetes", "-o", "json"], {
-      timeoutMs: 480_000,
-    });
-    succeeded(ran);
-    const { runs: [run] }: ExperimentReport = JSON.parse(ran.stdout);
+    const repository = `${test.home}/repository`;
+    await pack(repository, "unlessCached");
+    const project = await installPackage(test, "project", `${repository}/${tarballName}`);
+    await runPackaged(test, project, "chaos", "run", file, "--subject", "kubernetes", "--out", "report");
+    const { runs: [run] }: ExperimentReport = JSON.parse(await Deno.readTextFile(`${project}/report/report.json`));
     assert.deepEqual([run?.setup.system, run?.setup.timerProfile], ["kubernetes", "upstream"]);
     assert.ok((run?.traffic[0]?.gapMs ?? 0) >= 3_500, JSON.stringify(run?.traffic));
     assert.ok(run?.timeline.some(({ object, cause }) => object === "scheduler-0" && cause.startsWith("exited")));

@@ -48,6 +48,7 @@ const programs: readonly RegExp[] = [
   /^cluster\/entry\/[a-z]\w*\.ts$/,
   /^kubelet\/images\/\w+\.ts$/,
   /^experiments\/engine\/run\/virtual_thread\.ts$/,
+  /^experiments\/engine\/kubernetes\/\w+_main\.ts$/,
 ];
 
 /** @throws if a pattern matches nothing, because the package would silently lack a program that has moved */
