@@ -34,7 +34,7 @@ export interface Loss {
 export const newVersion = "example.com/new";
 
 /** The API refuses this node port, but no dump shows its range. */
-export const unusualPort = 8_080;
+const unusualPort = 8_080;
 
 const kinds = ["Deployment", "Deployment", "StatefulSet", "StatefulSet", "DaemonSet", "Job", "Pod"];
 const tenantLabel = "example.com/tenant";

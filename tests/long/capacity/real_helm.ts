@@ -17,7 +17,7 @@ interface Run {
 }
 
 /** Puts Helm on the PATH, where `bench` looks for it, until the result is disposed. @param directory a scratch one */
-export async function putHelmOnPath(directory: string): Promise<Disposable> {
+async function putHelmOnPath(directory: string): Promise<Disposable> {
   const program = await fetchedTool(Deno.env.get("INSTALLATION_HELM") === "3" ? olderHelmTool : helmTool);
   await Deno.mkdir(`${directory}/bin`);
   await Deno.symlink(program, `${directory}/bin/helm`);
@@ -27,7 +27,7 @@ export async function putHelmOnPath(directory: string): Promise<Disposable> {
 }
 
 /** Returns a command for the Helm that {@linkcode putHelmOnPath} has put into that directory. */
-export function helmCommand(directory: string, kubeconfig: string, args: string[]): Deno.Command {
+function helmCommand(directory: string, kubeconfig: string, args: string[]): Deno.Command {
   return new Deno.Command(`${directory}/bin/helm`, {
     args,
     clearEnv: true,
