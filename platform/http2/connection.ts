@@ -12,6 +12,7 @@ import {
   readUint32,
   setting,
   StreamFault,
+  unpadded,
   writeUint32,
 } from "./frames.ts";
 import { HpackDecoder, HpackEncoder, HpackError } from "./hpack.ts";
@@ -737,14 +738,4 @@ function requireLength(frame: Frame, bytes: number): void {
 function dependency(frame: Frame): number {
   const at = (frame.flags & flag.padded) !== 0 ? 1 : 0;
   return readUint32(frame.payload, at) & 0x7fff_ffff;
-}
-
-/** The payload without padding and without `skip` bytes in front. */
-function unpadded({ flags, payload }: Frame, skip: number): Uint8Array {
-  const padded = (flags & flag.padded) !== 0;
-  const from = (padded ? 1 : 0) + skip;
-  if (payload.length < from) throw new ConnectionError(errorCode.frameSizeError, "A frame is cut off");
-  const end = payload.length - (padded ? (payload[0] as number) : 0);
-  if (end < from) throw new ConnectionError(errorCode.protocolError, "Padding is longer than its frame");
-  return payload.subarray(from, end);
 }

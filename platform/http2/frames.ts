@@ -113,28 +113,36 @@ export function writeUint32(bytes: Uint8Array, at: number, value: number): void 
 
 /** Splits incoming bytes into frames. It buffers at most one frame. */
 export class FrameReader {
-  readonly #carry = new Uint8Array(headerBytes + http2Limits.frameBytesMax);
+  readonly #bytesMax: number;
+  readonly #carry: Uint8Array;
   #carried = 0;
+
+  constructor(frameBytesMax: number = http2Limits.frameBytesMax) {
+    this.#bytesMax = frameBytesMax;
+    this.#carry = new Uint8Array(headerBytes + frameBytesMax);
+  }
 
   /** Calls `onFrame` for each whole frame, in order. @throws ConnectionError FRAME_SIZE_ERROR, or what `onFrame` throws */
   push(chunk: Uint8Array, onFrame: (frame: Frame) => void): void {
     let at = 0;
     while (at < chunk.length) {
       if (this.#carried === 0 && chunk.length - at >= headerBytes) {
-        const end = at + headerBytes + frameLength(chunk, at);
+        const end = at + headerBytes + frameLength(chunk, at, this.#bytesMax);
         if (end <= chunk.length) {
           onFrame(frameAt(chunk, at, end));
           at = end;
           continue;
         }
       }
-      const wanted = this.#carried < headerBytes ? headerBytes : headerBytes + frameLength(this.#carry, 0);
+      const wanted = this.#carried < headerBytes
+        ? headerBytes
+        : headerBytes + frameLength(this.#carry, 0, this.#bytesMax);
       const taken = Math.min(wanted - this.#carried, chunk.length - at);
       this.#carry.set(chunk.subarray(at, at + taken), this.#carried);
       this.#carried += taken;
       at += taken;
       if (this.#carried < headerBytes) continue;
-      const end = headerBytes + frameLength(this.#carry, 0);
+      const end = headerBytes + frameLength(this.#carry, 0, this.#bytesMax);
       if (this.#carried < end) continue;
       this.#carried = 0;
       onFrame(frameAt(this.#carry, 0, end));
@@ -142,12 +150,12 @@ export class FrameReader {
   }
 }
 
-function frameLength(bytes: Uint8Array, at: number): number {
+function frameLength(bytes: Uint8Array, at: number, bytesMax: number): number {
   const length = ((bytes[at] as number) << 16) | ((bytes[at + 1] as number) << 8) | (bytes[at + 2] as number);
-  if (length > http2Limits.frameBytesMax) {
+  if (length > bytesMax) {
     throw new ConnectionError(
       errorCode.frameSizeError,
-      `A frame of ${length} bytes is over ${http2Limits.frameBytesMax}`,
+      `A frame of ${length} bytes is over ${bytesMax}`,
     );
   }
   return length;
@@ -160,4 +168,14 @@ function frameAt(bytes: Uint8Array, at: number, end: number): Frame {
     streamId: readUint32(bytes, at + 5) & 0x7fff_ffff,
     payload: bytes.subarray(at + headerBytes, end),
   };
+}
+
+/** The payload without padding and without `skip` bytes in front. */
+export function unpadded({ flags, payload }: Frame, skip: number): Uint8Array {
+  const padded = (flags & flag.padded) !== 0;
+  const from = (padded ? 1 : 0) + skip;
+  if (payload.length < from) throw new ConnectionError(errorCode.frameSizeError, "A frame is cut off");
+  const end = payload.length - (padded ? (payload[0] as number) : 0);
+  if (end < from) throw new ConnectionError(errorCode.protocolError, "Padding is longer than its frame");
+  return payload.subarray(from, end);
 }
