@@ -5,7 +5,8 @@ import type { ClusterSpec } from "../cluster/model/mod.ts";
 import { checkTimersAndZones } from "../cluster/options/mod.ts";
 import { usageError } from "../cluster/system/mod.ts";
 import { controlPlaneExperiment, type ControlPlaneSettings } from "../experiments/chaos/control_plane.ts";
-import { failureCases } from "../experiments/chaos/failure_cases.ts";
+import { casesWithController } from "../experiments/chaos/failure_cases.ts";
+import { readControllerFile } from "../experiments/engine/experiment_file/controller_file.ts";
 import { maxRuns } from "../experiments/engine/limits.ts";
 import type { SubjectChoice } from "../experiments/engine/subjects/choice.ts";
 import { type OutputOptions, runAndReport, wholeReport } from "./chaos_experiment.ts";
@@ -27,7 +28,9 @@ export interface ControlPlaneOptions extends Omit<ControlPlaneSettings, "seed" |
 
 /** @return the exit code */
 export async function chaosControlPlane(options: ControlPlaneOptions): Promise<number> {
-  const { subject, virtual, out, name, against, cases = failureCases, repeat } = options;
+  const { subject, virtual, out, name, against, controller, repeat } = options;
+  const cases = (options.cases ?? casesWithController).filter(({ target }) => controller || target !== "controller");
+  if (cases.length === 0) throw usageError("The cases of controller need --controller FILE");
   if (options.on === "store" || options.bug !== undefined || against === "etcd") {
     throw usageError("control-plane is judged through the API: leave out --on store, --bug and --against etcd");
   }
@@ -44,6 +47,8 @@ export async function chaosControlPlane(options: ControlPlaneOptions): Promise<n
     });
   }
   checkTimersAndZones({ timers: options.timers, timerOverrides: [...options.timerOverrides ?? []] });
+  // The experiment reads the file too, but would report a mistake under a line that the user has not written.
+  if (controller !== undefined) await readControllerFile(controller);
   const seed = options.seed ?? cliPlatform().random.int(2 ** 31 - maxRuns);
   const experiment = await controlPlaneExperiment({ ...options, cases, seed }, existing);
   return await runAndReport(experiment, { subject, virtual, out, against, name }, options, wholeReport);

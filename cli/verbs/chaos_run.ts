@@ -29,6 +29,7 @@ const fileFields = {
   bug: "subject.bug",
   for: "steps",
   cases: "vary",
+  controller: "the traffic { controller: FILE }",
 };
 
 export const chaosRun = defineVerb({
@@ -104,6 +105,11 @@ export const chaosRun = defineVerb({
       parse: parseCases,
       defaultText: `all ${failureCases.length}`,
     },
+    controller: {
+      value: "<file>",
+      help: "for control-plane, run the controller that this file describes as a sixth probe, with four more cases",
+      parse: path,
+    },
     accept: acceptFlag,
     json: { value: "<file.json>", help: "also write the report as JSON", parse: path },
     report: { value: "<file.html>", help: "also write a self-contained HTML report with plots", parse: path },
@@ -128,7 +134,7 @@ export const chaosRun = defineVerb({
       "report",
     ],
     "The manifests of an experiment file": manifestFlagNames,
-    "The built-in scenarios only": ["load", "for", "cases", "timers", "timerOverrides", "on", "bug"],
+    "The built-in scenarios only": ["load", "for", "cases", "controller", "timers", "timerOverrides", "on", "bug"],
   },
   examples: [
     "deno task cluster chaos run control-plane --out report",
@@ -160,6 +166,13 @@ export const chaosRun = defineVerb({
     }
     const stray = manifestFlagNames.find((flag) => sources.has(flag));
     if (stray !== undefined) throw usageError(`--${stray} is for an experiment file; a scenario has no manifests`);
+    if (given.controller !== undefined) {
+      if (scenario !== "control-plane") throw usageError("--controller is for the scenario control-plane");
+      if (virtual) throw usageError("--controller needs a live cluster", { hint: "leave out --virtual" });
+      if (contextOf(given.subject) !== undefined) {
+        throw usageError(`--subject ${given.subject} takes no --controller, which writes outside the run's namespace`);
+      }
+    }
     if (given.cleanUp || contextOf(given.subject) !== undefined) {
       throw usageError(
         "--subject context/NAME and --clean-up need an experiment file, since a scenario injects faults",

@@ -154,5 +154,9 @@ func (r Reconciler) updateStatus(ctx context.Context, site *Site) error {
 		return nil
 	}
 	site.Status = status
-	return r.Status().Update(ctx, site)
+	if err := r.Status().Update(ctx, site); err != nil {
+		return err
+	}
+	ctrl.LoggerFrom(ctx).Info("Published the site")
+	return nil
 }

@@ -17,6 +17,8 @@ import { type ScenarioFields, scenarioText } from "./scenario_text.ts";
 
 export interface ControlPlaneSettings {
   readonly cases: readonly typeof failureCases[number][];
+  /** The file that describes the user's controller. */
+  readonly controller?: string | undefined;
   /** The runs of each case. */
   readonly repeat: number;
   readonly seed: number;
@@ -28,6 +30,9 @@ export interface ControlPlaneSettings {
   readonly timers: TimerProfile;
   readonly timerOverrides?: readonly string[] | undefined;
 }
+
+/** The user's controller has timers of its own. With client-go's defaults, a standby takes over within this time. */
+const controllerFaultMs = 25_000;
 
 /** @param existing the cluster to use, or null for a temporary one @throws CliError if it is not fit for this */
 export async function controlPlaneExperiment(
@@ -45,7 +50,7 @@ export async function controlPlaneExperiment(
 }
 
 function controlPlaneFile(
-  { cases, timers, timerOverrides = [], rate, ...settings }: ControlPlaneSettings,
+  { cases, timers, timerOverrides = [], rate, controller, ...settings }: ControlPlaneSettings,
   existing: ClusterSpec | null,
 ): string {
   const forMs = settings.forMs ?? faultMsOf(
@@ -57,7 +62,7 @@ function controlPlaneFile(
     step: {
       [each.fault]: targetOf(each, planes),
       ...each.fault === "slow-disk" && { stall: true },
-      for: `${forMs / 1_000}s`,
+      for: `${(each.target === "controller" ? settings.forMs ?? controllerFaultMs : forMs) / 1_000}s`,
     },
   }));
   const cluster = {
@@ -68,9 +73,12 @@ function controlPlaneFile(
     ...timers === "upstream" && { clientRateLimits: "upstream" },
     wait: "90s",
   };
-  return scenarioText("Each failure of the control plane, against the five probes.", {
+  return scenarioText(`Each failure of the control plane, against the ${controller ? "six" : "five"} probes.`, {
     ...existing === null && { cluster },
-    traffic: [{ controlPlane: true, rate: `${rate}rps`, timeout: "5s" }],
+    traffic: [
+      { controlPlane: true, rate: `${rate}rps`, timeout: "5s" },
+      ...controller === undefined ? [] : [{ controller }],
+    ],
     steps: [must(vary[0], "there is a case").step, { settle: "1s" }],
     vary,
     repeat: settings.repeat,
@@ -107,6 +115,8 @@ function targetOf({ target, fault }: typeof failureCases[number], planes: readon
     case "scheduler":
     case "controller-manager":
       return `leader-of/${target}`;
+    case "controller":
+      return target;
     case "control-plane":
       return "machine-of/leader";
     case "quorum": {

@@ -11,6 +11,7 @@ const faultsByTarget = {
   "controller-manager": [...failures, "shutdown"],
   "control-plane": ["kill", "partition", "shutdown"],
   quorum: ["kill", "partition"],
+  controller: [...failures, "shutdown"],
 } as const;
 
 type CaseTarget = keyof typeof faultsByTarget;
@@ -18,7 +19,12 @@ type CaseTarget = keyof typeof faultsByTarget;
 /** The cast only restores the names that `Object.keys` forgets. */
 const targets = Object.keys(faultsByTarget) as CaseTarget[];
 
-export const failureCases = targets.flatMap((target) => faultsByTarget[target].map((fault) => ({ target, fault })));
+export const casesWithController = targets.flatMap((target) =>
+  faultsByTarget[target].map((fault) => ({ target, fault }))
+);
+
+/** The cases that need no `--controller`. */
+export const failureCases = casesWithController.filter(({ target }) => target !== "controller");
 
 const caseWords = [...targets, ...new Set(failureCases.map(({ fault }) => fault))];
 
@@ -30,9 +36,11 @@ export function caseName({ target, fault }: FailureCase): string {
 export function parseCases(text: string): typeof failureCases {
   const named = text.split(",").flatMap((item) => {
     const words = item.trim().split(/[/\s]+/).map((word) => parseChoice(caseWords, word));
-    const own = failureCases.filter(({ target, fault }) => words.every((word) => word === target || word === fault));
+    const own = casesWithController.filter(({ target, fault }) =>
+      words.every((word) => word === target || word === fault)
+    );
     if (own.length === 0) throw new ValueError(`There is no case ${words.join(" ")}.`);
     return own;
   });
-  return failureCases.filter((each) => named.includes(each));
+  return casesWithController.filter((each) => named.includes(each));
 }

@@ -7,8 +7,8 @@ Deno.test("parseCases() takes targets, faults and pairs, and keeps the order of 
     "quorum kill",
     "quorum partition",
   ]);
-  assert.equal(parseCases("kill,pause").length, 12);
-  assert.equal(parseCases("shutdown,slow-disk").length, 7);
+  assert.equal(parseCases("kill,pause").length, 14);
+  assert.equal(parseCases("shutdown,slow-disk").length, 8);
   assert.equal(failureCases.length, 26);
   for (const each of failureCases) assert.deepEqual(parseCases(caseName(each)), [each]);
 });

@@ -168,6 +168,9 @@ export async function runPipeline(
       await driveRun(subject, description, {
         seed,
         signal,
+        // It brings a certificate authority and TLS servers, which no other run needs to load.
+        startController: async (...given) =>
+          (await import("./controller/running_controller.ts")).RunningController.start(...given),
         keepsLogs: out !== undefined && system === "live",
         onEvent: (event) => onProgress({ kind: "event", event }),
         onWaiting: (what) => onProgress({ kind: "waiting", what }),

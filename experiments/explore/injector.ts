@@ -3,14 +3,13 @@ import type { Exchange, Filter } from "../../apiserver/mod.ts";
 import type { ResourceRequest } from "../../apiserver/request_info.ts";
 import { fromUtf8 } from "../../base/bytes.ts";
 import type { Platform } from "../../platform/mod.ts";
+import { bookkeeping } from "../objects/bookkeeping.ts";
 import type { Fault, StepActivity } from "./faults.ts";
 import { writesLeaderLock } from "./leader_lock.ts";
 
 /** The user in the operator's kubeconfig. Faults affect only this user's requests. */
 export const operatorUser = "operator";
 
-/** Matches writes that do not count as the operator's work: Events, Leases and auth reviews. */
-const bookkeeping = /^((events\.k8s\.io)?\/events|coordination\.k8s\.io\/leases|auth(entic|oriz)ation\.k8s\.io\/.*)$/;
 /** The maximum number of chunks buffered for a delayed watch. Chunks are small. */
 const heldChunksMax = 10_000;
 

@@ -84,6 +84,8 @@ import { compileSeccomp, parseGroups, parsePasswd, readSeccompProfile, SeccompEr
 import { tablesChangedByOthers } from "../../containers/network/nftables/damage.ts";
 import { deleteUdpConntrackFlows, NetlinkError } from "../../containers/network/nftables/mod.ts";
 import { deleteTableMessage } from "../../containers/network/rules.ts";
+import { exchangeReader } from "../../experiments/engine/controller/exchange_reader.ts";
+import { parseWaitCondition } from "../../experiments/engine/experiment_file/wait_condition.ts";
 import { openTrace } from "../../experiments/bench/input/trace.ts";
 import { parseSchedulerFile } from "../../experiments/bench/scheduler_file/read.ts";
 import { Arguments } from "../../experiments/demo/console/arguments.ts";
@@ -100,6 +102,8 @@ import { preStopLength } from "../../kubelet/portable.ts";
 import { RequestSplitter } from "../../platform/deno/request_splitter.ts";
 import { FrameReader } from "../../platform/framing.ts";
 import { decodeGrpcMessage, parseGrpcTimeout } from "../../platform/grpc/status.ts";
+import { ConnectionError, encodeFrameHeader } from "../../platform/http2/frames.ts";
+import { HpackError } from "../../platform/http2/hpack.ts";
 import { decodeHuffman } from "../../platform/http2/huffman.ts";
 import { DiskError, NetworkError } from "../../platform/mod.ts";
 import { createSimTree } from "../../platform/sim/file_tree.ts";
@@ -404,6 +408,31 @@ const texts: readonly Target[] = [
     textOf([".", "a", "[", "]", "*", "'b'", "?(", "@", "==", ")", "\\.", "0", ":", "{", "}"]),
     (input) => void parseJsonPath(input),
     [JsonPathError],
+  ),
+  target(
+    "condition of a controller's probe",
+    fc.tuple(
+      fc.constantFrom("condition=", "jsonpath="),
+      textOf([".", "a", "[", "]", "=", "==", "'", "?(@", ")", "{", "}"]),
+    ),
+    (parts) => void parseWaitCondition(parts.join("")),
+    [ValueError],
+  ),
+  target(
+    "a controller's connection",
+    fc.tuple(
+      fc.constantFrom("h2", "http/1.1"),
+      fc.uint8Array({ maxLength: 60 }),
+      fc.integer({ min: 0, max: 9 }),
+      fc.nat(255),
+    ),
+    ([protocol, payload, type, flags]) => {
+      const reader = exchangeReader(protocol, () => {});
+      const frame = concatBytes([encodeFrameHeader(type, flags, 1, payload.length), payload]);
+      reader.fromClient(concatBytes([new Uint8Array(24), frame]), 0);
+      reader.fromServer(frame);
+    },
+    [ConnectionError, HpackError],
   ),
   target(
     "pattern of a schema",

@@ -42,8 +42,10 @@ export function availabilityOf(recording: RunRecording): Availability | undefine
       ? []
       : [[traffic.probe.name, ofProbe(traffic, traffic.probe, recording)] as const]
   );
-  // The cast is safe, because each name has an entry.
-  return entries.length < probeNames.length ? undefined : Object.fromEntries(entries) as Availability;
+  // The cast is safe, because each standard name has an entry.
+  return probeNames.every((name) => entries.some(([own]) => own === name))
+    ? Object.fromEntries(entries) as Availability
+    : undefined;
 }
 
 function ofProbe(

@@ -6,6 +6,7 @@ import type { FailureCase } from "../experiment_file/types.ts";
 import type {
   Bystanders,
   ClientRecording,
+  ControllerFigures,
   ProcessLane,
   RequestRow,
   RunRecording,
@@ -84,6 +85,8 @@ export interface RunResult extends Partial<RegistersResult> {
   /** These two are those of the item `controlPlane`. */
   readonly availability?: Availability;
   readonly bystanders?: Bystanders;
+  /** The restarts of the user's controller, and the times in which two of its replicas wrote. */
+  readonly controller?: ControllerFigures;
   /** Whether its faults left no majority of the store that an apiserver and its clients could reach. */
   readonly lostQuorum?: true;
   /** Whether a fault of a run with the probes lasted until the traffic ended. */
@@ -160,6 +163,7 @@ export function resultOf(
     ...availability && recording.endsBroken && { endsBroken: true },
     ...lostQuorum(recording) && { lostQuorum: true },
     ...omitUndefined({ availability, bystanders: recording.bystanders, processes: recording.controlPlane?.processes }),
+    ...omitUndefined({ controller: recording.controller }),
     setup,
     durationMs: Math.round(durationMs),
     traffic,

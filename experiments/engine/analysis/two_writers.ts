@@ -18,8 +18,16 @@ const breakFactor = 3;
 export function twoWritersOf(traffic: readonly Pick<TrafficRecording, "kind" | "requests">[]): TwoWriters[] {
   const writes = traffic.filter(({ kind }) => kind === "pod").flatMap(({ requests }) => requests)
     .filter(({ error, pod }) => error === "" && pod !== "");
-  const edges = [...Map.groupBy(writes, ({ pod }) => pod)].flatMap(([server, rows]) =>
-    activePeriods(Float64Array.from(rows, ({ dueMs, latencyMs }) => dueMs + latencyMs).sort())
+  const times = [...Map.groupBy(writes, ({ pod }) => pod)].map(([server, rows]) =>
+    [server, Float64Array.from(rows, ({ dueMs, latencyMs }) => dueMs + latencyMs).sort()] as const
+  );
+  return overlapsOf(new Map(times)).filter(({ durationMs }) => durationMs >= shortestMs);
+}
+
+/** @param writes the times of each writer's writes, in ascending order */
+export function overlapsOf(writes: ReadonlyMap<string, Float64Array>): TwoWriters[] {
+  const edges = [...writes].flatMap(([server, times]) =>
+    activePeriods(times)
       .flatMap((
         { startMs, endMs },
       ) => [{ server, atMs: startMs, begins: true }, { server, atMs: endMs, begins: false }])
@@ -39,11 +47,11 @@ export function twoWritersOf(traffic: readonly Pick<TrafficRecording, "kind" | "
       open = null;
     }
   }
-  return periods.filter(({ durationMs }) => durationMs >= shortestMs);
+  return periods;
 }
 
 /** @param times in ascending order */
-function activePeriods(times: Float64Array): { startMs: number; endMs: number }[] {
+export function activePeriods(times: Float64Array): { startMs: number; endMs: number }[] {
   const pauses = times.subarray(1).map((atMs, i) => atMs - (times[i] ?? 0)).sort();
   // Two writes are too few to tell a usual pause from a break.
   const usualMs = pauses.length > 2 ? quantile(pauses, 50) : 0;

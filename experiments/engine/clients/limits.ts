@@ -36,6 +36,8 @@ export const probeDrainMs = 1_000;
 export const probeKeyCount = 64;
 /** A probe deletes its pods or ReplicaSets only once it has this many, which saves a short run half of their writes. */
 export const keptProbeObjects = 100;
+/** The probe `controller` creates no object while this many are overdue. */
+export const overdueObjectsMax = 2;
 /** A run takes a control plane to have recovered when no operation of a probe fails or takes longer than this. */
 export const probeTroubleMs = 1_000;
 /** client-go sends a PING after 30 s of silence, and closes the connection 15 s later. */

@@ -2,6 +2,7 @@
 import type { PodSpec } from "../../../api/gen/types.ts";
 import type { ComponentKind } from "../../../cluster/model/mod.ts";
 import type { Clock, Timers } from "../../../platform/mod.ts";
+import type { ProbeObjects } from "./probe_objects.ts";
 import type { Connections } from "./connections.ts";
 import type { Load } from "./load.ts";
 import type { PaceSetting, ProbePace } from "./probe_paces.ts";
@@ -13,8 +14,15 @@ export interface ProbeDefinition {
   readonly name: string;
   /** The elected component that it needs beside the API. A change of that leader can end its outage. */
   readonly component?: ComponentKind;
+  /** Without this, every run with the item `controlPlane` has the probe. */
+  readonly isAskedFor?: (traffic: ProbeRequest) => boolean;
   pace(context: ProbeContext): ProbePace;
   start(context: ProbeContext, pace: ProbePace): Probe | Promise<Probe>;
+}
+
+/** The fields of an item of traffic that ask for further probes. */
+export interface ProbeRequest {
+  readonly controller?: object;
 }
 
 /** All probes of a run get the same object. */
@@ -29,4 +37,6 @@ export interface ProbeContext extends PaceSetting {
   readonly watchers: readonly Watcher[];
   /** In somebody's cluster, the pod that may be created there. */
   readonly idlePod: PodSpec | undefined;
+  /** The objects for the user's controller, if the run has one. */
+  readonly controllerObjects: ProbeObjects | undefined;
 }

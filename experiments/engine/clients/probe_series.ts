@@ -40,6 +40,7 @@ export function startProbe(
   intervalMs: number,
   begin: (record: ProbeRecord, turn: number) => Promise<unknown>,
   time: Time,
+  drainMs: number = limits.probeDrainMs,
 ): Probe {
   const records: ProbeRecord[] = [];
   const stopped = new AbortController();
@@ -55,7 +56,7 @@ export function startProbe(
       stopped.abort();
       const crash = await sending;
       if (crash !== null) throw crash.error;
-      await poll(time, { timeoutMs: limits.probeDrainMs, intervalMs: 20 }, () => !records.some(isUnderWay));
+      await poll(time, { timeoutMs: drainMs, intervalMs: 20 }, () => !records.some(isUnderWay));
     },
   };
 }

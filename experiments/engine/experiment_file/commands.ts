@@ -45,7 +45,7 @@ export const clientPodFields = {
 } as const satisfies Flags;
 
 /** Reads a list of words exactly as they are written. A single text is a script for `sh -c`. */
-function readWords(reader: ConfigBuilder, tree: DocumentNode): string[] {
+export function readWords(reader: ConfigBuilder, tree: DocumentNode): string[] {
   if (tree.kind === "scalar" && tree.text.trim() !== "") return ["sh", "-c", tree.text];
   const words = reader.items(tree).map((each) => reader.value(each, (text) => text) ?? "");
   if (!words[0]) reader.refuse(tree, "needs a program and its arguments, such as [sh, check.sh]");

@@ -202,6 +202,14 @@ export const trafficFields = {
     ...paceFields,
     rate: { ...paceFields.rate, help: "requests per second of the load", default: controlPlaneLoad },
   },
+  controller: {
+    controller: {
+      value: "<file>",
+      help: "run the controller that this file describes, as a further probe beside those of controlPlane",
+      parse: (text: string) => text,
+      required: true,
+    },
+  },
   store: {
     store: rated("read, write and watch keys of the store, and check the history"),
     window: {

@@ -1,12 +1,12 @@
 import { omitUndefined } from "../../../base/objects.ts";
 import type { ConfigBuilder, DocumentNode } from "../../../cluster/compat/config/mod.ts";
 import { objectText } from "../../objects/objects.ts";
-import { probeNames } from "../clients/probes.ts";
+import { probesFor } from "../clients/probes.ts";
 import * as limits from "../limits.ts";
 import { readClientPod, readExactTexts } from "./commands.ts";
 import { type FieldValues, readFields, trafficFields } from "./fields.ts";
 import { parseObjectReference, placedResources, workloadResources } from "./references.ts";
-import type { ApplicationTraffic, ClientPod, Traffic } from "./types.ts";
+import type { ApplicationTraffic, ClientPod, ControllerFile, Traffic } from "./types.ts";
 
 const kinds = Object.keys(trafficFields) as (keyof typeof trafficFields)[];
 
@@ -14,8 +14,16 @@ const kinds = Object.keys(trafficFields) as (keyof typeof trafficFields)[];
 export function readTraffic(reader: ConfigBuilder, tree: DocumentNode): Traffic[] {
   const items = reader.items(tree);
   if (items.length > limits.maxTraffic) reader.refuse(tree, `too many: the limit is ${limits.maxTraffic}`);
-  const all = items.slice(0, limits.maxTraffic).flatMap((item) => readItem(reader, item) ?? []);
-  if (all.filter(probesControlPlane).length > 1) reader.refuse(tree, "takes only one item with controlPlane");
+  const given = items.slice(0, limits.maxTraffic).flatMap((item) => readItem(reader, item) ?? []);
+  const [controller, ...surplus] = given.flatMap((each) => each.kind === "api" && each.controllerPath ? [each] : []);
+  const others = given.filter((each) => each !== controller);
+  if (surplus.length > 0) reader.refuse(tree, "takes only one item with controller");
+  else if (others.filter(probesControlPlane).length > 1) reader.refuse(tree, "takes only one item with controlPlane");
+  // The controller's probe runs beside the others, so its item joins theirs if the file has both.
+  const joined = controller?.controllerPath && { controllerPath: controller.controllerPath, line: controller.line };
+  const all = joined && others.some(probesControlPlane)
+    ? others.map((each) => probesControlPlane(each) ? { ...each, ...joined } : each)
+    : given;
   return all.map((each, i) =>
     all.findIndex(({ name }) => name === each.name) === i ? each : { ...each, name: `${each.name}#${i + 1}` }
   );
@@ -98,6 +106,16 @@ function readItem(reader: ConfigBuilder, tree: DocumentNode): Traffic | undefine
         probesControlPlane: true,
       };
     }
+    case "controller": {
+      const given = readFields(reader, tree, trafficFields.controller);
+      const { rate, timeout } = trafficFields.controlPlane;
+      return given && {
+        ...common({ name: undefined, rate: rate.default, timeout: timeout.default }, "control-plane"),
+        kind: "api",
+        probesControlPlane: true,
+        controllerPath: reader.pathOf(given.controller),
+      };
+    }
     case "store": {
       const given = readFields(reader, flattened(tree, kind), trafficFields.store);
       return given &&
@@ -155,10 +173,18 @@ export function probesControlPlane(traffic: Traffic): boolean {
   return traffic.kind === "api" && traffic.probesControlPlane === true;
 }
 
+export function controllerOf(traffic: readonly Traffic[]): ControllerFile | undefined {
+  return traffic.flatMap((each) => each.kind === "api" && each.controller || [])[0];
+}
+
 /** Returns the probes that an item runs beside its requests. */
 export function probesOf(traffic: Traffic): readonly string[] {
   if (traffic.kind !== "api") return [];
-  return traffic.probesControlPlane ? probeNames : traffic.probe === undefined ? [] : [traffic.probe];
+  return traffic.probesControlPlane
+    ? probesFor(traffic).map(({ name }) => name)
+    : traffic.probe === undefined
+    ? []
+    : [traffic.probe];
 }
 
 /** Returns the name under which a probe has its figures, such as `api/bind`. */

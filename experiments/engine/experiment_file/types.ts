@@ -1,11 +1,14 @@
 /** An experiment file after it has been read and checked. Everything is plain data, which a worker thread can receive. */
 import type { EnvFromSource } from "../../../api/gen/types.ts";
+import type { KubeObject } from "../../../api/meta.ts";
 import type { FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import type { ImageSource, ManifestObject, Taint } from "../../../cluster/model/mod.ts";
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import type { Input, ManifestOptions } from "../../input/types.ts";
 import type { Assumption } from "../../objects/assumption.ts";
 import type { DoubtCode } from "../../report/doubts.ts";
+import type { ProbePace } from "../clients/probe_paces.ts";
+import type { WaitCondition } from "./wait_condition.ts";
 import type { ProgramFlags } from "../kubernetes/flags.ts";
 import type { RunDoubt } from "../recording/run_doubt.ts";
 
@@ -156,10 +159,24 @@ export interface RegisterTraffic extends TrafficBase {
   readonly kind: "api" | "store";
   /** The work that traffic to the API also gives the scheduler or the controller manager. */
   readonly probe?: "bind" | "reconcile" | undefined;
-  /** Whether it is the item `controlPlane`, which goes through the balancer and has all five probes. */
+  /** Whether it is the item `controlPlane`, which goes through the balancer and has the probes. */
   readonly probesControlPlane?: true;
+  /** The item `controller` becomes part of that item. Its file is read after the experiment's. */
+  readonly controllerPath?: string;
+  readonly controller?: ControllerFile;
   /** Traffic to the store is checked while it runs, in windows of this length, and its history is not kept. */
   readonly windowMs?: number | undefined;
+}
+
+/** The user's own controller, as its file describes it. */
+export interface ControllerFile {
+  readonly file: string;
+  readonly command: readonly string[];
+  readonly directory: string;
+  readonly replicas: number;
+  /** They are applied before it starts. */
+  readonly objects: readonly ManifestObject[];
+  readonly probe: ProbePace & { readonly object: KubeObject; readonly until: WaitCondition };
 }
 
 export type Traffic = ApplicationTraffic | PodTraffic | LeaseTraffic | WorkloadTraffic | RegisterTraffic;

@@ -48,9 +48,11 @@ const restartDelayMs = 500;
 const defaultGraceMs = 30_000;
 
 /** Creates a directory beside those of Sauropod's clusters, so that both systems sync to the same disk. */
-export async function makeProgramDirectory(): Promise<AsyncDisposable & { readonly path: string }> {
+export async function makeProgramDirectory(
+  prefix = ".kubernetes-",
+): Promise<AsyncDisposable & { readonly path: string }> {
   await using stack = new AsyncDisposableStack();
-  const path = await Deno.makeTempDir({ dir: await ensureHome(), prefix: ".kubernetes-" });
+  const path = await Deno.makeTempDir({ dir: await ensureHome(), prefix });
   stack.use(runIfKilled({ program: "rm", args: ["-rf", path] }));
   stack.defer(() => Deno.remove(path, { recursive: true }));
   await Deno.mkdir(`${path}/run`);

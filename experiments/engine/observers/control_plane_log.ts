@@ -10,6 +10,7 @@ import * as causes from "../analysis/causes.ts";
 import { type FaultSpan, lanesOf, type RoleChange, spansWhere } from "../analysis/lanes.ts";
 import { leavesQuorum } from "../analysis/quorum.ts";
 import { controlPlaneProbes } from "../clients/probes.ts";
+import type { ControllerRecording } from "../controller/figures.ts";
 import { maxRoleChanges } from "../limits.ts";
 import type { ControlPlaneRecording, OutageEnding, Span, TimelineEvent } from "../recording/rows.ts";
 import type { BalancerChange, Subject } from "../subjects/subject.ts";
@@ -116,6 +117,7 @@ export class ControlPlaneLog {
     run: Span,
     faults: readonly FaultSpan[],
     balancerChanges: readonly BalancerChange[],
+    controller?: ControllerRecording,
   ): { readonly recording: ControlPlaneRecording; readonly events: readonly TimelineEvent[] } {
     const ofBalancer = balancerChanges.map((each) => ({ ...each, atMs: this.#monotonicOf(each.wallMs) }));
     const names = this.#instances.map(({ name }) => name).filter((name) => this.#latest.has(name));
@@ -166,14 +168,19 @@ export class ControlPlaneLog {
       what === "disk-full" && components.some((name) => cluster.members.includes(name));
     return {
       recording: {
-        processes: lanesOf({
-          names,
-          run,
-          faults,
-          changes: this.#changes,
-          overrides: [...exclusions, ...this.#holders(elections)],
-        }),
-        endings: endings.filter(isInRun).map(shifted).sort((a, b) => a.atMs - b.atMs),
+        processes: [
+          ...lanesOf({
+            names,
+            run,
+            faults,
+            changes: this.#changes,
+            overrides: [...exclusions, ...this.#holders(elections)],
+          }),
+          ...controller?.lanes ?? [],
+        ],
+        endings: [...endings.filter(isInRun).map(shifted), ...controller?.endings ?? []].sort((a, b) =>
+          a.atMs - b.atMs
+        ),
         withoutQuorum: withoutQuorum.filter(({ toMs }) => toMs >= run.fromMs).map(shiftedSpan),
         silentMembers: faults.filter(({ what }) => ["paused", "partitioned", "off"].includes(what)).flatMap((fault) =>
           fault.components.filter((name) => cluster.members.includes(name)).map((name) => ({
@@ -187,12 +194,15 @@ export class ControlPlaneLog {
         withFullDisk: faults.filter(fillsMembersDisk).map(shiftedSpan),
         withOtherFault: faults.filter((fault) => !fillsMembersDisk(fault)).map(shiftedSpan),
       },
-      events: ofBalancer.filter(isInRun).map(shifted).map(({ atMs, apiServer, change }) => ({
-        atMs,
-        event: balancerEvents[change],
-        object: apiServer,
-        cause: causes.ofBalancerChange(this.#timers, "it", change),
-      })),
+      events: [
+        ...ofBalancer.filter(isInRun).map(shifted).map(({ atMs, apiServer, change }) => ({
+          atMs,
+          event: balancerEvents[change],
+          object: apiServer,
+          cause: causes.ofBalancerChange(this.#timers, "it", change),
+        })),
+        ...controller?.events ?? [],
+      ],
     };
   }
 

@@ -17,6 +17,7 @@ import {
 import type { UpRequest } from "../../../cluster/operations/lifecycle/mod.ts";
 import { storedOptions } from "../../../cluster/options/mod.ts";
 import { CliError, usageError } from "../../../cluster/system/mod.ts";
+import { checkReplicaStep, hitsReplicas } from "./replica_targets.ts";
 import {
   hostTarget,
   parseGroup,
@@ -25,7 +26,7 @@ import {
   randomTarget,
 } from "../experiment_file/references.ts";
 import { allStepsOf, isStoreNemesis, namespaceOfRequest } from "../experiment_file/steps.ts";
-import { probesControlPlane } from "../experiment_file/traffic.ts";
+import { controllerOf, probesControlPlane } from "../experiment_file/traffic.ts";
 import type { ClusterDescription, NemesisAim, Step, Traffic, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
 import { requireKubernetesFault } from "../subjects/kubernetes_limits.ts";
@@ -177,6 +178,7 @@ function requireSubjectCan(step: Step, variant: Variant, { spec }: FaultableClus
 }
 
 async function checkStep(given: Step, variant: Variant, cluster: FaultableCluster, system: System): Promise<void> {
+  if (hitsReplicas(given)) return checkReplicaStep(given, controllerOf(variant.traffic)?.replicas);
   const step = await withExampleTargets(given, variant, cluster);
   requireSubjectCan(step, variant, cluster, system);
   if (step.kind === "fault" && step.isRolling) {

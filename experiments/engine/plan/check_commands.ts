@@ -2,6 +2,7 @@
 import { type ClusterSpec, runtimeOf } from "../../../cluster/model/mod.ts";
 import { usageError } from "../../../cluster/system/portable.ts";
 import { foundTarget } from "../experiment_file/references.ts";
+import { controllerOf } from "../experiment_file/traffic.ts";
 import type { Step, Traffic, UserCommand, Variant } from "../experiment_file/types.ts";
 import type { System } from "../recording/rows.ts";
 
@@ -30,6 +31,7 @@ export function checkCommand({ kind }: UserCommand, spec: ClusterSpec, system: S
 /** @throws CliError */
 export function checkSender(traffic: Traffic, spec: ClusterSpec, system: System): void {
   if (traffic.kind === "pod") return requireContainers("a client pod", spec, system);
+  if (controllerOf([traffic])) return requireLive("the traffic controller", system);
   if (!isSentByPod(traffic)) return;
   requireContainers("from", spec, system);
   if (runtimeOf(spec).images !== "any") {
@@ -68,5 +70,6 @@ export function firstProgramOf({ setup, steps, traffic, finders }: Variant): str
   const client = traffic.find(isSentByPod);
   if (step !== undefined) return `the step ${step.kind} in line ${step.line}`;
   if (client !== undefined) return `traffic with ${client.kind === "pod" ? "pod" : "from"} in line ${client.line}`;
+  if (controllerOf(traffic)) return "the traffic controller";
   return finders === undefined ? undefined : "the field targets";
 }

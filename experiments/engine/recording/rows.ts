@@ -257,7 +257,7 @@ export interface TrafficRecording {
   readonly probeOf?: string;
   /** For a probe, the time in which its operations were slow only while the run's own process stalled. */
   readonly unobservedMs?: number;
-  /** For one of the five probes of a control plane, which it is. */
+  /** For one of the probes of a control plane, which it is. */
   readonly probe?: ProbePace & { readonly name: ProbeName };
 }
 
@@ -308,6 +308,27 @@ export interface Bystanders {
   readonly nodesNotReady: number;
   readonly podsUnready: number;
   readonly podsEvicted: number;
+}
+
+/** The restarts and the writers of the user's controller. */
+export interface ControllerFigures {
+  readonly replicas: number;
+  /** How often a replica was started again, also after a step had ended it. */
+  readonly restarts: number;
+  readonly exits: readonly {
+    readonly replica: string;
+    readonly atMs: number;
+    readonly code: number;
+    /** Whether a step has killed it or shut it down. */
+    readonly isByFault: boolean;
+  }[];
+  /** The periods in which the API acknowledged writes of several replicas, other than of Leases and Events. */
+  readonly twoWriters: readonly {
+    readonly startMs: number;
+    readonly endMs: number;
+    readonly durationMs: number;
+    readonly replicas: readonly string[];
+  }[];
 }
 
 /** The pods of a workload from some time on. */
@@ -396,6 +417,8 @@ export interface RunRecording {
   readonly controlPlane?: ControlPlaneRecording;
   /** Only a run with the item `controlPlane` has them. */
   readonly bystanders?: Bystanders;
+  /** Only a run with the item `controller` has it. */
+  readonly controller?: ControllerFigures;
   /** Whether a fault lasted until the traffic ended. */
   readonly endsBroken?: true;
   /** Whether a step failed or was never taken. */

@@ -14,7 +14,7 @@ export function answerOf(report: ExperimentReport): string {
   const clause = bad[0] !== undefined
     ? `it failed: ${bad[0][1].replace(/\.$/, "")}`
     : hasGrid(report)
-    ? noiseText(report) + costliestText(gridOf(report))
+    ? noiseText(report) + costliestText(gridOf(report), report.runs)
     : trafficText(report);
   const opening = report.verdict === "inconclusive" ? "The result is inconclusive: " : "";
   const text = oneLine(opening + (opening === "" ? clause.replace(/^(it|no|the) /, capitalized) : clause));

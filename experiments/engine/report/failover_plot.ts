@@ -4,7 +4,7 @@ import { shareText, timeText } from "../../report/text.ts";
 import type { Dots } from "../analysis/dots.ts";
 import { absentRoles } from "../analysis/lanes.ts";
 import type { RunResult } from "../analysis/run_result.ts";
-import { probeNames } from "../clients/probes.ts";
+import { probeNamesIn } from "../clients/probes.ts";
 import type { ProcessLane, Span } from "../recording/rows.ts";
 import { isPartial, reasonText } from "./grid.ts";
 
@@ -17,7 +17,7 @@ export function failoverPlot(run: RunResult, marks: readonly Mark[], secondsAt: 
   const pointsOf = ({ dueMs, latencyMs }: Dots) =>
     dueMs.map((atMs, i) => [secondsAt(atMs), Math.max(shortestLatencyMs, latencyMs[i] ?? 0)] as const);
   const all = run.traffic.flatMap(({ name, probeOf, dots }) => dots === undefined ? [] : [{ name, probeOf, dots }]);
-  // The load beside the five probes would only cover their dots.
+  // The load beside the probes would only cover their dots.
   const shown = run.availability === undefined ? all : all.filter(({ probeOf }) => probeOf !== undefined);
   const series: Series[] = [
     ...shown.map(({ name, probeOf, dots }, i) => ({
@@ -44,7 +44,11 @@ type Edges = (span: Span) => { readonly from: number; readonly to: number };
 /** A fault covers the role, because a paused or partitioned leader still claims its role. */
 function processLane({ name, roles, faults }: ProcessLane, edges: Edges): Lane {
   const toneOf = (role: string) =>
-    role === "leader" ? "strong" : [...absentRoles, "no leader", "excluded"].includes(role) ? "partial" : "quiet";
+    ["leader", "writing"].includes(role)
+      ? "strong"
+      : [...absentRoles, "no leader", "excluded"].includes(role)
+      ? "partial"
+      : "quiet";
   return {
     name,
     spans: [
@@ -59,8 +63,8 @@ function processLane({ name, roles, faults }: ProcessLane, edges: Edges): Lane {
 }
 
 function outageLanes({ availability }: RunResult, edges: Edges): Lane[] {
-  return availability === undefined ? [] : probeNames.map((name) => {
-    const { outages, hasRecovered } = availability[name];
+  return availability === undefined ? [] : probeNamesIn([availability]).map((name) => {
+    const { outages = [], hasRecovered = true } = availability[name] ?? {};
     const spans = outages.map((outage, i) => {
       const length = timeText(outage.toMs - outage.fromMs);
       const extent = isPartial(outage.share) ? `${shareText(outage.share)} down for ${length}` : `down for ${length}`;

@@ -6,7 +6,8 @@ import type { ExperimentReport } from "../analysis/report.ts";
 import type { RunResult } from "../analysis/run_result.ts";
 import { openOnChecks } from "../analysis/touched_figures.ts";
 import { resolutionOf } from "../clients/probe_paces.ts";
-import { type ByProbe, byProbe, controlPlaneProbes, type ProbeName, probeNames } from "../clients/probes.ts";
+import { twoWritersClause } from "./grid_controller.ts";
+import { type ByProbe, byProbe, controlPlaneProbes, type ProbeName, probeNamesIn } from "../clients/probes.ts";
 
 export interface GridCell {
   /** The median of the runs' `downMs`, which is the higher one of an even number, and their least and greatest. */
@@ -36,6 +37,10 @@ export function hasGrid({ runs }: Pick<ExperimentReport, "runs">): boolean {
   return runs.some((run) => run.availability !== undefined || run.case !== undefined);
 }
 
+export function columnsOf(runs: readonly RunResult[]): ProbeName[] {
+  return probeNamesIn(runs.map(({ availability }) => availability));
+}
+
 export function gridOf(report: ExperimentReport): GridRow[] {
   const { runs, expectations, interrupted } = report;
   const hasSauropod = runs.some(({ setup }) => setup.system !== "kubernetes");
@@ -61,7 +66,7 @@ export function gridOf(report: ExperimentReport): GridRow[] {
       variant,
       label: isPeer ? peerLabel : failure === undefined ? variant || "this run" : `${failure.target} ${failure.fault}`,
       run: troubled ?? harmed ?? median,
-      cells: measured.length === 0 ? null : byProbe(cellOf),
+      cells: measured.length === 0 ? null : byProbe(cellOf, columnsOf(measured)),
       isPeer,
       checks: isFailed ? "FAILED" : harmed !== undefined ? "harmed" : isUnsure ? "unsure" : "ok",
     };
@@ -79,14 +84,20 @@ function hasFigures({ availability, stoppedBy, endsBroken, timeline }: RunResult
 function worstRow(row: GridRow, runs: readonly RunResult[]): GridRow[] {
   const longestOf = (probe: ProbeName) =>
     runs.flatMap(({ availability }) => availability?.[probe] ?? []).sort((a, b) => b.downMs - a.downMs).slice(0, 1);
-  const isHidden = probeNames.some((probe) => {
-    const medianMs = row.cells?.[probe].downMs ?? 0;
+  const isHidden = columnsOf(runs).some((probe) => {
+    const medianMs = row.cells?.[probe]?.downMs ?? 0;
     return longestOf(probe).some((each) => each.downMs > (medianMs === 0 ? 0 : medianMs + resolutionOf(each)));
   });
   if (!isHidden) return [];
   const label = `${row.isPeer ? "  " : ""}  the longest of ${runs.length}`;
   const run = runs.at(-1) === row.run ? undefined : runs.at(-1);
-  return [{ ...row, label, run, isWorst: true, cells: byProbe((probe) => summaryOf(longestOf(probe))) }];
+  return [{
+    ...row,
+    label,
+    run,
+    isWorst: true,
+    cells: byProbe((probe) => summaryOf(longestOf(probe)), columnsOf(runs)),
+  }];
 }
 
 const peerLabel = "  on Kubernetes";
@@ -122,10 +133,13 @@ export function gridLegend({ runs, repeat, interrupted }: ExperimentReport): str
   const median = repeat === 1 ? "" : `, as the median of ${interrupted ? "the completed" : repeat} runs`;
   const resolutions = (probe: ProbeName) =>
     [
-      ...new Set(runs.flatMap(({ availability }) => availability ? timeText(resolutionOf(availability[probe])) : [])),
+      ...new Set(
+        runs.flatMap(({ availability }) => availability?.[probe] ? timeText(resolutionOf(availability[probe])) : []),
+      ),
     ].join(" or ");
   // Probes with the same pace share a clause, and those of the first clause are not named.
-  const clauses = [...Map.groupBy(controlPlaneProbes, ({ pace }) => pace).values()].flatMap((own, i) =>
+  const shown = controlPlaneProbes.filter(({ name }) => resolutions(name) !== "");
+  const clauses = [...Map.groupBy(shown, ({ pace }) => pace).values()].flatMap((own, i) =>
     own.slice(0, 1).map(({ name }) =>
       resolutions(name) + (i === 0 ? "" : ` for ${own.map(({ name }) => name).join(" and ")}`)
     )
@@ -151,7 +165,7 @@ export function reasonText({ reason }: ProbeOutage, hasEnded: boolean): string {
 /** Returns the outages of each row's run by their reasons, the longest first. */
 export function explainedOutages(rows: readonly GridRow[]): ExplainedOutages[] {
   return rows.flatMap(({ variant, run }) => {
-    const all = probeNames.flatMap((probe) => {
+    const all = probeNamesIn([run?.availability]).flatMap((probe) => {
       const { outages = [], hasRecovered = true } = run?.availability?.[probe] ?? {};
       return outages.map((outage, i) => ({
         probe,
@@ -181,20 +195,21 @@ export function noiseText({ runs }: ExperimentReport): string {
 }
 
 /** Returns the answer of a report whose checks have passed: the costliest cell. */
-export function costliestText(rows: readonly GridRow[]): string {
+export function costliestText(rows: readonly GridRow[], runs: readonly RunResult[] = []): string {
   const own = rows.filter(({ isPeer }) => !isPeer);
   const cases = own.filter(({ isWorst }) => !isWorst);
   const withQuorum = cases.filter(({ run }) => run?.lostQuorum !== true);
   const compared = withQuorum.length > 0 ? withQuorum : cases;
   const [worst] = compared.flatMap(({ label, variant }) =>
     own.filter((row) => row.variant === variant).flatMap(({ cells, isWorst }) =>
-      cells === null ? [] : probeNames.map((probe) => ({ label, probe, isWorst, ...cells[probe] }))
+      Object.entries(cells ?? {}).map(([probe, cell]) => ({ label, probe, isWorst, ...cell }))
     )
   ).sort((a, b) => b.downMs - a.downMs);
   const harm = cases.flatMap(({ run }) => run?.bystanders && isHarmed(run.bystanders) ? [run.bystanders] : []);
-  const checks = harm[0] === undefined
-    ? "no write was lost, and no bystander was seen to be harmed"
-    : `no write was lost, but the loss of the quorum left ${harmText(harm[0])}`;
+  const checks = twoWritersClause(runs) +
+    (harm[0] === undefined
+      ? "no write was lost, and no bystander was seen to be harmed"
+      : `no write was lost, but the loss of the quorum left ${harmText(harm[0])}`);
   const among = compared.length < cases.length ? " that leaves a quorum" : "";
   const where = own.length < rows.length ? " on Sauropod" : "";
   if (worst === undefined || worst.downMs === 0) return `no probe had an outage${where} in any case${among}; ${checks}`;

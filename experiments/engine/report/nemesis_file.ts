@@ -15,7 +15,7 @@ import type { PlannedRun } from "../plan/runs.ts";
 import type { WrittenStep } from "../recording/rows.ts";
 
 const pathField =
-  /^(cluster\.(manifests|from|values|images|.*\.hostPath)|traffic\.(ca|pod\.files)|(setup|steps)\.apply)$/;
+  /^(cluster\.(manifests|from|values|images|.*\.hostPath)|traffic\.(ca|controller|pod\.files)|(setup|steps)\.apply)$/;
 
 /**
  * The file is made from the redacted source, because the directory of a report may be published.

@@ -2,10 +2,9 @@ import { assumptionLines } from "../../report/assumptions.ts";
 import { counted, oneLine, type Table, tableText, wrapped } from "../../report/text.ts";
 import { simulationNotes, virtualNote } from "../analysis/notes.ts";
 import type { ExperimentReport } from "../analysis/report.ts";
-import { probeNames } from "../clients/probes.ts";
 import { answerOf } from "./answer.ts";
 import { clientOutputs, lostWritesTable } from "./clients.ts";
-import { hasGrid } from "./grid.ts";
+import { columnsOf, hasGrid } from "./grid.ts";
 import { gridParagraphs, textWidth } from "./grid_text.ts";
 import { historySections } from "./history.ts";
 import * as tables from "./tables.ts";
@@ -48,7 +47,7 @@ export function experimentText(report: ExperimentReport, width = Infinity): stri
 
 /** Returns what a grid does not show: the usual figures if the file has other traffic, and the histories that are wrong. */
 function otherTrafficText(report: ExperimentReport): string[] {
-  const hasOthers = report.runs.some(({ traffic }) => traffic.length > 1 + probeNames.length);
+  const hasOthers = report.runs.some(({ traffic }) => traffic.length > 1 + columnsOf(report.runs).length);
   if (hasOthers) return figuresText(report);
   return historySections(report).flatMap((each) => "drawing" in each ? `${oneLine(each.title)}:\n${each.drawing}` : []);
 }

@@ -23,9 +23,11 @@ import type { WindowChecks } from "../checkers/window_checks.ts";
 import type { ClientPodContext } from "../client_pods/client_pod.ts";
 import { removeAbandonedClients } from "../client_pods/client_records.ts";
 import type { LoadRecord } from "../clients/load.ts";
+import { controllerRecordingOf } from "../controller/figures.ts";
+import type { RunningController } from "../controller/running_controller.ts";
 import { workloadResources } from "../experiment_file/references.ts";
 import { isStoreNemesis } from "../experiment_file/steps.ts";
-import { probesControlPlane } from "../experiment_file/traffic.ts";
+import { controllerOf, probesControlPlane } from "../experiment_file/traffic.ts";
 import type { ObjectName, Step, Traffic, Variant } from "../experiment_file/types.ts";
 import * as limits from "../limits.ts";
 import { BystanderWatch } from "../observers/bystanders.ts";
@@ -47,6 +49,7 @@ import type { RunDoubt } from "../recording/run_doubt.ts";
 import { awaitBarePods, awaitCustomResources, type InstallContext } from "../setup/installation.ts";
 import { restore } from "../setup/restore.ts";
 import { FoundTargets } from "../steps/found_targets.ts";
+import { ReplicaSteps } from "../steps/replica_steps.ts";
 import { StepRunner } from "../steps/steps.ts";
 import { UserCommands } from "../steps/user_commands.ts";
 import type { Balancer, Subject } from "../subjects/subject.ts";
@@ -73,6 +76,8 @@ export interface RunOptions {
   readonly signal: AbortSignal;
   /** Follows the logs of the pods. The output of commands and client pods is always kept. */
   readonly keepsLogs?: boolean;
+  /** Starts the user's controller. It is passed in, because a browser can load this file but not that one. */
+  readonly startController?: typeof RunningController.start;
   readonly onEvent?: ((event: TimelineEvent) => void) | undefined;
   /** Is called now and then while the run waits for a workload or for its traffic. */
   readonly onWaiting?: ((what: string) => void) | undefined;
@@ -155,6 +160,8 @@ class Run {
   /** Only a run with the item `controlPlane` has these two. */
   #bystanders: BystanderWatch | undefined;
   #balancer: Balancer | undefined;
+  #controller: RunningController | undefined;
+  readonly #secrets: SeenSecrets;
   #tookAllSteps = false;
 
   constructor(
@@ -169,6 +176,7 @@ class Run {
     this.#outside = outside;
     this.#view = view;
     this.#variant = variant;
+    this.#secrets = secrets;
     this.#options = {
       ...options,
       onEvent: (event) => options.onEvent?.(secrets.maskEvent(event)),
@@ -236,6 +244,7 @@ class Run {
       if (this.#signal.aborted) return;
       throw error instanceof CliError ? usageError(error.message, { cause: error }) : error;
     });
+    await using controller = this.#controller = await this.#startController();
     using stalls = this.#subject.system === "virtual" ? null : new StallMonitor(platform);
     let traffic: TrafficRecording[] = [];
     let end = { atMs: this.#nowMs, pods: this.#view.podRows() };
@@ -251,7 +260,7 @@ class Run {
       if (await this.#attempt("nothing was measured", () => this.#begin(sampling))) await this.#takeSteps();
     } finally {
       end = { atMs: this.#nowMs, pods: this.#view.podRows() };
-      endsBroken = this.#view.faults.faults.length > 0;
+      endsBroken = this.#steps.isBroken;
       // The removal of the traffic's namespace would count as an eviction.
       harm = this.#bystanders?.recording(this.#steps.targetedNodes, this.#originMs);
       traffic = await this.#end(end.atMs, stalls?.stalls ?? [])
@@ -259,11 +268,10 @@ class Run {
     }
     const originMs = Math.min(this.#originMs, end.atMs);
     const ofBalancer = await balancer?.history();
-    const controlPlane = this.#controlPlane?.finish(
-      { fromMs: originMs, toMs: end.atMs },
-      this.#steps.faultLog.spans,
-      ofBalancer?.changes ?? [],
-    );
+    const run = { fromMs: originMs, toMs: end.atMs };
+    const { spans: faults } = this.#steps.faultLog;
+    const ofController = controller && controllerRecordingOf(controller, { run, faults, timers: this.#timers });
+    const controlPlane = this.#controlPlane?.finish(run, faults, ofBalancer?.changes ?? [], ofController);
     // The last heartbeat or renewal before a fault may precede the run.
     const events = (this.#outside?.withEndings(this.#timeline.events) ?? this.#timeline.events).filter(({ atMs }) =>
       atMs <= end.atMs
@@ -285,7 +293,8 @@ class Run {
       faults: await this.#steps.faultLog.finish(),
       ...endsBroken && { endsBroken },
       ...!this.#tookAllSteps && { isCutShort: true },
-      ...this.#originMs !== Infinity && omitUndefined({ controlPlane: controlPlane?.recording, ...harm }),
+      ...this.#originMs !== Infinity &&
+        omitUndefined({ controlPlane: controlPlane?.recording, controller: ofController?.figures, ...harm }),
       ...this.#variant.steps.some(({ kind }) => kind === "nemesis") &&
         { nemesis: this.#steps.nemesisCounts, nemesisSteps: this.#steps.nemesisJournals.map(({ steps }) => steps) },
       caveats: [
@@ -301,6 +310,7 @@ class Run {
         ...await volumes?.caveats(client) ?? [],
         ...this.#caveats,
         ...this.#commands.caveats,
+        ...controller?.doubts ?? [],
         ...this.#logs.caveats(),
         ...this.#controlPlane?.caveats() ?? [],
         ...ofBalancer?.caveats ?? [],
@@ -315,6 +325,29 @@ class Run {
       podsAfter: end.pods,
       problems: this.#problems,
     };
+  }
+
+  /** @throws CliError if the user's controller does not work even without a fault */
+  async #startController(): Promise<RunningController | undefined> {
+    const file = controllerOf(this.#variant.traffic);
+    if (file === undefined) return undefined;
+    const start = must(this.#options.startController, "the plan allows a controller only in a live run");
+    const signal = this.#signal;
+    const context = { subject: this.#subject, view: this.#view, logs: this.#logs, secrets: this.#secrets, signal };
+    try {
+      await this.#steps.apply(file.objects, 0, this.#installing);
+      const controller = await start(file, context);
+      const { platform } = this.#subject;
+      const { faultLog } = this.#steps;
+      this.#steps.replicas = new ReplicaSteps({ controller, platform, timeline: this.#timeline, faultLog, signal });
+      return controller;
+    } catch (error) {
+      // An interrupted run still reports what it has.
+      if (signal.aborted) return undefined;
+      throw error instanceof CliError && error.code !== exitCode.usage
+        ? usageError(error.message, { cause: error })
+        : error;
+    }
   }
 
   #doubt(code: RunDoubt["code"], text: string, fields: Pick<RunDoubt, "touches"> = {}): void {
@@ -343,6 +376,7 @@ class Run {
       await awaitRecovery(cluster, platform, this.#signal);
     }
     await this.#awaitApplication();
+    if (controllerOf(this.#variant.traffic)) this.#signal.throwIfAborted();
     const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
     if (this.#hasHistory) await this.#followControlPlane(sampling);
@@ -362,6 +396,7 @@ class Run {
     await platform.timers.sleep(2 * limits.baselineMs, this.#signal);
     const trouble = await this.#awaitQuiet(2 * limits.baselineMs, settleMs + this.#variant.containers.startMs);
     if (trouble !== null) throw notReadyError(`${trouble}, before the first step`);
+    this.#controller?.requireNoCrashLoop();
     // The seed chooses the first step's place between two heartbeats of its node, so that a live run and a virtual one
     // agree, and consecutive seeds cover the period evenly.
     const periodMs = this.#timers.node.heartbeatMs;
@@ -537,7 +572,12 @@ class Run {
           return startWindowedTraffic(traffic, subject, { seed, windowMs, onChecked, abort });
         }
         const doubtedMember = () => this.#steps.faultLog.doubtedMember;
-        return startRegisterTraffic(traffic, subject, seed, { doubtedMember, onOperation, balancer: this.#balancer });
+        return startRegisterTraffic(traffic, subject, seed, {
+          doubtedMember,
+          onOperation,
+          balancer: this.#balancer,
+          controllerObjects: this.#controller?.objects,
+        });
       }
     }
   }
@@ -620,9 +660,11 @@ class Run {
   async #awaitProbes(): Promise<void> {
     if (!this.#sources.some(({ probes = [] }) => probes.length > 0)) return;
     const { leaseDurationMs, retryPeriodMs } = this.#timers.leaderElection;
-    const isBroken = this.#view.faults.faults.length > 0;
+    const isBroken = this.#steps.isBroken;
+    if (this.#variant.steps.at(-1)?.kind !== "settle") await this.#steps.replicas?.settle();
     // A leader that has lost its Lease may have to wait for the expiry of its own last renewal.
-    const timeoutMs = isBroken ? 0 : settleMs + leaseDurationMs + 5 * retryPeriodMs + this.#quietMs;
+    const leasesMs = leaseDurationMs + 5 * retryPeriodMs + 2 * (this.#controller?.leaseDurationMs ?? 0);
+    const timeoutMs = isBroken ? 0 : settleMs + leasesMs + this.#quietMs;
     const trouble = await this.#awaitQuiet(Math.max(this.#quietMs, limits.baselineMs), timeoutMs);
     const bystanders = this.#bystanders;
     if (bystanders === undefined) return;

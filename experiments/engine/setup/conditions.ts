@@ -3,11 +3,13 @@ import type { CustomResourceDefinition } from "../../../api/gen/types.ts";
 import { asRecord, getPath } from "../../../api/json_value.ts";
 import type { KubeObject } from "../../../api/meta.ts";
 import { customResourceDefinitions, defineResource, type ResourceInfo, resources } from "../../../api/resources.ts";
+import { findAll } from "../../../apiserver/crd/json_path.ts";
 import { ApiError, type RestClient, TransportError } from "../../../client/mod.ts";
 import { notReadyError } from "../../../cluster/system/portable.ts";
 import { poll } from "../../../platform/async/mod.ts";
 import { timerText } from "../analysis/causes.ts";
 import type { AwaitedCondition, Step } from "../experiment_file/types.ts";
+import type { WaitCondition } from "../experiment_file/wait_condition.ts";
 import type { Subject } from "../subjects/subject.ts";
 
 const pollMs = 500;
@@ -76,4 +78,15 @@ export function whyUnmet(object: KubeObject, wanted: Omit<AwaitedCondition, "kin
   const observed = observedGeneration ?? getPath(object, "status", "observedGeneration");
   const isOutdated = typeof observed === "number" && observed < (object.metadata?.generation ?? 0);
   return isOutdated ? "its controller has not seen its last change" : null;
+}
+
+/** Returns null if the object meets a condition of `kubectl wait`. */
+export function whyNotMet(object: KubeObject, condition: WaitCondition): string | null {
+  if (condition.kind === "condition") return whyUnmet(object, condition);
+  const { text, path, value } = condition;
+  const [found, ...others] = findAll(path, object);
+  if (found === undefined) return `it has no ${text}`;
+  if (others.length > 0) return `${text} matches more than one value`;
+  if (value === undefined || typeof found !== "object" && String(found).trim() === value.trim()) return null;
+  return `${text} is ${JSON.stringify(found)}`;
 }

@@ -158,6 +158,16 @@ export class FaultLog implements FaultTimes {
     });
   }
 
+  /** Records a fault of a process that is no part of the cluster. The caller sets the end of the span. */
+  openOwnSpan(name: string, verb: string): { readonly fromMs: number; toMs: number } {
+    const fromMs = this.#subject.platform.clock.monotonic();
+    const what = pastTenses[verb] ?? verb;
+    const span = { key: name, components: [name], what, stopped: [], cuts: [], fromMs, toMs: Infinity };
+    this.spans.push(span);
+    this.hindrancesAtMs.push(fromMs);
+    return span;
+  }
+
   noteHealing(faults: readonly Fault[]): void {
     this.#healedAtMs = this.#subject.platform.clock.monotonic();
     const keys = new Set(faults.map(wordsKeyOf));

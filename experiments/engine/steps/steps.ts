@@ -30,6 +30,7 @@ import { notReadyError } from "../../../cluster/system/portable.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import { objectText } from "../../objects/objects.ts";
 import { timerText } from "../analysis/causes.ts";
+import { hitsReplicas } from "../plan/replica_targets.ts";
 import { randomTarget } from "../experiment_file/references.ts";
 import { namespaceOfRequest } from "../experiment_file/steps.ts";
 import type { ContainerTimes, ObjectName, PodSelection, Step, Traffic } from "../experiment_file/types.ts";
@@ -50,6 +51,7 @@ import { type NemesisContext, runNemesis } from "./nemesis.ts";
 import { NemesisJournal } from "./nemesis_journal.ts";
 import { NodeChanges } from "./node_changes.ts";
 import { preparePowerLoss } from "./power_loss.ts";
+import type { ReplicaSteps } from "./replica_steps.ts";
 import { awaitShutdowns } from "./shutdown_step.ts";
 import {
   controlPlanesOf,
@@ -110,6 +112,8 @@ export class StepRunner {
   readonly nemesisCounts: Record<string, number> = {};
   readonly nemesisJournals: NemesisJournal[] = [];
   readonly #random: Prng;
+  /** It takes the steps for the user's controller, once that has started. */
+  replicas: ReplicaSteps | undefined;
 
   constructor(context: StepContext) {
     this.#context = context;
@@ -127,7 +131,8 @@ export class StepRunner {
 
   /** @throws CliError or ApiError if the step cannot be carried out */
   async run(given: Step): Promise<void> {
-    if (given.kind === "fault" && given.isRolling) return await this.#restartInTurn(given);
+    const replicas = hitsReplicas(given) ? this.replicas : undefined;
+    if (given.kind === "fault" && given.isRolling && !replicas) return await this.#restartInTurn(given);
     const step = given.kind === "delete" ? this.resolved(given) : given;
     const { subject: { client, platform }, timeline, signal } = this.#context;
     const isCheckInFault = (step.kind === "run" || step.kind === "exec") &&
@@ -149,6 +154,7 @@ export class StepRunner {
         hasComponents: false,
       }]);
     }
+    if (replicas !== undefined) return await replicas.run(step);
     const announce = (detail = "") => timeline.add("step", step.text, detail);
     // A write to an apiserver that has just died is not repeated. A read is, and moves the client to one that responds.
     if (writingSteps.has(step.kind) && this.#context.view.faults.faults.length > 0) await client.raw("/version");
@@ -220,6 +226,11 @@ export class StepRunner {
         return await this.#patch(step.object, { spec: { template: { metadata: { annotations } } } });
       }
     }
+  }
+
+  /** Whether a fault lasts, of the cluster or of a replica. */
+  get isBroken(): boolean {
+    return this.#context.view.faults.faults.length > 0 || this.replicas?.hasFaults === true;
   }
 
   get #hasClients(): boolean {
@@ -518,6 +529,7 @@ export class StepRunner {
     await platform.timers.sleep(Math.max(0, exitDetectionMs - sinceFaultMs), signal);
     await this.faultLog.awaitElection();
     await awaitRecovery(cluster, platform, signal);
+    await this.replicas?.settle();
     timeline.add("recovered", "cluster", "every component is ready");
     await platform.timers.sleep(calmMs + this.#random.int(settleJitterMs), signal);
     this.faultLog.noteSettled();
@@ -569,7 +581,10 @@ export class StepRunner {
     const own = this.#context.view.faults.faults.filter((each) =>
       each.owner === this.#owner && (verb ?? each.verb) === each.verb
     );
-    if (target === undefined) return await this.#end(own, cause);
+    if (target === undefined) {
+      this.replicas?.heal(verb, cause);
+      return await this.#end(own, cause);
+    }
     // Pods and roles such as `leader` have moved since the fault, so its own words mean what they meant then.
     const isKnown = own.some(({ targets }) => targets.includes(target));
     const meant = recall(target, this.#lastingMeanings()) ?? (isKnown ? [] : await this.#targets.resolve(target));
@@ -603,6 +618,7 @@ export class StepRunner {
   /** Ends the run's faults. */
   async healAll(): Promise<void> {
     this.faultLog.endWatches();
+    this.replicas?.heal(undefined, "at the end");
     const { subject, view } = this.#context;
     view.faults = (await subject.changeFaults({ kind: "heal", owner: this.#owner })).table;
   }

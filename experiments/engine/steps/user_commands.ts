@@ -8,8 +8,7 @@ import { concatBytes, fromUtf8 } from "../../../base/bytes.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
 import { lostNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/portable.ts";
-import { abortAfter, poll, raceTimeout } from "../../../platform/async/mod.ts";
-import { type ChildProcess, ProcessError } from "../../../platform/mod.ts";
+import { abortAfter, poll } from "../../../platform/async/mod.ts";
 import { objectText } from "../../objects/objects.ts";
 import type { Doubt } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
@@ -18,17 +17,15 @@ import type { ClusterView } from "../observers/cluster_view.ts";
 import { LineSplitter, LogFollower } from "../observers/log_follower.ts";
 import type { RunLogs } from "../observers/run_logs.ts";
 import type { Subject } from "../subjects/subject.ts";
+import { type HostCommand, type OnOutput, startHostProcess } from "./host_process.ts";
 
 const pollMs = 250;
-/** A daemon that has left the command's process group may hold its output open for ever. */
-const drainOutputMs = 1_000;
 /** How long the API may take to say why it refuses a command. */
 const refusalMs = 10_000;
 /** The channels of the exec protocol. */
 const channels = { stdout: 1, stderr: 2, status: 3 } as const;
 
 type Stream = "stdout" | "stderr";
-type OnOutput = (stream: Stream, bytes: Uint8Array) => void;
 
 export interface CommandContext {
   readonly subject: Subject;
@@ -76,46 +73,11 @@ export class UserCommands {
     throw notReadyError(why + own.all.tailText());
   }
 
-  async #runHere(
-    { command: [program = "", ...args], directory }: UserCommand & { kind: "run" },
-    onOutput: OnOutput,
-    stop: AbortSignal,
-  ): Promise<number> {
-    const { platform, access, cluster } = this.#context.subject;
-    const { kubeconfig, environment, runIfKilled } = must(access, "the plan allows run only on a live cluster");
-    const env = { ...environment(), KUBECONFIG: kubeconfig, SAUROPOD_NAME: cluster.spec.name };
-    const path = program.includes("/") && !program.startsWith("/") ? `${directory}/${program}` : program;
-    let child: ChildProcess;
-    try {
-      child = platform.processes.spawn(path, { args, env, cwd: directory, stdin: "null" });
-    } catch (cause) {
-      if (!(cause instanceof ProcessError)) throw cause;
-      throw notReadyError(cause.message, { cause });
-    }
-    const killGroup = { program: "/bin/sh", args: ["-c", 'kill -s KILL -- "-$0" 2>/dev/null', `${child.pid}`] };
-    await using _watcher = runIfKilled(killGroup);
-    const kill = () => child.kill("SIGKILL");
+  async #runHere(command: HostCommand, onOutput: OnOutput, stop: AbortSignal): Promise<number> {
+    const { signal, ended } = startHostProcess(command, this.#context.subject, onOutput);
+    const kill = () => signal("SIGKILL");
     stop.addEventListener("abort", kill);
-    const drained = new AbortController();
-    const reading = Promise.all(
-      (["stdout", "stderr"] as const).map((stream) =>
-        child[stream].pipeTo(new WritableStream({ write: (bytes) => onOutput(stream, bytes) }), {
-          signal: drained.signal,
-        })
-          .catch(() => {})
-      ),
-    );
-    const { code } = await child.exited.finally(() => stop.removeEventListener("abort", kill));
-    // Processes that the command has left in the background end with it.
-    await platform.processes.spawn(killGroup.program, {
-      args: killGroup.args,
-      env,
-      cwd: "/",
-      stdin: "null",
-      ownGroup: false,
-    }).exited;
-    await raceTimeout(platform.timers, drainOutputMs, reading, () => drained.abort());
-    return code;
+    return await ended.finally(() => stop.removeEventListener("abort", kill));
   }
 
   /** @returns the exit code, or null if `stop` came first */

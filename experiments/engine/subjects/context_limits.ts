@@ -1,5 +1,6 @@
 /** Lists what a run may do in somebody's cluster: measure, wait, and run that person's commands. All else is refused. */
 import { allStepsOf } from "../experiment_file/steps.ts";
+import { controllerOf } from "../experiment_file/traffic.ts";
 import type { Step, Traffic, Variant } from "../experiment_file/types.ts";
 
 const harmlessSteps: readonly Step["kind"][] = ["run", "sleep", "settle", "wait"];
@@ -11,6 +12,9 @@ export function contextProblems(variants: readonly Variant[]): string[] {
     ...clusterProblems(variant, variants[0]),
     ...variant.traffic.filter(({ kind }) => !harmlessTraffic.includes(kind)).map(({ line, name }) =>
       `line ${line}: ${name}: an existing cluster takes only the traffic controlPlane, api, lease and workload`
+    ),
+    ...variant.traffic.filter((each) => controllerOf([each])).map(({ line }) =>
+      `line ${line}: controller: an existing cluster does not take it, because it writes outside the run's namespace`
     ),
     ...allStepsOf(variant).filter(({ kind }) => !harmlessSteps.includes(kind)).map(({ line, text }) =>
       `line ${line}: ${text}: an existing cluster takes only the steps ${

@@ -13,7 +13,7 @@ export interface RunningProbe {
   readonly intervalMs: number;
   /** An operation that takes longer is a sign that the cluster has not recovered. */
   readonly timeoutMs: number;
-  /** Only the five probes of a control plane count late operations as failed. */
+  /** Only the probes of a control plane count late operations as failed. */
   readonly ofControlPlane?: ProbePace & { readonly name: ProbeName };
 }
 
@@ -22,11 +22,18 @@ export function controlPlaneProbe(
   records: readonly ProbeRecord[],
   pace: ProbePace & { readonly name: ProbeName },
 ): RunningProbe {
-  return { name, records, intervalMs: pace.intervalMs, timeoutMs: probeTroubleMs, ofControlPlane: pace };
+  const timeoutMs = Math.max(probeTroubleMs, 2 * pace.lateMs, 2 * pace.intervalMs);
+  return { name, records, intervalMs: pace.intervalMs, timeoutMs, ofControlPlane: pace };
 }
 
 /** Returns why the operations that were due since a time, or still wait, show no recovery. It is null if they do. */
-export function probeTroubleOf({ records, timeoutMs }: RunningProbe, sinceMs: number, nowMs: number): string | null {
+export function probeTroubleOf(
+  { records, timeoutMs, ofControlPlane }: RunningProbe,
+  atMs: number,
+  nowMs: number,
+): string | null {
+  // A slow probe may have no operation that was both due and finished since that time.
+  const sinceMs = atMs - (ofControlPlane ? timeoutMs - probeTroubleMs : 0);
   // A pod that a scheduler has dropped is never bound, however well the later ones do.
   if (records.some((record) => isUnderWay(record) && nowMs - record.dueAt > timeoutMs)) return requestErrors.timeout;
   const recent = records.slice(records.findLastIndex(({ dueAt }) => dueAt < sinceMs) + 1);

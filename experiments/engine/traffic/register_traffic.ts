@@ -6,11 +6,11 @@ import * as limits from "../clients/limits.ts";
 import { type Load, type LoadConfig, type LoadRecord, startLoad } from "../clients/load.ts";
 import { startPodProbe } from "../clients/pod_probes.ts";
 import type { ProbeContext } from "../clients/probe_definition.ts";
-import { controlPlaneProbes } from "../clients/probes.ts";
+import { probesFor } from "../clients/probes.ts";
 import type { Probe } from "../clients/probe_series.ts";
 import type { Registers } from "../clients/registers.ts";
 import type { RegisterUsers } from "../clients/users.ts";
-import { drainWatchers, startWatcher, type Watcher } from "../clients/watchers.ts";
+import { drainWatchers, startWatcher } from "../clients/watchers.ts";
 import { probeTrafficName } from "../experiment_file/traffic.ts";
 import type { RegisterTraffic } from "../experiment_file/types.ts";
 import type { Pace } from "../measurement/open_loop.ts";
@@ -26,13 +26,14 @@ export interface RegisterTrafficHooks {
   readonly onOperation?: ((record: LoadRecord) => void) | undefined;
   /** The item `controlPlane` sends its requests through this. */
   readonly balancer?: Balancer | undefined;
+  readonly controllerObjects?: ProbeContext["controllerObjects"];
 }
 
 export async function startRegisterTraffic(
   traffic: RegisterTraffic,
   subject: Subject,
   seed: number,
-  { doubtedMember, onOperation, balancer }: RegisterTrafficHooks = {},
+  { doubtedMember, onOperation, balancer, controllerObjects }: RegisterTrafficHooks = {},
 ): Promise<TrafficSource> {
   const { platform } = subject;
   const users = traffic.probesControlPlane && balancer
@@ -57,10 +58,12 @@ export async function startRegisterTraffic(
       onOperation?.(record);
     },
   }, { log, clients: users.clients, subject });
-  const probes = await startProbes(traffic, subject, { users, load, watchers }).catch(async (error) => {
-    await Promise.all([load.stop(), ...watchers.map((watcher) => watcher.stop())]);
-    return await closeAndReject(error);
-  });
+  const probes = await startProbes(traffic, subject, { users, load, watchers, controllerObjects }).catch(
+    async (error) => {
+      await Promise.all([load.stop(), ...watchers.map((watcher) => watcher.stop())]);
+      return await closeAndReject(error);
+    },
+  );
   let afterFault = platform.timers.schedule(0, () => {});
   const source = log.asSource(traffic.name, {
     async stop() {
@@ -115,7 +118,7 @@ export async function startRegisterTraffic(
 async function startProbes(
   traffic: RegisterTraffic,
   { platform, cluster, system, guest }: Subject,
-  { users, load, watchers }: { users: RegisterUsers; load: Load; watchers: readonly Watcher[] },
+  { users, ...shared }: { users: RegisterUsers } & Pick<ProbeContext, "load" | "watchers" | "controllerObjects">,
 ): Promise<(RunningProbe & Pick<Probe, "stop">)[]> {
   if (traffic.probe === undefined && !traffic.probesControlPlane) return [];
   const { namespace, connections } = must(users.probing, "only traffic to the API has probes");
@@ -131,18 +134,17 @@ async function startProbes(
     time: platform,
     namespace,
     connections,
-    load,
-    watchers,
     idlePod,
+    ...shared,
   };
   const running = new Map<string, RunningProbe & Pick<Probe, "stop">>();
   // The probe of a component may have objects to set up, and the requests for those must not make another probe late.
-  for (const probe of controlPlaneProbes.toSorted((a, b) => Number("component" in b) - Number("component" in a))) {
+  for (const probe of probesFor(traffic).toSorted((a, b) => Number("component" in b) - Number("component" in a))) {
     const pace = { name: probe.name, ...probe.pace(context) };
     const { records, stop } = await probe.start(context, pace);
     running.set(probe.name, { ...controlPlaneProbe(probeTrafficName(traffic, probe.name), records, pace), stop });
   }
-  return controlPlaneProbes.flatMap(({ name }) => running.get(name) ?? []);
+  return probesFor(traffic).flatMap(({ name }) => running.get(name) ?? []);
 }
 
 /** Starts the load at the traffic's rate, and adds a row to the log for each operation that counts as a request. */

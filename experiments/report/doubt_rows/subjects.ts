@@ -8,4 +8,7 @@ export const ofSubjects = {
     harmless: "etcd syncs a write before it acknowledges it.",
   },
   "harm-unjudged": { meaning: "Nodes or pods of your cluster were harmed, perhaps as your commands intended." },
+  "controller-writes-unread": {
+    meaning: "Some requests of your controller were not valid HTTP, so two of its replicas may have written unnoticed.",
+  },
 } as const satisfies DoubtRows;
