@@ -129,7 +129,8 @@ const obstacle = Deno.uid() !== 0 ? "this test runs as root" : whyCannotPack ?? 
 /** Registers a test that installs the package, and has a step for each page. */
 export function testPages(pages: readonly string[]): void {
   const title = skipIf(obstacle, `the installed package runs the commands of ${pages.join(", ")}`);
-  testWith(["curl", "busybox"], title, async (t) => {
+  const needsGo = pages.flatMap(stepsOf).some(({ command }) => command.startsWith("go "));
+  testWith(["curl", "busybox", ...needsGo ? ["go"] : []], title, async (t) => {
     await using stack = new AsyncDisposableStack();
     const directory = stack.adopt(await Deno.makeTempDir(), (path) => Deno.remove(path, { recursive: true }));
     const programs = await install(directory);

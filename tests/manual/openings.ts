@@ -13,6 +13,7 @@ export const tutorials: readonly string[] = [
   "bench-tutorial.md",
   "backfill-tutorial.md",
   "survey-tutorial.md",
+  "operator-tutorial.md",
 ];
 
 /** CI has no time for these tutorials, so tests/soak/tutorial_test.ts runs them instead. */
@@ -21,6 +22,7 @@ export const slowTutorials: readonly string[] = [
   "control-plane-tutorial.md",
   "federation-tutorial.md",
   "backfill-tutorial.md",
+  "operator-tutorial.md",
 ];
 
 /** These tutorials need programs that CI does not have, or minutes of quiet cores, so it runs a smaller form of their command. */

@@ -35,7 +35,12 @@ export function consoleBlocks(name: string): Step[][] {
 }
 
 /** These pages show whole reports, whose measured figures and generated names change with any change of the cluster. */
-const pagesWithReports: readonly string[] = ["control-plane-tutorial.md", "failover-tutorial.md", "survey-tutorial.md"];
+const pagesWithReports: readonly string[] = [
+  "control-plane-tutorial.md",
+  "failover-tutorial.md",
+  "survey-tutorial.md",
+  "operator-tutorial.md",
+];
 
 /** Removes measured figures, generated names and the alignment of columns. Settings such as `50s` stay. */
 function withoutFigures(text: string): string {

@@ -3,6 +3,10 @@
  * command that hangs or needs the internet fails its page's test, so none is skipped unnoticed.
  */
 
+import { shellWord } from "../../base/shell.ts";
+
+const ciGo = new URL("../../.ci/go", import.meta.url).pathname;
+
 export interface SpecialCommand {
   readonly reason: string;
   /** Shell commands that make a local stand-in first. */
@@ -29,6 +33,10 @@ export const specialCommands: Readonly<Record<string, SpecialCommand>> = {
       mkdir -p "$SAUROPOD_HOME/certs.d/docker.io" &&
       echo 'server = "http://localhost:5000"' >"$SAUROPOD_HOME/certs.d/docker.io/hosts.toml"
     )`,
+  },
+  "go build": {
+    reason: "It downloads modules, so it uses the cache that .ci/install has filled, and that script's flags.",
+    prepare: `go() { HOME=${shellWord(Deno.env.get("HOME") ?? "")} GOPROXY=off ${shellWord(ciGo)} "$@"; }`,
   },
   "kubectl port-forward service/web 8080:80": {
     reason: "It runs until Ctrl-C.",

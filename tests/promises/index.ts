@@ -235,6 +235,9 @@ export const promises: Readonly<Record<string, string>> = {
     approved automatically where RBAC grants => tests/integration/certificates_test.ts => a bootstrap token's kubelet CSR is auto-approved where RBAC allows it, and other CSRs stay pending
     are exempt whatever is stored => apiserver/tests/flow_control_test.ts => exempt whatever flow control is stored
   `,
+  "experiment-traffic.md": `
+    No replica outlives the run => tests/long/controller_probe_test.ts => no replica outlives a run that is killed
+  `,
   "upgrading.md": `
     those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
   `,
