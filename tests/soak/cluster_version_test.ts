@@ -59,8 +59,9 @@ function keepsFields(stored: string, { pod = {}, container = {} }: Feature): boo
 
 async function fitsInBench(input: string, application: string): Promise<boolean> {
   const hooks = { signal: new AbortController().signal, onStatus() {}, onFinished() {} };
-  return (await runBench({ input, add: [application], accept: ["not-modelled"] }, hooks)).capacity[0]?.verdict ===
-    "fits";
+  // Some of the features are on no list, and the cluster has no pods.
+  const accept = ["not-modelled", "dump-incomplete"] as const;
+  return (await runBench({ input, add: [application], accept }, hooks)).capacity[0]?.verdict === "fits";
 }
 
 async function fitsInSurvey(file: string, application: string): Promise<boolean> {
