@@ -19,10 +19,12 @@ export class MovedVolumes {
       for (const key of claimKeysOf(pod)) this.#users.getOrInsert(key, new Set()).add(keyOf(pod));
     };
     pods.list().forEach(add);
+    // Pods that shared a volume before the run have taken it nowhere.
+    const earlier = new Set(pods.list().map(({ metadata }) => metadata?.uid));
     pods.subscribe({
       added: add,
       updated: (old, pod) => {
-        if (!isPodReady(pod) || isPodReady(old)) return;
+        if (!isPodReady(pod) || isPodReady(old) || earlier.has(pod.metadata?.uid)) return;
         const isElsewhere = (other: Readonly<Pod> | undefined) =>
           other?.spec?.nodeName && other.spec.nodeName !== pod.spec?.nodeName && !isPodTerminal(other);
         for (const key of claimKeysOf(pod)) {
