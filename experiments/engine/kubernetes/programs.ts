@@ -51,6 +51,8 @@ export class KubernetesProgram implements AsyncDisposable {
   hasEnded = false;
   stderrTail = "";
   #firstError: string | undefined;
+  /** It may exit before its log has been read, and Deno refuses to signal it then. */
+  #hasExited = false;
   readonly #process: Deno.ChildProcess;
   readonly ended: Promise<void>;
 
@@ -62,6 +64,7 @@ export class KubernetesProgram implements AsyncDisposable {
   ) {
     const streams = { stdin: "null", stdout: "null", stderr: "piped" } as const;
     this.#process = new Deno.Command(program, { args: [...args], cwd, detached, ...streams }).spawn();
+    void this.#process.status.then(() => this.#hasExited = true);
     this.ended = this.#listen(onLine);
   }
 
@@ -85,7 +88,7 @@ export class KubernetesProgram implements AsyncDisposable {
   }
 
   signal(name: Deno.Signal): void {
-    if (!this.hasEnded) this.#process.kill(name);
+    if (!this.#hasExited) this.#process.kill(name);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
