@@ -7,20 +7,26 @@ import {
   type FaultTable,
   namesIn,
 } from "../../../cluster/host/faults/mod.ts";
-import { type NodeControl, ProcessFaultEnforcer } from "../../../cluster/host/supervisor/mod.ts";
+import { type InstancePool, type NodeControl, ProcessFaultEnforcer } from "../../../cluster/host/supervisor/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
+import { PeriodicWork } from "../observers/periodic.ts";
 import type { MemberDisks } from "./disks.ts";
 import type { LaunchedKubernetes } from "./launcher.ts";
 import type { ProgramNetwork } from "./network.ts";
 
 export interface FaultableParts {
-  readonly kubernetes: LaunchedKubernetes;
+  readonly kubernetes: Pick<LaunchedKubernetes, "termOf"> & {
+    readonly pool: Pick<InstancePool, "statuses" | "hold" | "exitedNames">;
+  };
   readonly directory: string;
-  readonly network: ProgramNetwork;
-  readonly disks: MemberDisks;
+  readonly network: Pick<ProgramNetwork, "enforce" | "delayLapse">;
+  readonly disks: Pick<MemberDisks, "enforce" | "dropUnsyncedWrites">;
   /** The simulated nodes follow it. */
   readonly feed: FaultFeed;
 }
+
+/** A program that is started again during a pause or a starvation runs freely for up to this long. */
+const refreshMs = 100;
 
 /** Simulated nodes have no containers, and their pods send no packets. */
 const simulatedNodes: NodeControl = {
@@ -30,15 +36,18 @@ const simulatedNodes: NodeControl = {
   delayLapse: () => undefined,
 };
 
-export class ProgramFaultEnforcer implements FaultEnforcer, Disposable {
+export class ProgramFaultEnforcer implements FaultEnforcer, AsyncDisposable {
   readonly #parts: FaultableParts;
   readonly #processes: ProcessFaultEnforcer;
+  readonly #refreshing: PeriodicWork;
   #paused: ReadonlySet<string> = new Set();
 
-  constructor(parts: FaultableParts, platform: Platform) {
+  constructor(parts: FaultableParts, platform: Pick<Platform, "timers">) {
     const { kubernetes: { pool }, directory } = parts;
     this.#parts = parts;
     this.#processes = new ProcessFaultEnforcer({ pool, directory, nodes: async () => simulatedNodes }, platform);
+    this.#refreshing = new PeriodicWork(platform.timers);
+    this.#refreshing.every(refreshMs, () => this.#processes.refresh());
   }
 
   /** Packets vanish before a machine's programs are killed, so that nobody sees their connections close. */
@@ -79,7 +88,8 @@ export class ProgramFaultEnforcer implements FaultEnforcer, Disposable {
     }));
   }
 
-  [Symbol.dispose](): void {
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#refreshing[Symbol.asyncDispose]();
     this.#processes.close();
   }
 }
