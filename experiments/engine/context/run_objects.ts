@@ -5,7 +5,15 @@ import { namespaces, nodes, pods, type ResourceInfo } from "../../../api/resourc
 import { parseTime } from "../../../api/time.ts";
 import { errorMessage } from "../../../base/errors.ts";
 import { ApiError, type RestClient } from "../../../client/mod.ts";
-import { failedError, identifyProcess } from "../../../cluster/system/mod.ts";
+import {
+  currentUid,
+  failedError,
+  hostSystem,
+  identifyProcess,
+  readProcLink,
+  signalProcess,
+  tryRead,
+} from "../../../cluster/system/mod.ts";
 import { mapLimit, poll } from "../../../platform/async/mod.ts";
 import type { Platform } from "../../../platform/mod.ts";
 
@@ -16,16 +24,31 @@ const processAnnotation = "sauropod.dev/process";
 const removalTimeoutMs = 120_000;
 const removalPollMs = 250;
 const deletionsAtOnce = 16;
-/** A run on another machine cannot be asked, and is taken to have ended when it is this old. */
+/** A run whose process cannot be seen from here is taken to have ended when it is this old. */
 const longestRunMs = 24 * 3_600_000;
 
-/** Returns the label of a run, and an annotation by which a later run on this machine sees whether it has been killed. */
+/** Returns the label of a run, and an annotation by which a later run in this place sees whether it has been killed. */
 export function runMetadata(id: string): Pick<ObjectMeta, "labels" | "annotations"> {
   return { labels: { [runLabel]: id }, annotations: { [processAnnotation]: processText(Deno.pid) } };
 }
 
 function processText(pid: number): string {
-  return `${hostname()} ${pid} ${identifyProcess(pid)?.startTime ?? "gone"}`;
+  // Without /proc, the process table has only the processes of clusters.
+  const state = hostSystem.hasProcfs ? identifyProcess(pid)?.startTime : signalProcess(pid, 0) && "running";
+  return `${ownPlace()} ${pid} ${state || "gone"}`;
+}
+
+/** Names the processes that this one can see. Machines and containers share host names, and a user may see only their own. */
+function ownPlace(): string {
+  return [hostname(), currentUid(), tryRead("/proc/sys/kernel/random/boot_id"), readProcLink("self/ns/pid")].join("/");
+}
+
+/** @param metadata that of a run's namespace */
+export function hasBeenKilled({ annotations = {}, creationTimestamp = "" }: ObjectMeta, nowMs: number): boolean {
+  const owner = annotations[processAnnotation] ?? "";
+  const [place, pid] = owner.split(" ");
+  if (place === ownPlace()) return processText(Number(pid)) !== owner;
+  return nowMs - (parseTime(creationTimestamp) ?? Infinity) > longestRunMs;
 }
 
 export interface KilledRun {
@@ -36,12 +59,7 @@ export interface KilledRun {
 /** Returns the runs that have ended without removing their objects. */
 export async function findKilledRuns(client: RestClient, { clock }: Pick<Platform, "clock">): Promise<KilledRun[]> {
   const { items } = await client.list(namespaces, { labelSelector: runLabel });
-  const left = items.filter(({ metadata: { annotations = {}, creationTimestamp = "" } = {} }) => {
-    const owner = annotations[processAnnotation] ?? "";
-    const [host, pid] = owner.split(" ");
-    if (host === hostname()) return processText(Number(pid)) !== owner;
-    return clock.now() - (parseTime(creationTimestamp) ?? Infinity) > longestRunMs;
-  });
+  const left = items.filter(({ metadata = {} }) => hasBeenKilled(metadata, clock.now()));
   return [...Map.groupBy(left, ({ metadata }) => metadata?.labels?.[runLabel] ?? "")]
     .map(([id, own]) => ({ id, namespaces: own.map(({ metadata }) => metadata?.name ?? "") }));
 }
