@@ -377,7 +377,9 @@ class Run {
     }
     await this.#awaitApplication();
     if (controllerOf(this.#variant.traffic)) this.#signal.throwIfAborted();
-    const model = new ServiceModel(this.#view, platform, cluster.spec.storeOnly ? 0 : await dnsTtlMsOf(client));
+    // A guest sends no requests to Services, and may lack the right to read the Corefile.
+    const needsNoDns = cluster.spec.storeOnly || this.#subject.guest !== undefined;
+    const model = new ServiceModel(this.#view, platform, needsNoDns ? 0 : await dnsTtlMsOf(client));
     const clients = await this.#clientContext();
     if (this.#hasHistory) await this.#followControlPlane(sampling);
     for (const [i, each] of this.#variant.traffic.entries()) {
