@@ -29,7 +29,7 @@ for (const subject of ["sauropod", "kubernetes"]) {
       ["chaos", "run", "control-plane", ...flags, "--controller", `${home}/controller.yaml`, "--out", `${home}/out`],
       { timeoutMs: 600_000 },
     );
-    console.log(ran.stdout);
+    console.log(succeeded(ran));
     const { runs }: ExperimentReport = JSON.parse(await Deno.readTextFile(`${home}/out/report.json`));
     const wrong: string[] = [];
     for (const { variant, availability, logs } of runs) {
@@ -47,6 +47,5 @@ for (const subject of ["sauropod", "kubernetes"]) {
       runs.map(({ case: own, controller }) => [own?.fault, controller?.restarts, controller?.twoWriters.length !== 0]),
       [["kill", 1, false], ["pause", 1, true], ["partition", 1, false], ["shutdown", 1, false]],
     );
-    succeeded(ran);
   });
 }
