@@ -1,5 +1,5 @@
 import { Argument as Positional, Command, CommanderError, Help, InvalidArgumentError, Option } from "commander";
-import { errorMessage } from "../base/errors.ts";
+import { errorMessage, errorsOf } from "../base/errors.ts";
 import { omitUndefined } from "../base/objects.ts";
 import { kebabCase, splitAtNoBreakSpaces, ValueError, withPlainDashes } from "../base/values/mod.ts";
 import type { Flag, Flags, FlagSources } from "../cluster/model/mod.ts";
@@ -15,7 +15,7 @@ import {
   usageError,
 } from "../cluster/system/mod.ts";
 import { defaultValues, parseFlagValue } from "../cluster/options/mod.ts";
-import { print, printFailure, printNote, printProgress } from "./output.ts";
+import { print, printCliError, printFailure, printNote, printProgress } from "./output.ts";
 import type { Argument, ExitStatus, Verb, VerbGroup } from "./verb.ts";
 import { examplesHint, lacksExample } from "./examples_hint.ts";
 import { overviewOf, verbsByTopic } from "./overview.ts";
@@ -200,11 +200,11 @@ function helpFooter({ examples, notes }: Verb): string {
 }
 
 function reportError(error: unknown): number {
+  if (error instanceof SuppressedError) return errorsOf(error).map(reportError)[0] ?? exitCode.failed;
   // commander has already printed its message. Its exit code is 0 after `--help`.
   if (error instanceof CommanderError) return error.exitCode === 0 ? exitCode.ok : exitCode.usage;
   if (error instanceof CliError) {
-    printFailure(error.message);
-    if (error.hint !== undefined) printNote(error.hint);
+    printCliError(error);
     return error.code;
   }
   // The name is compared, because importing the client would slow the start of every command.

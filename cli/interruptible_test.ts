@@ -31,3 +31,20 @@ Deno.test("a command without a handler ends when its launcher is killed", async 
   const { stdout } = await new Deno.Command("sh", { args }).output();
   assert.match(new TextDecoder().decode(stdout), /began\n$/);
 });
+
+Deno.test("a clean-up that fails after an interruption is reported with its hint", async () => {
+  const code = `
+    import { failedError } from "${import.meta.resolve("../cluster/system/mod.ts")}";
+    import { runInterruptible } from "${import.meta.resolve("./interruptible.ts")}";
+    Deno.exit(await runInterruptible(async (signal) => {
+      using _objects = { [Symbol.dispose]() { throw failedError("Cannot remove it", { hint: "do it yourself" }); } };
+      await new Promise((_, reject) => {
+        signal.onabort = () => reject(signal.reason);
+        setTimeout(Deno.exit, 10_000);
+        Deno.kill(Deno.pid, "SIGINT");
+      });
+    }));`;
+  const ran = await new Deno.Command(Deno.execPath(), { args: ["eval", code] }).output();
+  assert.equal(ran.code, 130);
+  assert.match(new TextDecoder().decode(ran.stderr), /broken\n.*Cannot remove it\n +do it yourself\n$/);
+});

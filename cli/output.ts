@@ -1,5 +1,5 @@
 import { alignColumns } from "../base/text_table.ts";
-import { cliInvocation, forInstalledUser, withOwnCommand, writeAll } from "../cluster/system/mod.ts";
+import { type CliError, cliInvocation, forInstalledUser, withOwnCommand, writeAll } from "../cluster/system/mod.ts";
 import { escapeForTerminal } from "../base/printable.ts";
 
 /**
@@ -103,6 +103,11 @@ export function printFailure(text: string): void {
 
 export function printNote(text: string): void {
   printProgress(`   ${text}`);
+}
+
+export function printCliError({ message, hint }: CliError): void {
+  printFailure(message);
+  if (hint !== undefined) printNote(hint);
 }
 
 /** Formats a table as kubectl does: columns three spaces apart, with no trailing whitespace. */
