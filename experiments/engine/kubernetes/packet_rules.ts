@@ -70,8 +70,8 @@ function sharedFaultsOf({ links }: FaultTable, programs: readonly AddressedProgr
 }
 
 /** Whether two programs exchange packets in kubeadm's layout. */
-export function talk(a: AddressedProgram, b: AddressedProgram): boolean {
-  if (a.kind === b.kind) return a.kind === "store" && a !== b;
+export function talk(a: Pick<Instance, "kind" | "number">, b: typeof a): boolean {
+  if (a.kind === b.kind) return a.kind === "store" && a.number !== b.number;
   if (a.kind !== "apiserver" && b.kind !== "apiserver") return false;
   return a.number === b.number || a.kind === "balancer" || b.kind === "balancer";
 }

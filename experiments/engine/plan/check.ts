@@ -200,7 +200,7 @@ async function checkStep(given: Step, variant: Variant, cluster: FaultableCluste
     targets.flatMap((each) => each.split("|")).some((each) => dependsOnObjects(each, cluster.spec));
   const isPlanned = step.kind === "fault" && !step.terminates && !needsObjects;
   const faults = isPlanned ? await planFaults(step.request, "", cluster) : null;
-  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request, faults);
+  if (step.kind === "fault" && system === "kubernetes") requireKubernetesFault(step.request, faults, cluster.instances);
   if (needsObjects) return;
   if (faults !== null) {
     if (system === "virtual" && faults.some(({ targets, links }) => targets[0] === "balancer" && links === undefined)) {

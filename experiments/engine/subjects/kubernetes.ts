@@ -114,7 +114,7 @@ export async function kubernetesSubject(
       ...listers,
     },
     changeFaults(change) {
-      if (change?.kind === "add") requireKubernetesEffects(change.faults ?? []);
+      if (change?.kind === "add") requireKubernetesEffects(change.faults ?? [], instances);
       return changeFaults(change);
     },
     etcdVersion: kubernetes.etcdVersion,

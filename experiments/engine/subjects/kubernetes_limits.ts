@@ -1,11 +1,13 @@
 /** Refuses what the subject `kubernetes` cannot do, or what this machine lacks for it, before anything starts. */
 import { type Fault, faultKinds, type FaultRequest } from "../../../cluster/host/faults/mod.ts";
 import { findFuseProblem } from "../../../cluster/host/volumes/mod.ts";
-import { isInstanceName } from "../../../cluster/model/mod.ts";
+import { type Instance, isInstanceName } from "../../../cluster/model/mod.ts";
 import { failedError, usageError } from "../../../cluster/system/mod.ts";
+import type { LinkRule } from "../../../platform/faults/mod.ts";
 import type { ClusterDescription, Step } from "../experiment_file/types.ts";
 import { networkPrograms, requireNamespaces } from "../kubernetes/network.ts";
-import { programOfKind, requirePrograms } from "../kubernetes/programs.ts";
+import { talk } from "../kubernetes/packet_rules.ts";
+import { isProgramKind, programOfKind, requirePrograms } from "../kubernetes/programs.ts";
 import { liveFields } from "./virtual.ts";
 
 const followedFields = [
@@ -43,18 +45,34 @@ export function kubernetesProblems({ given, request }: ClusterDescription): stri
 }
 
 /** @param faults is null if only the run can plan them, because their targets are nodes or pods @throws CliError */
-export function requireKubernetesFault({ verb }: FaultRequest, faults: readonly Fault[] | null): void {
+export function requireKubernetesFault(
+  { verb }: FaultRequest,
+  faults: readonly Fault[] | null,
+  instances: readonly Instance[],
+): void {
   if (verb === "clock") {
     throw usageError("the subject kubernetes has no clock fault, since Go's clock cannot be shifted");
   }
-  if (faults !== null) return requireKubernetesEffects(faults);
+  if (faults !== null) return requireKubernetesEffects(faults, instances);
   if (verb === "starve") throw noProcessError("a node");
   if (faultKinds[verb].needsFaultyDisks) throw noDiskError();
 }
 
-/** @throws CliError if a fault needs a part that a simulated node lacks, or a disk that a program does not have */
-export function requireKubernetesEffects(faults: readonly Fault[]): void {
-  for (const { targets: [target = ""], outages = [], disks = [], shutdown } of faults) {
+/** @throws CliError if a fault needs a part that a simulated node lacks, or a disk or link that a program does not have */
+export function requireKubernetesEffects(faults: readonly Fault[], instances: readonly Instance[]): void {
+  const programs = new Map(instances.filter(({ kind }) => isProgramKind(kind)).map((each) => [each.name, each]));
+  const isUnused = ({ from, to }: LinkRule) => {
+    const sender = programs.get(from);
+    const receiver = programs.get(to);
+    return sender !== undefined && receiver !== undefined && !talk(sender, receiver);
+  };
+  for (const { targets: [target = ""], outages = [], disks = [], links = [], shutdown } of faults) {
+    const [link] = links;
+    if (link !== undefined && links.every(isUnused)) {
+      throw usageError(`on the subject kubernetes, ${link.from} and ${link.to} do not talk to each other`, {
+        hint: "as with kubeadm, a program uses only the etcd or the apiserver of its own control plane",
+      });
+    }
     const ofNodes = outages.filter(({ scope }) => scope === "node");
     const stopped = [
       ...outages.filter(({ scope }) => scope === "component").map(({ name }) => name),

@@ -39,6 +39,12 @@ Deno.test("Kubernetes refuses by name the faults that need a clock, a kubelet's 
   await assert.rejects(check({ exec: "pod/a", command: ["true"] }), /needs nodes that run containers/);
 });
 
+Deno.test("Kubernetes refuses a fault between programs that exchange no packets in kubeadm's layout", async () => {
+  await assert.rejects(check({ partition: ["apiserver-0", "store-1"] }), /apiserver-0 and store-1 do not talk/);
+  await assert.rejects(check({ delay: ["scheduler-0", "apiserver-2"], by: "1s" }), /do not talk to each other/);
+  for (const other of ["store-0", "store", "balancer"]) await check({ partition: ["apiserver-0", other] });
+});
+
 Deno.test("Kubernetes refuses the fields of a cluster that it cannot follow, and flags that the run sets", async () => {
   const refusalOf = (cluster: object, message: RegExp) => assert.rejects(check({ sleep: "1s" }, cluster), message);
   await refusalOf({ hollowNodes: 2 }, /the subject kubernetes cannot follow hollowNodes/);
