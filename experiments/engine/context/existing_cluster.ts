@@ -1,5 +1,5 @@
 /** The cluster of a kubeconfig context, on which `chaos run` and `bench` are guests. */
-import type { Node, PodSpec, SecurityContext } from "../../../api/gen/types.ts";
+import type { Node, PodSpec, PriorityClass, SecurityContext } from "../../../api/gen/types.ts";
 import { serverInstanceHeader } from "../../../api/instance.ts";
 import * as resources from "../../../api/resources.ts";
 import {
@@ -39,15 +39,18 @@ export async function openExistingCluster(
     for (const info of [resources.namespaces, ...listed]) await client.list(info, { limit: 1 });
     const response = await client.raw("/version");
     const { items: nodes } = await client.list<Node>(resources.nodes, { labelSelector: `!${runLabel}` });
-    return { nodes, isSauropod: response.headers.has(serverInstanceHeader), version: await response.json() };
+    const { items: classes } = await client.list<PriorityClass>(resources.priorityClasses);
+    const idlePod = { ...idlePodOf(response.headers.has(serverInstanceHeader)), ...lowestPriorityOf(classes) };
+    return { nodes, idlePod, version: await response.json() };
   };
-  const { nodes, isSauropod, version } = await read().catch((cause) => {
+  const { nodes, idlePod, version } = await read().catch((cause) => {
     throw readFailure(`the cluster of context "${context}"`, cause);
   });
   const id = platform.random.uuid().slice(0, 8);
   stack.defer(() => removeRunObjects(id, client, platform));
+  // With `overrides`, even empty ones, certificates and proxies are treated as kubectl treats them.
   const connect = (options: Partial<TransportOptions> = {}) =>
-    createTransport({ ...access, remote: false, ...options }, platform);
+    createTransport({ overrides: {}, ...access, remote: false, ...options }, platform);
   const transport = stack.adopt(connect(), ({ close }) => close());
   const cleanUp = stack.move();
   return {
@@ -56,7 +59,7 @@ export async function openExistingCluster(
     version,
     nodes,
     metadata: runMetadata(id),
-    idlePod: idlePodOf(isSauropod),
+    idlePod,
     connect,
     [Symbol.asyncDispose]: () => cleanUp.disposeAsync(),
   };
@@ -82,6 +85,13 @@ async function connectTo(context: string, platform: Platform) {
   const transport = createTransport(access, platform);
   const client = createRestClient(transport, { encoding: "json", userAgent });
   return { access, client, [Symbol.dispose]: () => transport.close() };
+}
+
+/** On a full cluster, a pod of the default priority would preempt the pods of a lower class. */
+function lowestPriorityOf(classes: readonly PriorityClass[]): Pick<PodSpec, "priorityClassName"> {
+  const byDefault = classes.find(({ globalDefault }) => globalDefault)?.value ?? 0;
+  const [lowest] = classes.filter(({ value = 0 }) => value < byDefault).sort((a, b) => (a.value ?? 0) - (b.value ?? 0));
+  return lowest === undefined ? {} : { priorityClassName: lowest.metadata?.name ?? "" };
 }
 
 /** Nodes of Kubernetes mostly have its pause image already. The pod meets the Pod Security Standard `restricted`. */

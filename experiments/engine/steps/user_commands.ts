@@ -6,9 +6,10 @@ import { hollowNodeLabel } from "../../../api/simulated.ts";
 import { must } from "../../../base/assert.ts";
 import { concatBytes, fromUtf8 } from "../../../base/bytes.ts";
 import { ApiError, TransportError } from "../../../client/mod.ts";
-import { lostNodesOf } from "../../../cluster/host/faults/mod.ts";
+import { defaultGracePeriodMs, lostNodesOf } from "../../../cluster/host/faults/mod.ts";
 import { notReadyError, parseObjectOrEmpty } from "../../../cluster/system/portable.ts";
 import { abortAfter, poll } from "../../../platform/async/mod.ts";
+import type { Timer } from "../../../platform/mod.ts";
 import { objectText } from "../../objects/objects.ts";
 import type { Doubt } from "../../report/doubts.ts";
 import { timerText } from "../analysis/causes.ts";
@@ -66,7 +67,7 @@ export class UserCommands {
       await (command.kind === "run" ? this.#runHere(command, onOutput, stop) : this.#exec(command, onOutput, stop));
     for (const stream of ["stdout", "stderr"] as const) keep(stream, splitters[stream].end());
     signal.throwIfAborted();
-    if (code === 0) return own.stdout.lines.map(({ text }) => text);
+    if (code === 0 && !deadline.signal.aborted) return own.stdout.lines.map(({ text }) => text);
     const why = deadline.signal.aborted
       ? `it has not ended after ${timerText(command.timeoutMs)}`
       : `it exited with ${code}`;
@@ -74,10 +75,19 @@ export class UserCommands {
   }
 
   async #runHere(command: HostCommand, onOutput: OnOutput, stop: AbortSignal): Promise<number> {
-    const { signal, ended } = startHostProcess(command, this.#context.subject, onOutput);
-    const kill = () => signal("SIGKILL");
-    stop.addEventListener("abort", kill);
-    return await ended.finally(() => stop.removeEventListener("abort", kill));
+    const { subject } = this.#context;
+    const { signal, ended } = startHostProcess(command, subject, onOutput);
+    let killing: Timer | undefined;
+    // Only the command can mend what it has broken in somebody's cluster.
+    const end = subject.guest === undefined ? () => signal("SIGKILL") : () => {
+      signal("SIGTERM");
+      killing = subject.platform.timers.schedule(defaultGracePeriodMs, () => signal("SIGKILL"));
+    };
+    stop.addEventListener("abort", end);
+    return await ended.finally(() => {
+      stop.removeEventListener("abort", end);
+      killing?.cancel();
+    });
   }
 
   /** @returns the exit code, or null if `stop` came first */
@@ -171,9 +181,13 @@ export class UserCommands {
   }
 
   #isSimulated({ spec }: Readonly<Pod>): boolean {
-    const { view, subject } = this.#context;
-    return subject.dial === null ||
-      view.nodes.get(spec?.nodeName ?? "")?.metadata?.labels?.[hollowNodeLabel] !== undefined;
+    const node = this.#context.view.nodes.get(spec?.nodeName ?? "");
+    return this.#simulatesAllPods || node?.metadata?.labels?.[hollowNodeLabel] !== undefined;
+  }
+
+  get #simulatesAllPods(): boolean {
+    const { dial, guest } = this.#context.subject;
+    return dial === null && guest === undefined;
   }
 
   /** @throws CliError unless the Job succeeds in time */
@@ -192,7 +206,7 @@ export class UserCommands {
     const own = view.pods.list().filter(({ metadata }) =>
       metadata?.ownerReferences?.some(({ uid }) => uid === job?.metadata?.uid)
     );
-    const isSimulated = this.#context.subject.dial === null || own.some((pod) => this.#isSimulated(pod));
+    const isSimulated = this.#simulatesAllPods || own.some((pod) => this.#isSimulated(pod));
     if (end?.type === "Complete") {
       if (isSimulated) {
         const text = `The pods of ${shown} were simulated, so it succeeded without running its command.`;

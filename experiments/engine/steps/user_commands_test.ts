@@ -109,3 +109,13 @@ Deno.test("a Job passes by its condition Complete, unless its pods were simulate
   await wait();
   equal([commands.passed, commands.caveats.length], [["line 3: job/j succeeded"], 1]);
 });
+
+Deno.test("a Job on somebody's cluster counts as run, although its pods cannot be dialled", async () => {
+  using world = await start();
+  const { cluster, commands } = world;
+  Object.assign(cluster.subject, { dial: null, guest: {} });
+  await cluster.put(jobs, "j", { status: { conditions: [{ type: "Complete", status: "True" }] } });
+  const object = { resource: "jobs", namespace: "default", name: "j" } as const;
+  await cluster.outcomeOf(commands.awaitJob({ kind: "wait", object, timeoutMs: 1_000, line: 3, text: "" }), 2_000);
+  equal([commands.passed, commands.caveats], [["line 3: job/j succeeded"], []]);
+});
