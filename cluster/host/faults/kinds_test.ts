@@ -146,7 +146,7 @@ Deno.test("injecting a fault that the cluster's runtime cannot carry out, such a
   await refused(/simulated, and has no process/, usage, "pause pod/web", {}, { runtime: "hollow" });
   await refused(/cannot be delayed, because this cluster/, usage, "delay pod/web", { by: 5 }, { runtime: "process" });
   await refused(/has no disk of its own/, usage, "disk-full pod/web");
-  await refused(/is not a machine/, usage, "shutdown pod/web", { gracePeriod: 30_000 });
+  await refused(/cannot be shut down/, usage, "shutdown pod/web", { gracePeriod: 30_000 });
   await refused(/cannot exceed/, usage, "shutdown worker-1", { gracePeriod: 3_000, criticalGracePeriod: 4_000 });
   await refused(/another program/, usage, "shutdown worker-1", { gracePeriod: 30_000 }, { runtime: "cri" });
   await refused(/cannot stay down/, usage, "kill pod/web", { for: 1_000 });

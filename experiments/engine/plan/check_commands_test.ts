@@ -18,7 +18,7 @@ Deno.test("run needs a live cluster, exec and client pods need containers too, a
     ["run", simulated, "live", /^accepted/],
     ["run", containers, "virtual", /^run needs a live/],
     ["exec", processes, "live", /^accepted/],
-    ["exec", containers, "kubernetes", /^exec needs a live/],
+    ["exec", simulated, "kubernetes", /^exec needs nodes/],
     ["exec", simulated, "live", /^exec needs nodes/],
     ["exec", { ...containers, workers: 0 }, "live", /^exec needs nodes/],
     [pod, processes, "live", /^accepted/],
@@ -37,9 +37,7 @@ Deno.test("run needs a live cluster, exec and client pods need containers too, a
     }
     match(outcome, expected);
   }
-  for (const [system, hint] of [["virtual", "leave out --virtual"], ["kubernetes", "leave out --against"]] as const) {
-    throws(() => checkSender(pod, containers, system), { hint });
-  }
+  throws(() => checkSender(pod, containers, "virtual"), { hint: "leave out --virtual" });
 });
 
 Deno.test("each found/NAME in the words of a step needs a command that the cluster can run", () => {

@@ -58,7 +58,7 @@ Deno.test("traffic is refused where the subject has nothing to take it", () =>
     [{ ...withHello, ...traffic("service: hello, from: worker-1") }, "live"],
     [{ ...withHello, ...traffic("service: hello, from: store-1") }, "live", /not a node or a zone/],
     [{ ...withHello, ...traffic("service: hello, from: worker-1") }, "virtual", /from needs a live.*out --virtual/],
-    [traffic("pod: { image: a }"), "kubernetes", /a client pod needs a live.*out --against/],
+    [traffic("pod: { image: a }"), "kubernetes", /a client pod needs nodes that run containers/],
     [{ cluster: "{ workers: 0 }", ...traffic("pod: { image: a }") }, "live", /needs nodes that run containers/],
   ]));
 
@@ -79,7 +79,8 @@ Deno.test("a step is refused where the subject cannot take it", () =>
     [step("terminate: worker-1"), "live"],
     [{ ...store, ...step("terminate: store-1") }, "live", /cannot be undone.*\(use kill\)$/],
     [step("terminate: store-1"), "live", /not a node or a zone/],
-    [step("partition: store-1"), "kubernetes", /partition/],
+    [step("partition: store-1"), "kubernetes"],
+    [step("clock: store-1, by: 1m"), "kubernetes", /no clock fault/],
     [step("kill: balancer"), "live"],
     [step("kill: balancer"), "virtual", /only a live cluster has a balancer/],
     [step("partition: [balancer, apiserver-1]"), "virtual"],
