@@ -13,7 +13,7 @@ import { revisionKey, SnapshotSpool, uint64 } from "./snapshot_spool.ts";
 type SnapshotContext = Omit<GatewayContext, "member" | "isStopping">;
 
 /**
- * Implements Maintenance.Snapshot. It streams the current pairs and leases as a bbolt file that `etcdctl snapshot
+ * Implements Maintenance.Snapshot. It streams the current pairs and leases as a bbolt file that `etcdutl snapshot
  * restore` accepts, with earlier history marked as compacted. Memory use is a few numbers per pair plus the unsent
  * pages.
  */

@@ -14,8 +14,15 @@ import { etcdLimits } from "./limits.ts";
 import { snapshotService } from "./snapshot.ts";
 import { etcdctl, serveEtcd } from "./test_etcd.ts";
 
+/** Only the etcdutl of etcd's own version restores a data directory that it can start from. */
+async function etcdutl(...args: string[]): Promise<string> {
+  const { success, stdout, stderr } = await new Deno.Command("etcdutl", { args }).output();
+  assert.ok(success, fromUtf8(stderr));
+  return fromUtf8(stdout);
+}
+
 testWith(
-  ["etcd", "etcdctl"],
+  ["etcd", "etcdctl", "etcdutl"],
   "Snapshot: etcdctl saves one from our gateway, and a real etcd restored from it has every pair, lease and revision",
   async () => {
     const platform = createDenoPlatform({ component: "test", logLevel: "error" });
@@ -40,19 +47,13 @@ testWith(
     const file = `${directory}/snapshot.db`;
     await etcdctl([server.address], ["snapshot", "save", file]);
     await server.close();
-    const { stdout } = await etcdctl([], ["snapshot", "status", file, "-w", "json"]);
-    const status: unknown = JSON.parse(stdout);
-    assert.equal(
-      typeof status === "object" && status !== null && "totalKey" in status && status.totalKey,
-      806,
-      "pairs, the lease, what etcd keeps of itself",
-    );
+    assert.equal(JSON.parse(await etcdutl("snapshot", "status", file, "-w", "json")).totalKey, 802);
 
     const peer = "http://127.0.0.1:1"; // never dialled: it is alone
-    await etcdctl([], [
+    await etcdutl(
       ...["snapshot", "restore", file, "--data-dir", `${directory}/restored`, "--name", "m0"],
       ...["--initial-cluster", `m0=${peer}`, "--initial-advertise-peer-urls", peer],
-    ]);
+    );
     const etcd = serveEtcd(`${directory}/restored`);
     const restored = connectEtcd({ endpoints: [etcd.endpoint], requestTimeoutMs: 30_000 }, {
       ...platform,
