@@ -31,6 +31,7 @@ const samples = [
   ],
   ...["https://example.com", "etcd://127.0.0.1:1", "abcdef.0123456789abcdef", `sha256:${"0".repeat(64)}`],
   ...["ingress", "nodeHeartbeat=3s", "a.io/gpu=3", "a=b:NoSchedule", "AlwaysPullImages", "deployment", "0 3 * * *"],
+  "old-etcd",
 ];
 
 /** Returns a text that the flag accepts, with a value other than its default. */
