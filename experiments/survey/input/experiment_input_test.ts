@@ -31,10 +31,7 @@ Deno.test("an experiment names the survey's input, or a copy of what is piped, l
     [{ source: { file: "dump" }, deleted: read.objects }, { manifests, from }, [from]],
   ];
   for (const [changes, ...expected] of cases) {
-    const { clusterFields, files } = experimentInputOf({ ...base, ...changes }, {
-      hasDefaultDisks: false,
-      standIns: [],
-    });
+    const { clusterFields, files } = experimentInputOf({ ...base, ...changes }, []);
     assert.deepEqual([clusterFields, Object.keys(files)], expected);
     for (const text of Object.values(files)) assert.match(text, /kind: Service/);
   }

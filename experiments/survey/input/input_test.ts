@@ -82,10 +82,7 @@ Deno.test("an experiment gets a copy only of what it cannot read again or must n
     [{ source: { kubeconfig: "config" } }, { from: listed }, [listed]],
   ];
   for (const [given, ...expected] of cases) {
-    const { clusterFields, files } = experimentInputOf({ ...common, ...given }, {
-      hasDefaultDisks: false,
-      standIns: [],
-    });
+    const { clusterFields, files } = experimentInputOf({ ...common, ...given }, []);
     assert.deepEqual([clusterFields, Object.keys(files)], expected);
   }
 });

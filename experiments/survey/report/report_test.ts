@@ -57,7 +57,7 @@ Deno.test("the page and the summary of 1,000 nodes stay small, and the input's t
     triedLosses: names.map((name) => loss(name)),
     impacts: names.map((name) => impact({ loss: name, workload: name })),
     findings: names.map((name) => finding({ object: name, explanation: name, file: name })),
-    assumptions: names.map((name) => ({ code: "stand-in", object: name, field: name, assumed: name })),
+    assumptions: names.map((name) => ({ code: "stand-in" as const, object: name, field: name, assumed: name })),
     coverage: { ...coverage, judged: names, unjudged: names },
   };
   for (const [name, lengthMax] of [["report.html", 100_000], ["summary.md", 65_536]] as const) {

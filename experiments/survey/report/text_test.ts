@@ -67,7 +67,7 @@ Deno.test("the text says what was accepted, not judged and not covered, and coun
   const fields = {
     findings: [finding({ accepted: "known" }), finding({ patch })],
     coverage: { ...coverage, unjudged: ["helmrelease/db"] },
-    assumptions: [{ code: "stand-in", object: web, field: "", assumed: "It is so." }],
+    assumptions: [{ code: "stand-in" as const, object: web, field: "", assumed: "It is so." }],
     notes: ["A note."],
     excuses: ["An excuse."],
   };

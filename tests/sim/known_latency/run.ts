@@ -133,7 +133,7 @@ export async function measureKnown(planted: Planted): Promise<KnownRun> {
   return {
     run: finishedRun(identity, { log, problems: violations, live, isExternal: true }, workload),
     log,
-    warnings,
+    warnings: warnings.map(({ text }) => text),
     decisionsMs,
   };
 }

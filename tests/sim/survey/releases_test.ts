@@ -54,7 +54,7 @@ Deno.test("an upgrade deletes the release's budget, and keeps another's", async 
 Deno.test("what an upgrade deletes frees its room, and leaves the cluster's Services and routes empty", async () => {
   const found = await upgrade([installed(app({ cpu: 7 })), service()], app({ name: "next", cpu: 7 }));
   assert.match(found, /^error service\/web: selector matches nothing/);
-  assert.match(found, /^warning .*depend on helm upgrade deleting these.*deployment\/web/m);
+  assert.match(found, /^warning .*Not modelled: deployment\/web \(the release has it/m);
   assert.match(await upgrade([installed(app(), service()), ingress("web", { number: 80 })], app()), /^error .*ingress/);
 });
 
@@ -63,8 +63,8 @@ Deno.test("a claim that goes with its deleted StatefulSet is a finding", async (
   const ownerReferences = [{ apiVersion: "apps/v1", kind: "StatefulSet", name: "db", uid: "db" }];
   const present = [installed(app(), app({ kind: "StatefulSet", name: "db" })), volume];
   const found = await upgrade([...present, withMetadata([claim], { ownerReferences })], app());
-  assert.match(found, /^warning persistentvolumeclaim\/data: update incomplete: .*data may be lost/);
-  assert.equal(await upgrade([...present, claim], app()), "");
+  assert.match(found, /^warning persistentvolumeclaim\/data: update incomplete: .*data may be lost/m);
+  assert.doesNotMatch(await upgrade([...present, claim], app()), /persistentvolumeclaim/);
 });
 
 Deno.test("a mounted claim that the chart lacks is listed as not covered", async () => {
@@ -72,7 +72,7 @@ Deno.test("a mounted claim that the chart lacks is listed as not covered", async
   const dump = [...zonedNodes(3), ...installed(user), ...disk("ReadWriteMany")];
   const settings = { dump, only: ["installation"], releaseName: "shop", resetValues: true };
   const { overview } = await withChart(user, (path) => surveyOf([], { paths: [path], ...settings }));
-  assert.match(overview.omissions.join(), /whether Helm keeps the claims/);
+  assert.match(overview.omissions.join(), /some ways to lose data/);
   assert.doesNotMatch(overview.omissions.join(), /unready pods/);
 });
 
@@ -85,7 +85,10 @@ Deno.test("what Helm refuses is an error, and what it may refuse or reuse is a w
     { manager: "kubectl", operation: "Update", fieldsV1: { "f:spec": { "f:replicas": {} } } },
   ];
   const scaled = withMetadata(installed(app({ on: ["n0"] })), { managedFields });
-  assert.match(await upgrade(scaled, app()), /^warning deployment\/web: update incomplete: .*--force-conflicts/);
+  assert.match(
+    await upgrade(scaled, app()),
+    /^warning deployment\/web: update incomplete: Not modelled: .*spec.replicas/,
+  );
 });
 
 Deno.test("a second installation without a release name is pointed out, also if it does not start", async () => {
