@@ -141,7 +141,7 @@ export async function runSession(name: string, text: string, options: SuiteOptio
     const { code, stdout, stderr: logged } = await shell(step.command);
     // kubectl 1.32 may read the server's empty first message before it has made its streams (kubernetes#131189).
     // A message with data that it dropped in that way would be missing from the output.
-    const stderr = logged.replaceAll(/^E.* websocket\.go:\d+\] Unknown stream id 1, discarding message\n/gm, "");
+    const stderr = logged.replaceAll(/^E.* websocket\.go:\d+\] Unknown stream id [12], discarding message\n/gm, "");
     const parts = [
       normalise(stdout, namespace),
       stderr.trim() === "" ? "" : `[stderr]\n${normalise(stderr, namespace)}`,
