@@ -239,7 +239,7 @@ export const promises: Readonly<Record<string, string>> = {
     No replica outlives the run => tests/long/controller_probe_test.ts => no replica outlives a run that is killed
   `,
   "upgrading.md": `
-    those releases refuse to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
+    an earlier release refuses to run => tests/long/kubernetes_upgrade_test.ts => which ac49c45b refuses to run
   `,
   "store-format.md": `
     which earlier releases do not read => cluster/model/port_block_test.ts => which earlier releases reject

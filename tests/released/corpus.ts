@@ -15,7 +15,7 @@ export interface Corpus {
   readonly fieldLists: readonly (readonly string[])[];
 }
 
-/** These differences are intended. Each matches a line of {@linkcode differencesOf}, and docs/upgrading.md explains it. */
+/** These differences are intended. Each matches a line of {@linkcode differencesOf}, and CHANGELOG.md explains it. */
 const intendedDifferences: readonly RegExp[] = [
   // The survey now reports errors that this release missed.
   /^da20a67c: chaos survey [^:]*: exits with 4 instead of 0/,
