@@ -27,6 +27,7 @@ function doubtAbout(budget: Budget, scene: Scene): Suspicion {
   return {
     blamed: budget,
     workload: meant,
+    // The mistake is certain only if a workload lacks this budget, and no operator may create the selected pods.
     severity: meant === undefined ? "warning" : "error",
     explanation: `No pod matches its selector${meant ? `, and ${meant.name} has no budget` : ""}.`,
     remedy: meant === undefined ? advice("Correct its selector, or delete it.") : {

@@ -8,6 +8,7 @@ export const controlPlaneLost: Cause = {
   checks: {},
   explains: {
     "control plane lost": ({ remark }) => ({
+      // The verdict is unknown if the dump does not show where etcd runs.
       severity: remark.verdict === "unknown" ? "warning" : "error",
       explanation: sentenceOf(remark),
       remedy: advice("Keep three control-plane nodes and their pods ready in different zones, or list it in --accept."),

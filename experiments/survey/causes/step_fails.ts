@@ -18,6 +18,7 @@ export const stepFails: Cause = {
         evidence.loss.kind !== "rollout" || !["room", "spread", "exclusion", "volume", "no node"].includes(kind ?? "")
       ) return undefined;
       return {
+        // The room on stand-in nodes is arbitrary, so a lack of it proves nothing.
         severity: kind === "room" && !subject.hasRealNodes ? "warning" : "error",
         explanation: stuckText(evidence),
         remedy: surges(workload.object)
