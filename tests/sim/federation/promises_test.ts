@@ -1,4 +1,7 @@
-/** Tries to break what docs/federation.md says stays, is refused or never happens, where no other test does. */
+/**
+ * Tries to break what docs/federation.md and federation/README.md say stays, is refused or never happens, where no
+ * other test does.
+ */
 import { deepStrictEqual as deepEqual, match, ok, rejects, strictEqual as equal } from "node:assert/strict";
 import type { ConfigMap } from "../../../api/gen/types.ts";
 import {
