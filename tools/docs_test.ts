@@ -15,7 +15,7 @@ function pagesIn(directory: string): string[] {
 
 const topFolders = [...Deno.readDirSync(root)].filter(({ isDirectory, name }) => isDirectory && !name.startsWith("."))
   .map(({ name }) => name);
-const pages = [".", "docs/adr", "docs/development", ...topFolders].flatMap(pagesIn);
+const pages = [".", "docs/adr", "docs/development", "tests/differential", ...topFolders].flatMap(pagesIn);
 
 function exists(path: string): boolean {
   try {

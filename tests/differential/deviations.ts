@@ -8,8 +8,8 @@ import { connectionDeviations } from "./connections/deviations.ts";
 import { conversionDeviations } from "./conversions/deviations.ts";
 
 /**
- * Where Sauropod knowingly differs from Kubernetes; docs/differences.md lists each. The table counts these as
- * differences, but they do not fail the run.
+ * Where Sauropod knowingly differs from Kubernetes; docs/differences.md or DIFFERENCES.md lists each. The table counts
+ * these as differences, but they do not fail the run.
  */
 export const deviations: readonly KnownDifference[] = [
   ...requestDeviations,

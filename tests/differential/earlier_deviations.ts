@@ -7,7 +7,7 @@ interface EmulationGap extends KnownDifference {
   readonly categories: readonly Exclude<Category, "panic" | "accepted" | "refused">[];
 }
 
-/** Where Sauropod keeps to later releases when it emulates an earlier one, in the order of docs/differences.md. */
+/** Where Sauropod keeps to later releases when it emulates an earlier one, in the order of DIFFERENCES.md. */
 export const earlierDeviations: readonly EmulationGap[] = [
   {
     kubernetesVersion: "1.33",

@@ -23,7 +23,8 @@ export function restartsAfter({ spec }: Pod, container: Container, exitCode: num
 
 /** Such a container goes through several states at each attempt, so their number and its present state are not compared. */
 function failsToStart({ state, lastState }: ContainerStatus): boolean {
-  // If its pod is ended during a back-off, Kubernetes keeps the exit only as the last state (docs/differences.md).
+  // If its pod is ended during a back-off, Kubernetes keeps the exit only as the last state
+  // (tests/differential/DIFFERENCES.md).
   const exit = state?.terminated?.reason === "ContainerStatusUnknown" ? undefined : state?.terminated;
   return state?.running === undefined && (exit ?? lastState?.terminated)?.reason === "StartError";
 }

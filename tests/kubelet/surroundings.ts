@@ -101,7 +101,7 @@ function mountAbove({ volumeMounts }: Layout, path: string): VolumeMount | undef
   return volumeMounts.findLast(({ mountPath }) => path !== mountPath && path.startsWith(`${mountPath}/`));
 }
 
-/** docs/differences.md describes this case. */
+/** Returns whether a `subPath` or a `hostPath` is mounted over a file of a volume that comes from the API. */
 function coversFileOfApiVolume(layout: Layout): boolean {
   const outer = mountAbove(layout, "/v/key");
   const { name, subPath, subPathExpr } = layout.volumeMounts.find(({ mountPath }) => mountPath === "/v/key") ?? {};

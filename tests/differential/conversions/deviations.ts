@@ -2,7 +2,7 @@ import type { KnownDifference } from "../known_difference.ts";
 
 const cases = /^with(out)? a webhook: /;
 
-/** In the order of docs/differences.md. */
+/** In the order of DIFFERENCES.md. */
 export const conversionDeviations: readonly KnownDifference[] = [
   {
     cases: /^with(out)? a webhook: .*(v2|twice|watched)/,

@@ -5,7 +5,7 @@ const adminAccessRefusal =
 const createRefusal =
   /^403 resourceclaims\.resource\.k8s\.io "new-\d+" is forbidden: User "[\w:-]*STORY[\w:-]*" cannot create resource "resourceclaims" in API group "resource\.k8s\.io" in the namespace "STORY"$/;
 
-/** The known differences of the suite `decisions`, in the order of docs/differences.md. */
+/** The known differences of the suite `decisions`, in the order of DIFFERENCES.md. */
 export const decisionDeviations: readonly KnownDifference[] = [
   {
     cases: /: [\d.]+ PUT /,

@@ -1,6 +1,6 @@
 import type { KnownDifference } from "../known_difference.ts";
 
-/** In the order of docs/differences.md. */
+/** In the order of DIFFERENCES.md. */
 export const objectDeviations: readonly KnownDifference[] = [
   {
     cases: /^Service: .* spec\.ports = /,

@@ -1,6 +1,6 @@
 import type { KnownDifference } from "../known_difference.ts";
 
-/** The known differences of the suite `requests`, in the order of docs/differences.md. */
+/** The known differences of the suite `requests`, in the order of DIFFERENCES.md. */
 export const requestDeviations: readonly KnownDifference[] = [
   {
     cases: /^writes: POST .*application\/yaml ---/,

@@ -119,7 +119,8 @@ function preemption(): Move {
 
 /** Every ending leaves time for a pass of the pod garbage collector. */
 function ending(random: Prng, setting: Setting, parts: readonly cast.Part[]): Move {
-  // Kubernetes deletes a collection in the order of names and stops at a refusal, where we go on (docs/differences.md).
+  // Kubernetes deletes a collection in the order of names and stops at a refusal, where we go on
+  // (tests/differential/DIFFERENCES.md).
   // So a namespace is deleted only if nothing but its last pod is protected.
   const hasProtected = JSON.stringify(parts).includes(JSON.stringify(cast.refusing("DELETE")).slice(1, -1));
   const last = create(barePod("zealot", {}, { labels: cast.refusing("DELETE") }));

@@ -110,7 +110,7 @@ function comparedLinesOf(outcome: Outcome): Outcome {
   return withoutKnownDifferences(outcome.filter((line) => !isTimeLine(line)));
 }
 
-/** Leaves out the status and the revisions of a terminating StatefulSet, which docs/differences.md explains. */
+/** Leaves out the status and the revisions of a terminating StatefulSet (tests/differential/DIFFERENCES.md). */
 function withoutKnownDifferences(outcome: Outcome): Outcome {
   const name = outcome.map((line) => /^StatefulSet\/(\S+) deletionTimestamp=/.exec(line)?.[1]).find(Boolean);
   if (name === undefined) return outcome;

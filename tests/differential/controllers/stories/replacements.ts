@@ -46,7 +46,8 @@ function jobMoves(random: Prng): Move[] {
   const isEvicted = pick(random, [true, false]);
   const drawnSeconds = pick(random, [1, 12, 24]);
   const victims = chance(random, 0.25) ? firstPod : allPods;
-  // While another pod is ready, Kubernetes's status stands still until the back-off is over (docs/differences.md).
+  // While another pod is ready, Kubernetes's status stands still until the back-off is over
+  // (tests/differential/DIFFERENCES.md).
   const seconds = victims === allPods ? drawnSeconds : 24;
   const failure = move(
     `${victims === allPods ? "its pods" : "one pod"}: ${
