@@ -22,8 +22,10 @@ testWith(
         { run: ["etcdctl", "--command-timeout=30s", "put", "key", "value"] },
         { sleep: "4s" },
         "heal",
+        // TCP's back-off keeps the apiserver's connection to etcd silent for seconds more, and this waits for it.
+        { run: ["kubectl", "create", "configmap", "back"] },
         { restart: "scheduler" },
-        { settle: "1s" },
+        { settle: "5s" },
       ],
     };
     await Deno.writeTextFile(file, JSON.stringify(experiment));
