@@ -1,7 +1,7 @@
 import assert from "node:assert/strict";
 import { asRootInOwnNetwork } from "../../containers/testing/own_network.ts";
 import type { ExperimentReport } from "../../experiments/mod.ts";
-import { stepWith, testWith } from "../../platform/deno/test_tools.ts";
+import { findTool, stepWith, testWith } from "../../platform/deno/test_tools.ts";
 import { evaluate } from "../../proxy/testing/policies.ts";
 import { eventuallyEquals } from "../../proxy/testing/world.ts";
 import { root, run, TestHome } from "../e2e/harness.ts";
@@ -55,11 +55,14 @@ const member = pod("", "etcd", {
   command: [
     "sh",
     "-c",
-    `name=$(hostname); exec etcd --name $name --data-dir /tmp/etcd --initial-cluster ${members} \
+    `name=$(hostname); exec /etcd --name $name --data-dir /tmp/etcd --initial-cluster ${members} \
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$name.etcd:2380 \
     --listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://$name.etcd:2379`,
   ],
+  volumeMounts: [{ name: "program", mountPath: "/etcd", readOnly: true }],
 });
+/** The image has only the programs of /usr, and etcd is among the peers. */
+const etcdProgram = { name: "program", hostPath: { path: findTool("etcd") } };
 const etcd = [
   service("etcd", {
     clusterIP: "None",
@@ -76,7 +79,7 @@ const etcd = [
       replicas: 3,
       podManagementPolicy: "Parallel",
       selector: { matchLabels: { app: "etcd" } },
-      template: { metadata: { labels: { app: "etcd" } }, spec: member.spec },
+      template: { metadata: { labels: { app: "etcd" } }, spec: { ...member.spec, volumes: [etcdProgram] } },
     },
   },
 ];
