@@ -9,7 +9,7 @@ import { type Command, failedError, syncFileSystem } from "../../../cluster/syst
 import { poll, raceTimeout } from "../../../platform/async/mod.ts";
 import { etcdMemberFlags, etcdVersion } from "../../../platform/deno/peer_etcd.ts";
 import type { Platform, TlsIdentity } from "../../../platform/mod.ts";
-import { runIfKilled } from "../run_if_killed.ts";
+import { makeScratchDirectory, type ScratchDirectory } from "../scratch_directory.ts";
 import {
   apiServerFlags,
   controllerManagerFlags,
@@ -48,16 +48,12 @@ const restartDelayMs = 500;
 const defaultGraceMs = 30_000;
 
 /** Creates a directory beside those of Sauropod's clusters, so that both systems sync to the same disk. */
-export async function makeProgramDirectory(
-  prefix = ".kubernetes-",
-): Promise<AsyncDisposable & { readonly path: string }> {
+export async function makeProgramDirectory(prefix = ".kubernetes-"): Promise<ScratchDirectory> {
   await using stack = new AsyncDisposableStack();
-  const path = await Deno.makeTempDir({ dir: await ensureHome(), prefix });
-  stack.use(runIfKilled({ program: "rm", args: ["-rf", path] }));
-  stack.defer(() => Deno.remove(path, { recursive: true }));
-  await Deno.mkdir(`${path}/run`);
-  const cleanUp = stack.move();
-  return { path, [Symbol.asyncDispose]: () => cleanUp.disposeAsync() };
+  const directory = stack.use(await makeScratchDirectory({ dir: await ensureHome(), prefix }));
+  await Deno.mkdir(`${directory.path}/run`);
+  stack.move();
+  return directory;
 }
 
 export function isApiServerReady(transport: Transport): Promise<boolean> {

@@ -12,6 +12,7 @@ import { takesPods } from "../clients/pod_probes.ts";
 import { openExistingCluster } from "../context/existing_cluster.ts";
 import type { Variant } from "../experiment_file/types.ts";
 import { runIfKilled } from "../run_if_killed.ts";
+import { makeScratchDirectory } from "../scratch_directory.ts";
 import type { Subject } from "./subject.ts";
 
 /** The kinds that a run's view follows. */
@@ -36,9 +37,7 @@ export async function contextSubject(
       hint: "traffic with api measures the API alone",
     });
   }
-  const directory = await Deno.makeTempDir({ prefix: "sauropod-context-" });
-  stack.use(runIfKilled({ program: "rm", args: ["-rf", directory] }));
-  stack.defer(() => Deno.remove(directory, { recursive: true }));
+  const { path: directory } = stack.use(await makeScratchDirectory({ prefix: "sauropod-context-" }));
   // The first file of KUBECONFIG decides the current context, so the user's commands get it without a copy of a credential.
   const selection = { apiVersion: "v1", kind: "Config", "current-context": context };
   await Deno.writeTextFile(`${directory}/kubeconfig`, JSON.stringify(selection));
