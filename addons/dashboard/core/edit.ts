@@ -32,7 +32,9 @@ export function threeWayMerge(versions: MergeInputs, root: MergeSchema): { value
   function merge({ base, mine, theirs }: MergeInputs, schema: MergeSchema, path: string): unknown {
     if (equalJson(mine, base) || equalJson(mine, theirs)) return theirs;
     if (equalJson(theirs, base)) return mine;
-    const [baseItems, myItems, theirItems] = [base, mine, theirs].map((list) => itemsByKey(list, schema.keys));
+    const baseItems = itemsByKey(base, schema.keys);
+    const myItems = itemsByKey(mine, schema.keys);
+    const theirItems = itemsByKey(theirs, schema.keys);
     if (baseItems && myItems && theirItems) {
       return mergedOrder(baseItems, myItems, theirItems).flatMap((key) => {
         const item = { base: baseItems.get(key), mine: myItems.get(key), theirs: theirItems.get(key) };

@@ -52,10 +52,9 @@ export async function customResourceRemarks(
   // An update may keep a value that its CRD no longer allows, and Helm may or may not replace the cluster's CRD.
   const kindsInUse = new Set(cluster.map(({ kind }) => kind));
   for (const object of given.filter((each) => !isBuiltIn(each) && !release.isUpgrade && !kindsInUse.has(each.kind))) {
-    const [definition, other] = [own, present].flatMap((all) => definitionOf(object, all) ?? []);
-    const reason = definition === undefined || other !== undefined
-      ? undefined
-      : await api.resourceError(object, definition);
+    const definitions = [own, present].flatMap((all) => definitionOf(object, all) ?? []);
+    const definition = definitions.length === 1 ? definitions[0] : undefined;
+    const reason = definition === undefined ? undefined : await api.resourceError(object, definition);
     if (reason !== undefined) refusals.push({ object: nameOf(object), reason });
   }
   return remarkOn("custom-refused", refusals);
